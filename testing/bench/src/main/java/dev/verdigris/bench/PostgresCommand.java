@@ -1,15 +1,23 @@
 package dev.verdigris.bench;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.verdigris.bench.postgres.BaselineBench;
 import dev.verdigris.bench.postgres.IdleTransaction;
 import dev.verdigris.bench.postgres.PostgresBench;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The `postgres` subcommand, which benchmarks the PostgreSQL interface.
@@ -21,19 +29,49 @@ import picocli.CommandLine.Spec;
             + " replication latency.",
     mixinStandardHelpOptions = true)
 final class PostgresCommand implements Callable<Integer> {
+  private static final int SECONDS = 5;
+  private static final int ROUNDS = 5;
+  private static final int BASELINE_SECONDS = 1;
+  private static final int BASELINE_ROUNDS = 18;
+
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "5",
-      description = "Duration of each run in seconds (default: ${DEFAULT-VALUE}).")
-  private int seconds;
+      description =
+          "Duration of each run in seconds (default: "
+              + SECONDS
+              + ", or "
+              + BASELINE_SECONDS
+              + " with --baseline).")
+  private @Nullable Integer seconds;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      defaultValue = "5",
-      description = "Number of measured rounds (default: ${DEFAULT-VALUE}).")
-  private int rounds;
+      description =
+          "Number of measured rounds (default: "
+              + ROUNDS
+              + ", or "
+              + BASELINE_ROUNDS
+              + " with --baseline).")
+  private @Nullable Integer rounds;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "LAUNCHER",
+      description =
+          "Only compare throughput and CPU time with the build that this launcher starts, such as"
+              + " the previous release.")
+  private @Nullable Path baseline;
+
+  @Option(
+      names = "--dialect",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "SQL dialects to measure in this build: sqlite, postgres (default: sqlite, or both with"
+              + " --baseline).")
+  private @Nullable List<String> dialects;
 
   @Option(names = "--idle-transaction", description = "Run only the open-transaction benchmark.")
   private boolean idleTransactionOnly;
@@ -43,14 +81,48 @@ final class PostgresCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     CommandLine command = spec.commandLine();
-    Duration roundDuration = Duration.ofSeconds(seconds);
+    if ((seconds != null && seconds < 1) || (rounds != null && rounds < 1)) {
+      throw new ParameterException(command, "--seconds and --rounds must be at least 1");
+    }
+    if (baseline == null) {
+      compareWithPostgres(command);
+    } else {
+      compareWithBaseline(command, baseline);
+    }
+    command.getOut().flush();
+    return 0;
+  }
+
+  private void compareWithPostgres(CommandLine command) throws IOException, InterruptedException {
+    Duration duration = Duration.ofSeconds(requireNonNullElse(seconds, SECONDS));
+    int roundCount = requireNonNullElse(rounds, ROUNDS);
     PrintWriter out = command.getOut();
     if (!idleTransactionOnly) {
-      out.println(PostgresBench.run(roundDuration, rounds, Output.progress(command)));
-      out.flush();
+      for (String dialect : requireNonNullElse(dialects, List.of("sqlite"))) {
+        out.println(PostgresBench.run(dialect, duration, roundCount, Output.progress(command)));
+        out.flush();
+      }
     }
-    out.print(IdleTransaction.run(roundDuration, rounds, Output.progress(command)).table());
-    out.flush();
-    return 0;
+    out.print(IdleTransaction.run(duration, roundCount, Output.progress(command)).table());
+  }
+
+  private void compareWithBaseline(CommandLine command, Path launcher)
+      throws IOException, InterruptedException {
+    if (idleTransactionOnly) {
+      throw new ParameterException(command, "specify either --baseline or --idle-transaction");
+    }
+    if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
+      throw new ParameterException(
+          command,
+          "--baseline " + launcher + " is not an executable file; specify a build's bin/verdigris");
+    }
+    String table =
+        BaselineBench.run(
+            launcher,
+            requireNonNullElse(dialects, List.of("sqlite", "postgres")),
+            Duration.ofSeconds(requireNonNullElse(seconds, BASELINE_SECONDS)),
+            requireNonNullElse(rounds, BASELINE_ROUNDS),
+            Output.progress(command));
+    command.getOut().print(table);
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.scenario.Rounds;
 import dev.verdigris.bench.engine.Machine;
 import dev.verdigris.bench.engine.ReportHeader;
 import java.util.ArrayList;
@@ -64,9 +65,9 @@ public final class DiscoveryReport {
     Row.Target target = row.target();
     return LINE.formatted(
             row.name(),
-            Row.summary(row.values()),
-            Row.summary(row.baseline()),
-            Row.summary(row.ratios()),
+            Rounds.summary(row.values()),
+            Rounds.summary(row.baseline()),
+            Rounds.summary(row.ratios()),
             target == null ? "" : target.text() + (row.isMissed() ? ": MISSED" : ": met"))
         .stripTrailing();
   }

@@ -1,9 +1,7 @@
 package dev.verdigris.bench.discovery;
 
-import java.util.Collections;
+import dev.verdigris.bench.scenario.Rounds;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// One line of the report, with a value for each round.
@@ -25,15 +23,13 @@ record Row(String name, List<Double> values, List<Double> baseline, @Nullable Ta
     }
 
     String text() {
-      return (isRatio ? "ratio " : "") + (isMinimum ? ">= " : "<= ") + format(bound);
+      return (isRatio ? "ratio " : "") + (isMinimum ? ">= " : "<= ") + Rounds.format(bound);
     }
   }
 
   /// Returns each round's value divided by its baseline.
   List<Double> ratios() {
-    return IntStream.range(0, baseline.size())
-        .mapToObj(round -> values.get(round) / baseline.get(round))
-        .toList();
+    return Rounds.ratios(values, baseline);
   }
 
   /// Returns whether the row has a target that it does not meet.
@@ -41,29 +37,7 @@ record Row(String name, List<Double> values, List<Double> baseline, @Nullable Ta
     if (target == null) {
       return false;
     }
-    double median = median(target.isRatio() ? ratios() : values);
+    double median = Rounds.median(target.isRatio() ? ratios() : values);
     return !(target.isMinimum() ? median >= target.bound() : median <= target.bound());
-  }
-
-  /// Formats the median, followed by the range if there are several rounds.
-  static String summary(List<Double> rounds) {
-    if (rounds.size() < 2) {
-      return rounds.isEmpty() ? "" : format(rounds.getFirst());
-    }
-    return "%s (%s-%s)"
-        .formatted(
-            format(median(rounds)),
-            format(Collections.min(rounds)),
-            format(Collections.max(rounds)));
-  }
-
-  private static double median(List<Double> rounds) {
-    List<Double> sorted = rounds.stream().sorted().toList();
-    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
-  }
-
-  private static String format(double value) {
-    int decimals = value >= 100 || value == Math.rint(value) ? 0 : value >= 10 ? 1 : 2;
-    return String.format(Locale.ROOT, "%,." + decimals + "f", value);
   }
 }

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -40,6 +41,29 @@ public final class VerdigrisNode implements Server {
   /// @param peers the nodes whose cluster it joins
   public static VerdigrisNode start(Path directory, String schema, List<VerdigrisNode> peers)
       throws IOException, InterruptedException {
+    return start(directory, schema, peers, command(), "");
+  }
+
+  /// Starts a single node whose PostgreSQL sessions use the given SQL dialect.
+  static VerdigrisNode startWithDialect(Path directory, String schema, String dialect)
+      throws IOException, InterruptedException {
+    return start(directory, schema, List.of(), command(), "dialect = \"" + dialect + '"');
+  }
+
+  /// Starts a single node of another build.
+  static VerdigrisNode startWithLauncher(Path directory, String schema, Path launcher)
+      throws IOException, InterruptedException {
+    return start(directory, schema, List.of(), List.of(launcher.toAbsolutePath().toString()), "");
+  }
+
+  /// @param listenerSettings further lines for the `[api.pg]` table
+  private static VerdigrisNode start(
+      Path directory,
+      String schema,
+      List<VerdigrisNode> peers,
+      List<String> launcher,
+      String listenerSettings)
+      throws IOException, InterruptedException {
     int port = Server.freePort();
     int httpPort = Server.freePort();
     int gossipPort = Server.freePort();
@@ -60,10 +84,13 @@ public final class VerdigrisNode implements Server {
         [api.pg]
         addr = "%2$s:%5$d"
         trust = true
+        %7$s
         """
-            .formatted(directory, HOST, gossipPort, httpPort, port, bootstrap));
+            .formatted(directory, HOST, gossipPort, httpPort, port, bootstrap, listenerSettings));
+    var command = new ArrayList<>(launcher);
+    command.addAll(List.of("agent", "--config", config.toString()));
     Process process =
-        new ProcessBuilder(command("agent", "--config", config.toString()))
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile())
             .start();

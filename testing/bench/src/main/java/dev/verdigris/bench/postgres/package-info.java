@@ -1,5 +1,6 @@
-/// Compares a node's PostgreSQL interface with PostgreSQL itself, and measures how an open client
-/// transaction affects replication. Start with `PostgresBench.run`, then `IdleTransaction.run`.
+/// Compares a node's PostgreSQL interface with PostgreSQL itself (`PostgresBench`) or with another
+/// build (`BaselineBench`), and measures how an open client transaction affects replication
+/// (`IdleTransaction`).
 ///
 /// The command's thread coordinates, and PostgreSQL's own tools generate the load. Source:
 /// postgresql.org/docs/current/pgbench.html.
