@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies a committed transaction, together with all earlier ones of the same [Epoch]. The
 /// epoch distinguishes it from a transaction that another copy of the database gave the same number.
@@ -86,6 +87,21 @@ public record Position(ActorId actor, long epoch, long version) implements Compa
   /// Returns the highest possible position of the same actor and epoch.
   public Position endOfEpoch() {
     return new Position(actor, epoch, Epoch.VALUE_MAX);
+  }
+
+  /// Equivalent to the generated method. This method and [#hashCode] are handwritten because the
+  /// generated ones are slow until JIT-compiled, and they run for every commit.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Position that
+        && version == that.version
+        && epoch == that.epoch
+        && actor.equals(that.actor);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * actor.hashCode() + Long.hashCode(epoch)) + Long.hashCode(version);
   }
 
   @Override

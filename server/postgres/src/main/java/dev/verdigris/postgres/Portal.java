@@ -12,6 +12,7 @@ final class Portal implements AutoCloseable {
   private @Nullable PostgresCommand command;
   private @Nullable Prepared statement;
   private final List<Value> parameters;
+  private final long parameterBytes;
   private final Formats formats;
   private final @Nullable List<Column> described;
   private final boolean isHeld;
@@ -53,6 +54,7 @@ final class Portal implements AutoCloseable {
     this.isHeld = isHeld;
     this.command = command;
     this.parameters = parameters;
+    this.parameterBytes = Parameters.bytes(parameters);
     this.formats = formats;
     this.described = described;
   }
@@ -122,7 +124,7 @@ final class Portal implements AutoCloseable {
   long retainedBytes() {
     return OVERHEAD_BYTES
         + (statement == null && command instanceof PostgresCommand.Run run ? run.sql().length() : 0)
-        + Parameters.bytes(parameters)
+        + parameterBytes
         + nativeBytes
         + (execution == null ? 0 : execution.rows().bufferedBytes());
   }

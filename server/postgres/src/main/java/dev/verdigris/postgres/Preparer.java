@@ -93,7 +93,7 @@ final class Preparer {
 
   /// Clears the caches if a setting that affects the translation has changed.
   private void refreshSettings() {
-    String searchPath = String.valueOf(variables.get("search_path"));
+    String searchPath = variables.searchPath();
     if (dialect != variables.dialect()
         || !timeZone.equals(variables.timeZone())
         || !searchPath.equals(tables.searchPath())

@@ -106,6 +106,7 @@ final class Variables {
   private int replicas;
   private Dialect dialect = Dialect.SQLITE;
   private String timeZone = "UTC";
+  private String searchPath = "";
   private boolean hasIsoIntervals;
 
   /// @param parameters the parameters of the StartupMessage
@@ -325,6 +326,7 @@ final class Variables {
     needsSnapshot = LEVELS.indexOf(get(ISOLATION)) >= FIRST_SNAPSHOT_LEVEL;
     dialect = "postgres".equals(get(DIALECT)) ? Dialect.POSTGRES : Dialect.SQLITE;
     timeZone = String.valueOf(get(TIME_ZONE));
+    searchPath = String.valueOf(get("search_path"));
     hasIsoIntervals =
         dialect == Dialect.POSTGRES && "iso_8601".equalsIgnoreCase(get(INTERVAL_STYLE));
   }
@@ -412,6 +414,10 @@ final class Variables {
   /// Returns the time zone in which values are read and written. The `sqlite` dialect uses UTC.
   String timeZone() {
     return dialect == Dialect.POSTGRES ? timeZone : "UTC";
+  }
+
+  String searchPath() {
+    return searchPath;
   }
 
   /// Returns whether intervals are written as ISO 8601 durations.

@@ -8,10 +8,13 @@ import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.FunctionResult;
+import dev.verdigris.sqlite.ValueType;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -29,10 +32,40 @@ public final class TypedFunctions {
   /// The number of distinct calls that a connection caches. At the limit, the cache is cleared.
   private static final int CACHED_CALLS_MAX = 4_096;
 
+  /// The number of calls that are found without decoding their text. The oldest is replaced.
+  private static final int RECENT_CALLS_MAX = 8;
+
   private final FunctionMemory memory;
   private final Map<String, Call> calls = new HashMap<>();
 
-  private record Call(CallSpec spec, ZoneId zone, FunctionTable.Implementation implementation) {
+  /// A statement repeats the same few calls for each row. Both arrays have the same order.
+  private final byte[][] recentTexts = new byte[RECENT_CALLS_MAX][0];
+
+  private final Call[] recentCalls = new Call[RECENT_CALLS_MAX];
+  private int oldestRecent;
+
+  /// @param takesIntegers whether all arguments have an integer type
+  private record Call(
+      CallSpec spec,
+      ZoneId zone,
+      FunctionTable.Implementation implementation,
+      boolean takesIntegers) {
+    /// Returns the operands if all are declared and stored as integers, and otherwise null. Such
+    /// operands need neither decoding nor a memory reservation.
+    @Nullable Operands integerOperands(Arguments arguments) {
+      if (!takesIntegers) {
+        return null;
+      }
+      var values = new ArrayList<@Nullable Object>(arguments.count() - 1);
+      for (int i = 1; i < arguments.count(); i++) {
+        if (arguments.type(i) != ValueType.INTEGER) {
+          return null;
+        }
+        values.add(arguments.longAt(i));
+      }
+      return new Operands(spec, zone, values);
+    }
+
     Operands operands(Arguments arguments) {
       var values = new ArrayList<@Nullable Object>(arguments.count() - 1);
       for (int i = 1; i < arguments.count(); i++) {
@@ -43,7 +76,12 @@ public final class TypedFunctions {
 
     void put(Supplier<@Nullable Object> computation, FunctionResult result) {
       try {
-        Casts.put(TypedValues.encode(computation.get(), spec.result()), result);
+        Object value = computation.get();
+        if (value instanceof Long number && spec.result().isInteger()) {
+          result.setLong(TypedValues.requireInRange(number, spec.result()));
+        } else {
+          Casts.put(TypedValues.encode(value, spec.result()), result);
+        }
       } catch (ArithmeticException | DateTimeException _) {
         throw TypedValues.outOfRange(spec.result());
       }
@@ -99,12 +137,28 @@ public final class TypedFunctions {
   }
 
   private Call call(Arguments arguments) {
-    String text = Registrar.string(arguments, 0);
+    byte[] text = arguments.textUtf8At(0);
+    if (text == null || text.length == 0) {
+      throw new IllegalArgumentException("invalid function call: the first argument is empty");
+    }
+    for (int i = 0; i < RECENT_CALLS_MAX; i++) {
+      if (Arrays.equals(recentTexts[i], text)) {
+        return recentCalls[i];
+      }
+    }
+    Call call = resolve(new String(text, StandardCharsets.UTF_8));
+    recentTexts[oldestRecent] = text;
+    recentCalls[oldestRecent] = call;
+    oldestRecent = (oldestRecent + 1) % RECENT_CALLS_MAX;
+    return call;
+  }
+
+  private Call resolve(String text) {
     Call call = calls.get(text);
     if (call == null) {
       CallSpec spec = CallSpec.parse(text);
       call =
-          new Call(spec, TimeZones.ofSetting(spec.timeZone()), Loaded.TABLE.implementation(spec));
+          new Call(spec, TimeZones.ofSetting(spec.timeZone()), Loaded.TABLE.implementation(spec), spec.arguments().stream().allMatch(SqlType::isInteger));
       if (calls.size() == CACHED_CALLS_MAX) {
         calls.clear();
       }
@@ -117,6 +171,11 @@ public final class TypedFunctions {
     Call call = call(arguments);
     if (!(call.implementation instanceof FunctionTable.Scalar(boolean isStrict, var body))) {
       throw new IllegalArgumentException(call.spec.name() + " is not a scalar function");
+    }
+    Operands integers = call.integerOperands(arguments);
+    if (integers != null) {
+      call.put(() -> body.apply(integers), result);
+      return;
     }
     long bytes = memory.reserveForCall(call.spec.name(), arguments);
     try {
