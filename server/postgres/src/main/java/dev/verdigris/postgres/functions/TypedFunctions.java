@@ -158,7 +158,11 @@ public final class TypedFunctions {
     if (call == null) {
       CallSpec spec = CallSpec.parse(text);
       call =
-          new Call(spec, TimeZones.ofSetting(spec.timeZone()), Loaded.TABLE.implementation(spec), spec.arguments().stream().allMatch(SqlType::isInteger));
+          new Call(
+              spec,
+              TimeZones.ofSetting(spec.timeZone()),
+              Loaded.TABLE.implementation(spec),
+              spec.arguments().stream().allMatch(SqlType::isInteger));
       if (calls.size() == CACHED_CALLS_MAX) {
         calls.clear();
       }

@@ -63,7 +63,8 @@ public final class BaselineBench implements AutoCloseable {
                 rounds,
                 progress)) {
       bench.add(
-          "baseline", VerdigrisNode.startWithLauncher(bench.newDirectory(), Pgbench.TABLE, launcher));
+          "baseline",
+          VerdigrisNode.startWithLauncher(bench.newDirectory(), Pgbench.TABLE, launcher));
       for (String dialect : dialects) {
         bench.add(
             dialect, VerdigrisNode.startWithDialect(bench.newDirectory(), Pgbench.TABLE, dialect));
