@@ -253,7 +253,9 @@ public final class Alterations {
         throw e;
       }
       conflicts.create();
-      if (e.isUniqueViolation()) {
+      // If an expression may fail on a placeholder, all rows are inserted again, which can hide
+      // one.
+      if (e.isUniqueViolation() && !RowExpressions.of(sql, table).canFail()) {
         UniqueKey added = uniqueKeyAddedBy(table, statement, before);
         withoutTriggers(indexed, () -> uniqueness.replaceDuplicates(table, added));
         exec(statement);
@@ -272,7 +274,7 @@ public final class Alterations {
     }
   }
 
-  /// Creates an index whose expression fails on some rows. Those rows are listed as conflicts.
+  /// Creates an index that some rows prevent. Those rows are listed as conflicts.
   private void createIndexWithPlaceholders(ReplicatedTable table, String statement) {
     uniqueness.clearConflicts(table.name());
     shadowValues.reinsertRowsAfter(table, statement);

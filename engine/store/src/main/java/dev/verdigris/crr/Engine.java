@@ -5,6 +5,7 @@ import dev.verdigris.crr.conflicts.CheckViolations;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.conflicts.MergedConstraint;
+import dev.verdigris.crr.conflicts.RowPlacement;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.merge.MergeAttemptException;
@@ -45,7 +46,6 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
-import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
@@ -125,7 +125,8 @@ public final class Engine implements AutoCloseable {
     objects = new ReplicationObjects(sql, tables);
     conflicts = new Conflicts(sql, tables);
     uniqueness = new Uniqueness(sql, tables, sites, conflicts);
-    expressionFailures = new ExpressionFailures(sql, tables, objects, conflicts, this::reinsert);
+    expressionFailures =
+        new ExpressionFailures(sql, tables, objects, conflicts, uniqueness, this::placement);
     checkViolations = new CheckViolations(sql, tables, conflicts, uniqueness);
     alterations = new Alterations(sql, tables, sites, objects, conflicts, uniqueness);
     remote =
@@ -235,10 +236,9 @@ public final class Engine implements AutoCloseable {
     checkViolations.recheck(changed);
   }
 
-  private void reinsert(ReplicatedTable table, PackedKey key) {
+  private RowPlacement placement(ReplicatedTable table) {
     merger.clearCaches(); // the table has been prepared for hidden rows
-    new TableRows(sql, sites, table).reinsert(key);
-    uniqueness.resolve(table.name());
+    return new TableRows(sql, sites, table);
   }
 
   /// Returns the conflict resolutions that the schema prescribes for locally written rows found
@@ -462,6 +462,7 @@ public final class Engine implements AutoCloseable {
   ///
   /// @return the rows whose visible values changed, including rows of the conflicts table
   public List<RowKey> maintainConstraints(DbVersion version) {
+    expressionFailures.discardReplacedRows(capture.touched());
     var changed = new ArrayList<RowKey>();
     for (MergedConstraint constraint : constraints) {
       List<RowKey> before = List.copyOf(changed);
@@ -477,7 +478,8 @@ public final class Engine implements AutoCloseable {
   /// See [Uniqueness#restorePendingValues].
   public List<RowKey> restorePendingUniqueValues() {
     refresh();
-    List<RowKey> changed = uniqueness.restorePendingValues();
+    var changed = new ArrayList<>(uniqueness.restorePendingValues());
+    changed.addAll(expressionFailures.afterMerge(changed));
     checkViolations.afterMerge(changed);
     return changed;
   }

@@ -10,6 +10,7 @@ import dev.verdigris.sqlite.ResultCode;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,6 +36,10 @@ final class ViolationCheck {
     this.tables = Set.copyOf(tables);
     for (String name : tables) {
       failedBefore.addAll(listed(Conflict.Kind.EXPRESSION, name));
+      // A rebuild can hide either row of a duplicate until the conflicts are resolved again.
+      for (Conflict duplicate : engine.conflicts().ofTable(Conflict.Kind.UNIQUE, name)) {
+        failedBefore.addAll(List.of(duplicate.row(), duplicate.other()));
+      }
       Set<RowKey> listed = listed(Conflict.Kind.CHECK, name);
       ReplicatedTable table = engine.tables().find(name);
       if (table != null && !listed.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.verdigris.crr.check;
 
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -50,7 +51,8 @@ final class UniqueCheck {
     while (cells.step()) {
       var key = new PackedKey(Objects.requireNonNull(cells.columnBlob(0)));
       withShadowValue.add(key);
-      if (!table.needsShadowStorage(column, SqlValues.read(cells, 1))) {
+      if (!table.needsShadowStorage(column, SqlValues.read(cells, 1))
+          && !HiddenRows.isMarked(sql, table, key)) {
         withPlaceholder.add(key);
       }
     }

@@ -30,12 +30,13 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// [placeholders][InputPlaceholders] in the columns that they read, and the written values stay in
 /// shadow storage. Whenever a listed row changes, its written values are tried again.
 ///
-/// If no placeholder helps, the row is [hidden][HiddenRows], and listed with all its values.
+/// If no placeholder helps, the row is [hidden][HiddenRows], and listed with all its values. In a
+/// table with unique keys, [HiddenContenders] decides that.
 public final class ExpressionFailures implements MergedConstraint {
   private static final String DESCRIPTION = "a generated column or index expression";
 
@@ -56,7 +58,9 @@ public final class ExpressionFailures implements MergedConstraint {
   private final Tables tables;
   private final ReplicationObjects objects;
   private final Conflicts conflicts;
-  private final BiConsumer<ReplicatedTable, PackedKey> reinsert;
+  private final Uniqueness uniqueness;
+  private final Function<ReplicatedTable, RowPlacement> placements;
+  private final HiddenContenders contenders;
   private final Map<String, Columns> columnsByTable = new HashMap<>();
 
   /// The columns of a table that may show a placeholder.
@@ -70,14 +74,17 @@ public final class ExpressionFailures implements MergedConstraint {
       List<Integer> former,
       Map<String, ImplicitDefault> defaults) {}
 
-  /// @param reinsert removes a row and inserts it again, which hides or reveals it
+  /// @param placements is called after a table has been [prepared][#prepare] for hidden rows
   public ExpressionFailures(
       EngineSql sql,
       Tables tables,
       ReplicationObjects objects,
       Conflicts conflicts,
-      BiConsumer<ReplicatedTable, PackedKey> reinsert) {
-    this.reinsert = reinsert;
+      Uniqueness uniqueness,
+      Function<ReplicatedTable, RowPlacement> placements) {
+    this.uniqueness = uniqueness;
+    this.placements = placements;
+    this.contenders = new HiddenContenders(sql, tables, conflicts, uniqueness, this::placement);
     this.sql = sql;
     this.tables = tables;
     this.objects = objects;
@@ -108,39 +115,62 @@ public final class ExpressionFailures implements MergedConstraint {
     }
   }
 
+  /// Discards the shadow values of the hidden rows that a client has replaced by inserting their
+  /// keys. Must precede all other constraints, which would take the new rows for hidden.
+  public void discardReplacedRows(TouchedRows touched) {
+    if (conflicts.isAnyListed(Kind.EXPRESSION)) {
+      for (RowKey row : touched.asRowKeys(tables)) {
+        ReplicatedTable table = tables.find(row.table());
+        if (table != null && table.hasAltered() && isHidden(row) && isInTable(table, row.key())) {
+          KeyBinder.bind(sql.get(new TableSql(table).deleteShadowValues()), row.key()).run();
+        }
+      }
+    }
+  }
+
   @Override
   public List<RowKey> afterMerge(List<RowKey> touched) {
-    return conflicts.isAnyListed(Kind.EXPRESSION) ? resolve(listed(touched)) : List.of();
+    return isAnyListed() ? resolve(touched, listed(touched)) : List.of();
   }
 
   @Override
   public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
-    if (!conflicts.isAnyListed(Kind.EXPRESSION)) {
+    if (!isAnyListed()) {
       return List.of();
     }
     // A client can move a listed row to another key, so all its rows of that table are examined.
     List<RowKey> rows = touched.asRowKeys(tables);
     Set<String> affected = listed(rows).stream().map(RowKey::table).collect(Collectors.toSet());
-    return resolve(rows.stream().filter(row -> affected.contains(row.table())).toList());
+    return resolve(rows, rows.stream().filter(row -> affected.contains(row.table())).toList());
+  }
+
+  private boolean isAnyListed() {
+    boolean isAnyListed = conflicts.isAnyListed(Kind.EXPRESSION);
+    if (!isAnyListed) {
+      contenders.invalidate();
+    }
+    return isAnyListed;
   }
 
   /// Examines the listed rows of tables that were changed or dropped.
   public void recheck(Collection<String> changed) {
+    contenders.invalidate();
     for (String table : changed) {
       columnsByTable.remove(table);
       List<RowKey> rows =
-          conflicts.ofTable(Kind.EXPRESSION, table).stream().map(Conflict::row).toList();
+          conflicts.ofTable(Kind.EXPRESSION, table).stream().map(Conflict::row).distinct().toList();
       if (tables.find(table) == null) {
         conflicts.removeAll(Kind.EXPRESSION, table);
       } else if (!rows.isEmpty()) {
         prepare(table, false);
-        sql.withoutTriggers(
-            () ->
-                sql.withoutChecks(
-                    () -> {
-                      rows.stream().filter(this::isHidden).forEach(this::reinsert);
-                      resolve(rows);
-                    }));
+        Runnable recheck =
+            () -> {
+              if (!hasUniqueKeys(table)) {
+                reinsert(table, rows.stream().filter(this::isHidden).map(RowKey::key).toList());
+              }
+              resolve(rows, rows);
+            };
+        sql.withoutTriggers(() -> sql.withoutChecks(recheck));
       }
     }
   }
@@ -149,9 +179,27 @@ public final class ExpressionFailures implements MergedConstraint {
     return HiddenRows.isMarked(sql, Objects.requireNonNull(tables.find(row.table())), row.key());
   }
 
-  private void reinsert(RowKey row) {
-    prepare(row.table(), true);
-    reinsert.accept(Objects.requireNonNull(tables.find(row.table())), row.key());
+  private boolean isInTable(ReplicatedTable table, PackedKey key) {
+    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectPresence()), key);
+    boolean exists = row.step();
+    row.reset();
+    return exists;
+  }
+
+  private boolean hasUniqueKeys(String table) {
+    return !Objects.requireNonNull(uniqueness.rows(table)).uniques().isEmpty();
+  }
+
+  private RowPlacement placement(String table) {
+    prepare(table, true);
+    return placements.apply(Objects.requireNonNull(tables.find(table)));
+  }
+
+  private void reinsert(String table, List<PackedKey> keys) {
+    if (!keys.isEmpty()) {
+      RowPlacement placement = placement(table);
+      keys.forEach(key -> placement.reinsert(key, List.of()));
+    }
   }
 
   private List<RowKey> listed(List<RowKey> rows) {
@@ -161,43 +209,82 @@ public final class ExpressionFailures implements MergedConstraint {
         .toList();
   }
 
-  private List<RowKey> resolve(List<RowKey> rows) {
-    for (RowKey row : rows) {
-      ReplicatedTable table = tables.find(row.table());
-      conflicts.of(Kind.EXPRESSION, row).forEach(conflicts::remove);
-      if (table != null && isHidden(row)) {
-        resolveHidden(table, row);
-      } else if (table != null) {
-        resolveVisible(table, row);
-      }
-    }
-    return rows;
+  /// Returns the rows whose visible values may have changed.
+  ///
+  /// @param examined those of the changed rows that may need placeholders
+  private List<RowKey> resolve(List<RowKey> touched, List<RowKey> examined) {
+    var changed = new ArrayList<>(examined);
+    Map<String, List<PackedKey>> examinedByTable = keysByTable(examined);
+    keysByTable(touched)
+        .forEach(
+            (table, keys) -> {
+              List<PackedKey> ofTable = examinedByTable.getOrDefault(table, List.of());
+              if (tables.find(table) != null) {
+                changed.addAll(resolve(table, keys, ofTable));
+              } else {
+                ofTable.forEach(key -> unlist(new RowKey(table, key)));
+              }
+            });
+    return changed;
   }
 
-  private void resolveVisible(ReplicatedTable table, RowKey row) {
+  private static Map<String, List<PackedKey>> keysByTable(List<RowKey> rows) {
+    return rows.stream()
+        .collect(
+            Collectors.groupingBy(
+                RowKey::table, TreeMap::new, Collectors.mapping(RowKey::key, Collectors.toList())));
+  }
+
+  /// Returns the rows that were hidden or inserted again.
+  private Set<RowKey> resolve(String table, List<PackedKey> touched, List<PackedKey> examined) {
+    var undecided = new ArrayList<PackedKey>();
+    var changed = new LinkedHashSet<RowKey>();
+    for (PackedKey key : examined) {
+      var row = new RowKey(table, key);
+      if (isHidden(row) || uniqueness.isUndecided(row) || !tryResolveVisible(row)) {
+        undecided.add(key);
+        changed.add(row);
+      }
+    }
+    if (hasUniqueKeys(table)) {
+      changed.addAll(contenders.resolve(table, touched, undecided));
+    } else {
+      reinsert(table, undecided.stream().filter(key -> !isHidden(new RowKey(table, key))).toList());
+    }
+    for (RowKey row : changed) {
+      ReplicatedTable current = Objects.requireNonNull(tables.find(table));
+      unlist(row);
+      if (isHidden(row)) {
+        resolveHidden(current, row);
+      } else {
+        resolveVisible(columns(current), row);
+      }
+    }
+    return changed;
+  }
+
+  private void unlist(RowKey row) {
+    conflicts.of(Kind.EXPRESSION, row).forEach(conflicts::remove);
+  }
+
+  /// Returns false if only the placeholders of an earlier state fit, which other nodes may not show.
+  private boolean tryResolveVisible(RowKey row) {
+    unlist(row);
     try {
-      resolve(columns(table), row);
+      resolveVisible(columns(Objects.requireNonNull(tables.find(row.table()))), row);
+      return true;
     } catch (SqliteException e) {
       if (!ForcedWrite.isRetryable(sql, e)) {
         throw e;
       }
-      reinsert(
-          row); // only the placeholders of an earlier state fit, which other nodes may not show
-      if (!isHidden(row)) {
-        throw e;
-      }
-      resolve(List.of(row));
+      return false;
     }
   }
 
   private void resolveHidden(ReplicatedTable table, RowKey row) {
-    var tableSql = new TableSql(table);
-    Statement visible = KeyBinder.bind(sql.get(tableSql.selectPresence()), row.key());
-    boolean isReplaced = visible.step(); // by a client's insert
-    visible.reset();
-    Map<Integer, SqlValue> written = isReplaced ? null : writtenValues(table, row.key());
+    Map<Integer, SqlValue> written = writtenValues(table, row.key());
     if (written == null) {
-      KeyBinder.bind(sql.get(tableSql.deleteShadowValues()), row.key()).run();
+      KeyBinder.bind(sql.get(new TableSql(table).deleteShadowValues()), row.key()).run();
       return;
     }
     var values = new TreeMap<String, SqlValue>();
@@ -210,7 +297,7 @@ public final class ExpressionFailures implements MergedConstraint {
         WriteTimes.latest(sql, table, row.key(), names));
   }
 
-  private void resolve(Columns columns, RowKey row) {
+  private void resolveVisible(Columns columns, RowKey row) {
     ReplicatedTable table = columns.table();
     Map<Integer, SqlValue> written = writtenValues(table, row.key());
     if (written == null) {

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.conflicts;
 
+import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
@@ -26,10 +27,16 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the [unique key][UniqueKey] values of one table's rows.
@@ -79,8 +86,13 @@ final class UniqueRows {
 
     /// Returns whether this claim wins over another claim to the same values.
     boolean winsOver(Claim other, UniqueKey unique) {
-      int order = compareTo(other);
-      return unique.resolution() == Resolution.LATEST ? order > 0 : order < 0;
+      return winnerFirst(unique).compare(this, other) < 0;
+    }
+
+    static Comparator<Claim> winnerFirst(UniqueKey unique) {
+      return unique.resolution() == Resolution.LATEST
+          ? Comparator.reverseOrder()
+          : Comparator.naturalOrder();
     }
 
     @Override
@@ -93,11 +105,34 @@ final class UniqueRows {
 
   /// Returns a row's claim, or null if the row does not exist or is hidden.
   @Nullable Claim claim(UniqueKey unique, PackedKey key) {
-    if (HiddenRows.isMarked(sql, table, key)) {
-      return null;
+    return HiddenRows.isMarked(sql, table, key) ? null : readClaim(unique, key, false);
+  }
+
+  /// Returns all claims of a row, even if it is hidden, or null if it does not exist.
+  @Nullable Contender contender(PackedKey key) {
+    boolean isHidden = HiddenRows.isMarked(sql, table, key);
+    var all = new ArrayList<Claim>();
+    var claims = new LinkedHashMap<Contender.Entry, Claim>();
+    for (UniqueKey unique : uniques.values()) {
+      Claim claim = readClaim(unique, key, isHidden);
+      if (claim == null) {
+        return null;
+      }
+      all.add(claim);
+      if (!claim.hasNull() && (isHidden ? appliesToHidden(unique, key) : appliesTo(unique, key))) {
+        var values = new ArrayList<SqlValue>();
+        for (int i = 0; i < unique.columns().size(); i++) {
+          Affinity affinity = affinity(unique.columns().get(i));
+          values.add(unique.normalized(i, affinity.stored(sql, claim.values().get(i))));
+        }
+        claims.put(new Contender.Entry(unique, values), claim);
+      }
     }
+    return new Contender(Collections.max(all), claims);
+  }
+
+  private @Nullable Claim readClaim(UniqueKey unique, PackedKey key, boolean isHidden) {
     Statement row = KeyBinder.bind(sql.get(tableSql.selectRowAndClock()), key);
-    List<SqlValue> keyValues = Keys.values(key);
     try {
       if (!row.step()) {
         return null;
@@ -112,10 +147,7 @@ final class UniqueRows {
       ActorId latestWriter = NO_ACTOR;
       for (String name : unique.columns()) {
         int column = table.columns().indexOf(name);
-        values.add(
-            column < 0
-                ? keyValues.get(table.keys().indexOf(name))
-                : effectiveValue(column, SqlValues.read(row, ClockRow.COLUMNS + column)));
+        values.add(valueOf(name, key, row, isHidden));
         if (column >= 0 && cells.isPresent(column)) {
           Timestamp written = WriteTimes.ofVersion(sql, cells.site(column), cells.version(column));
           ActorId writer = sites.actor(cells.site(column));
@@ -134,16 +166,29 @@ final class UniqueRows {
 
   /// Returns the value that counts for uniqueness: one that the column rejects counts as what the
   /// column shows in its place.
-  private SqlValue effectiveValue(int column, SqlValue value) {
+  ///
+  /// @param row the result of [TableSql#selectRowAndClock], whose clock has been read
+  private SqlValue valueOf(String name, PackedKey key, Statement row, boolean isHidden) {
+    int column = table.columns().indexOf(name);
+    if (column < 0 || isHidden && !clock.cells().isPresent(column)) {
+      return table.keys().contains(name)
+          ? Keys.values(key).get(table.keys().indexOf(name))
+          : implicitDefault(name).read(sql, affinity(name));
+    }
     return table
         .storages()
         .get(column)
-        .accepted(
-            sql,
-            value,
-            () ->
-                Objects.requireNonNull(
-                    ImplicitDefault.of(sql, table.name()).get(table.columns().get(column))));
+        .accepted(sql, SqlValues.read(row, ClockRow.COLUMNS + column), () -> implicitDefault(name));
+  }
+
+  private ImplicitDefault implicitDefault(String column) {
+    return Objects.requireNonNull(ImplicitDefault.of(sql, table.name()).get(column));
+  }
+
+  private Affinity affinity(String column) {
+    return table.keys().contains(column)
+        ? table.keyAffinities().get(table.keys().indexOf(column))
+        : table.storages().get(table.columns().indexOf(column)).affinity();
   }
 
   /// Returns the row that currently shows these values under SQLite's comparison rules, or null.
@@ -197,6 +242,58 @@ final class UniqueRows {
     } finally {
       row.reset();
     }
+  }
+
+  /// Evaluates the condition of a partial index on the values of a hidden row. If it fails, the row
+  /// can never be stored, and the key does not apply.
+  private boolean appliesToHidden(UniqueKey unique, PackedKey key) {
+    if (unique.condition() == null) {
+      return true;
+    }
+    var stored = new LinkedHashMap<String, SqlValue>();
+    Statement row = KeyBinder.bind(sql.get(tableSql.selectRowAndClock()), key);
+    try {
+      row.step();
+      clock.read(table, row, 0);
+      Stream.concat(table.keys().stream(), table.presentColumns().stream())
+          .forEach(
+              name -> stored.put(name, affinity(name).stored(sql, valueOf(name, key, row, true))));
+    } finally {
+      row.reset();
+    }
+    // The empty first half gives the values the collations of their columns.
+    String query =
+        "SELECT 1 FROM (SELECT %1$s FROM %2$s WHERE false UNION ALL SELECT %3$s) AS %2$s WHERE %4$s"
+            .formatted(
+                stored.keySet().stream().map(Names::quoted).collect(Collectors.joining(", ")),
+                Names.quoted(table.name()),
+                stored.entrySet().stream()
+                    .map(cell -> parameterWithAffinity(affinity(cell.getKey()), cell.getValue()))
+                    .collect(Collectors.joining(", ")),
+                unique.condition());
+    try (Statement matches = sql.connection().prepare(query)) {
+      int parameter = 0;
+      for (SqlValue value : stored.values()) {
+        SqlValues.bind(matches, ++parameter, value);
+      }
+      return matches.step();
+    } catch (SqliteException e) {
+      if (ForcedWrite.isRetryable(sql, e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /// Returns a parameter that has the affinity, unless a cast to it would change the value.
+  private static String parameterWithAffinity(Affinity affinity, SqlValue value) {
+    boolean isKept =
+        switch (affinity) {
+          case NONE -> false;
+          case TEXT -> value instanceof SqlValue.Text;
+          case NUMERIC, REAL -> value instanceof SqlValue.Int || value instanceof SqlValue.Real;
+        };
+    return isKept ? "CAST(? AS " + affinity + ")" : "?";
   }
 
   /// Returns all but one row of each group with equal values.
@@ -275,14 +372,9 @@ final class UniqueRows {
   boolean restoreValue(UniqueKey unique, Claim claim) {
     int column = table.columns().indexOf(unique.placeholderColumn());
     SqlValue value = originalValue(unique, claim);
-    try {
-      ForcedWrite.run(
-          sql, new RowKey(table.name(), claim.row()), () -> update(column, claim.row(), value));
-    } catch (SqliteException e) {
-      if (ForcedWrite.isRetryable(sql, e)) {
-        return false;
-      }
-      throw e;
+    var row = new RowKey(table.name(), claim.row());
+    if (!tryWrite(() -> ForcedWrite.run(sql, row, () -> update(column, claim.row(), value)))) {
+      return false;
     }
     if (hasPlaceholder(unique, claim.row())) {
       bindAfterKey(mergeSql.deleteShadowValue(), claim.row(), SqlValue.of(column)).run();
@@ -293,18 +385,34 @@ final class UniqueRows {
   /// Replaces a row's value with a placeholder.
   ///
   /// @param attempt see [UniqueKey#placeholder]
-  void setPlaceholder(UniqueKey unique, Claim claim, int attempt) {
+  /// @return false, with nothing written, if an expression fails on it or none is free
+  boolean setPlaceholder(UniqueKey unique, Claim claim, int attempt) {
     int column = table.columns().indexOf(unique.placeholderColumn());
     SqlValue value = originalValue(unique, claim);
+    int[] next = {attempt};
+    Supplier<Statement> update =
+        () -> update(column, claim.row(), unique.placeholder(claim.row(), value, next[0]));
+    var row = new RowKey(table.name(), claim.row());
+    if (!tryWrite(() -> PlaceholderRowWriter.run(sql, row, update, () -> next[0]++))) {
+      return false;
+    }
     Statement put =
         bindAfterKey(mergeSql.putShadowValueIfAbsent(), claim.row(), SqlValue.of(column));
     SqlValues.bind(put, table.keys().size() + 2, value).run();
-    int[] next = {attempt};
-    PlaceholderRowWriter.run(
-        sql,
-        new RowKey(table.name(), claim.row()),
-        () -> update(column, claim.row(), unique.placeholder(claim.row(), value, next[0])),
-        () -> next[0]++);
+    return true;
+  }
+
+  /// Returns false if SQLite rejects or ignores the update of a row.
+  private boolean tryWrite(Runnable update) {
+    try {
+      update.run();
+      return sql.connection().changes() > 0;
+    } catch (SqliteException e) {
+      if (ForcedWrite.isRetryable(sql, e)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /// Returns the row that shows one of a claim's possible placeholders, or null.

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// order. SQLite's index contains the visible values, so a row without a conflict costs nothing.
 /// Each losing row is listed with the row that owns its values, and is reexamined when either row
 /// changes.
+///
+/// Hidden rows take no part here. If an expression fails on a value that a row must show, the
+/// conflict is left [undecided][#isUndecided] for [HiddenContenders].
 public final class Uniqueness implements MergedConstraint {
   /// The maximum number of losing rows that one transaction deletes.
   private static final int DELETIONS_MAX = 1_000;
@@ -111,8 +114,9 @@ public final class Uniqueness implements MergedConstraint {
     var rows =
         new UniqueRows(sql, sites, Objects.requireNonNull(tables.find(table)), List.of(unique));
     for (PackedKey key : rows.duplicates(unique)) {
-      rows.setPlaceholder(unique, Objects.requireNonNull(rows.claim(unique, key)), 0);
-      Conflicts.addProvisional(sql, new RowKey(table, key), unique);
+      if (rows.setPlaceholder(unique, Objects.requireNonNull(rows.claim(unique, key)), 0)) {
+        Conflicts.addProvisional(sql, new RowKey(table, key), unique);
+      }
     }
   }
 
@@ -132,10 +136,16 @@ public final class Uniqueness implements MergedConstraint {
       Claim claim = Objects.requireNonNull(former.claim(oldKey, conflict.row().key()));
       if (newKey == null) {
         conflicts.remove(conflict);
-      } else {
-        current.setPlaceholder(newKey, claim, 0);
       }
-      if (!former.restoreValue(oldKey, claim)) {
+      boolean isMoved =
+          (newKey == null || current.setPlaceholder(newKey, claim, 0))
+              && former.restoreValue(oldKey, claim);
+      boolean isUnconstrained =
+          current.uniques().values().stream()
+              .noneMatch(unique -> unique.columns().contains(oldKey.placeholderColumn()));
+      if (!isMoved && newKey == null && isUnconstrained) {
+        ExpressionFailures.addProvisional(sql, conflict.row()); // it fails on the original value
+      } else if (!isMoved) {
         throw new UniqueKeys.UnsupportedUniqueKeyException(
             "table '"
                 + table
@@ -213,11 +223,11 @@ public final class Uniqueness implements MergedConstraint {
           break;
         }
         Claim displaced = owner == null ? null : later.get(owner);
-        if (displaced != null) {
-          rows.setPlaceholder(unique, displaced, PlaceholderRowWriter.ATTEMPTS_MAX);
-        }
-        if (owner == null || displaced != null) {
-          rows.setPlaceholder(unique, claim, attempt);
+        boolean isFree =
+            owner == null
+                || displaced != null
+                    && rows.setPlaceholder(unique, displaced, PlaceholderRowWriter.ATTEMPTS_MAX);
+        if (isFree && rows.setPlaceholder(unique, claim, attempt)) {
           changed.add(new RowKey(table, claim.row()));
           break;
         }
@@ -243,14 +253,27 @@ public final class Uniqueness implements MergedConstraint {
   public void refreshPlaceholders(String table) {
     if (!conflicts.ofTable(Kind.UNIQUE, table).isEmpty()) {
       UniqueRows rows = Objects.requireNonNull(rows(table));
+      var rejected = new LinkedHashMap<Conflict, Claim>();
       rows.uniques()
           .forEach(
-              (columns, unique) ->
-                  losers(table, rows, columns)
-                      .values()
-                      .forEach(claim -> rows.setPlaceholder(unique, claim, 0)));
+              (columns, unique) -> {
+                for (Claim claim : losers(table, rows, columns).values()) {
+                  if (!rows.setPlaceholder(unique, claim, 0)) {
+                    var row = new RowKey(table, claim.row());
+                    rejected.put(new Conflict(Kind.UNIQUE, row, columns, row), claim);
+                  }
+                }
+              });
       resolve(table);
+      rejected.forEach(this::leaveUndecided);
     }
+  }
+
+  /// Returns whether a row is listed as conflicting with itself, because it or its opponent cannot
+  /// be stored with the value that it must show.
+  boolean isUndecided(RowKey row) {
+    return conflicts.of(Kind.UNIQUE, row).stream()
+        .anyMatch(conflict -> conflict.other().equals(row));
   }
 
   /// Returns whether a row shows a placeholder in any of these columns.
@@ -272,9 +295,13 @@ public final class Uniqueness implements MergedConstraint {
           .forEach(
               (columns, unique) -> {
                 if (rows.hasPlaceholder(unique, row.key())) {
-                  rows.setPlaceholder(
-                      unique, Objects.requireNonNull(rows.claim(unique, row.key())), 0);
-                  resolve(new Conflict(Kind.UNIQUE, row, columns, row));
+                  Claim claim = Objects.requireNonNull(rows.claim(unique, row.key()));
+                  var conflict = new Conflict(Kind.UNIQUE, row, columns, row);
+                  if (rows.setPlaceholder(unique, claim, 0)) {
+                    resolve(conflict);
+                  } else {
+                    leaveUndecided(conflict, claim);
+                  }
                 }
               });
     }
@@ -308,14 +335,19 @@ public final class Uniqueness implements MergedConstraint {
   private void resolve(
       UniqueRows rows, UniqueKey unique, Claim claim, Claim owner, Conflict conflict) {
     RowKey other = new RowKey(conflict.row().table(), owner.row());
-    // this row's real value equals the other's placeholder
-    if (rows.hasPlaceholder(unique, owner.row())) {
-      rows.setPlaceholder(unique, owner, 1);
-      changed.add(other);
-      restoreValue(rows, unique, claim, conflict);
-    } else if (claim.winsOver(owner, unique)) {
-      rows.setPlaceholder(unique, owner, 0);
-      changed.add(other);
+    // This row's real value may equal the other's placeholder.
+    boolean isPlaceholder = rows.hasPlaceholder(unique, owner.row());
+    if (!isPlaceholder && !claim.winsOver(owner, unique)) {
+      put(conflict.row(), conflict.columns(), other, claim);
+      scheduleDeletion(conflict.row(), unique, claim);
+      return;
+    }
+    if (!rows.setPlaceholder(unique, owner, isPlaceholder ? 1 : 0)) {
+      leaveUndecided(conflict, claim);
+      return;
+    }
+    changed.add(other);
+    if (!isPlaceholder) {
       for (Conflict waiting : conflicts.conflictingWith(Kind.UNIQUE, other)) {
         if (waiting.columns().equals(conflict.columns())) {
           conflicts.redirect(waiting, conflict.row());
@@ -323,11 +355,8 @@ public final class Uniqueness implements MergedConstraint {
       }
       put(other, conflict.columns(), conflict.row(), owner);
       scheduleDeletion(other, unique, owner);
-      restoreValue(rows, unique, claim, conflict);
-    } else {
-      put(conflict.row(), conflict.columns(), other, claim);
-      scheduleDeletion(conflict.row(), unique, claim);
     }
+    restoreValue(rows, unique, claim, conflict);
   }
 
   /// Schedules a losing row for deletion if the schema requires it.
@@ -391,9 +420,15 @@ public final class Uniqueness implements MergedConstraint {
   private void restoreValue(UniqueRows rows, UniqueKey unique, Claim claim, Conflict conflict) {
     if (rows.restoreValue(unique, claim)) {
       conflicts.remove(conflict);
+      changed.add(conflict.row());
     } else {
-      put(conflict.row(), conflict.columns(), conflict.row(), claim);
+      leaveUndecided(conflict, claim);
     }
+  }
+
+  private void leaveUndecided(Conflict conflict, Claim claim) {
+    put(conflict.row(), conflict.columns(), conflict.row(), claim);
+    ExpressionFailures.addProvisional(sql, conflict.row());
     changed.add(conflict.row());
   }
 
@@ -403,7 +438,7 @@ public final class Uniqueness implements MergedConstraint {
   }
 
   /// Returns null if the schema does not have the table.
-  private @Nullable UniqueRows rows(String name) {
+  @Nullable UniqueRows rows(String name) {
     ReplicatedTable table = tables.find(name);
     if (table == null) {
       return null;

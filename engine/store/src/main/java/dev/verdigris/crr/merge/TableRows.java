@@ -4,14 +4,15 @@ import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.RowMerge;
 import dev.verdigris.crdt.Stamp;
+import dev.verdigris.crr.conflicts.RowPlacement;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Storage;
+import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// A row costs one clock lookup, at most one row write and at most one clock write. For a row that
 /// appears to be new, the clock is inserted without a lookup unless it exists. A losing change
 /// writes nothing, and the row itself is read only to break a tie by value.
-public final class TableRows implements RowMerge.TieBreak {
+public final class TableRows implements RowMerge.TieBreak, RowPlacement {
   private final Sites sites;
   private final ReplicatedTable table;
   private final KeyCheck keyCheck;
@@ -35,7 +36,7 @@ public final class TableRows implements RowMerge.TieBreak {
   private final Storage[] storages;
   private final RowMerge row = new RowMerge(this);
   private final RowClocks clocks;
-  private final RowWriter writer;
+  private final MergedRowWriter writer;
   private final NewRowRuns runs;
 
   /// Creates an instance for callers that never delete a row referenced by a foreign key.
@@ -51,7 +52,7 @@ public final class TableRows implements RowMerge.TieBreak {
     this.table = table;
     this.keyCheck = new KeyCheck(table);
     this.clocks = new RowClocks(sql, table, row);
-    this.writer = new RowWriter(sql, table, row, deletions);
+    this.writer = new MergedRowWriter(sql, table, row, deletions);
     this.runs = new NewRowRuns(sql, table, writer.hasUserTriggers());
     this.storages = table.storages().toArray(Storage[]::new);
     for (int column = 0; column < table.columns().size(); column++) {
@@ -170,11 +171,19 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
-  /// Inserts a live row again, so that it is [hidden][HiddenRows] exactly if the table cannot store it.
-  public void reinsert(PackedKey rowKey) {
+  @Override
+  public void hide(PackedKey rowKey) {
     writer.select(rowKey);
     if (clocks.read(rowKey) && row.isAlive()) {
-      writer.reinsertRow();
+      writer.removeAndHideRow();
+    }
+  }
+
+  @Override
+  public void reinsert(PackedKey rowKey, List<UniqueKey> lost) {
+    writer.select(rowKey);
+    if (clocks.read(rowKey) && row.isAlive()) {
+      writer.reinsertRow(lost);
     }
   }
 

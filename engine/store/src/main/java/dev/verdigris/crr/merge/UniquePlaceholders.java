@@ -63,13 +63,18 @@ final class UniquePlaceholders {
     }
   }
 
-  /// Replaces all unique values of the row with placeholders.
+  List<UniqueKey> allKeys() {
+    return uniques;
+  }
+
+  /// Replaces the values of some unique keys of the row with placeholders.
   ///
   /// @param columns receives the columns that get placeholders
   /// @param values the values, by column
-  void substitute(PackedKey row, BitSet columns, IntFunction<SqlValue> values) {
+  void substitute(
+      PackedKey row, List<UniqueKey> keys, BitSet columns, IntFunction<SqlValue> values) {
     key = row;
-    for (UniqueKey unique : uniques) {
+    for (UniqueKey unique : keys) {
       int column = table.columns().indexOf(unique.placeholderColumn());
       SqlValue value = values.apply(column);
       if (!value.equals(SqlValue.NULL)) {

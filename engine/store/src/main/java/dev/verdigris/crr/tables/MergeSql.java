@@ -70,7 +70,7 @@ public final class MergeSql {
   /// Inserts a row with the given columns.
   ///
   /// @param implicitDefaults the values of the remaining columns
-  /// @param orFail see [dev.verdigris.crr.merge.RowWriter]
+  /// @param orFail see [dev.verdigris.crr.merge.MergedRowWriter]
   public String insertRow(
       BitSet columns, Map<String, ImplicitDefault> implicitDefaults, boolean orFail) {
     // For a normalized key column, the original key text replaces the normalized value.
@@ -97,7 +97,7 @@ public final class MergeSql {
 
   /// Updates the given columns of a row.
   ///
-  /// @param orFail see [dev.verdigris.crr.merge.RowWriter]
+  /// @param orFail see [dev.verdigris.crr.merge.MergedRowWriter]
   public String updateRow(BitSet columns, boolean orFail) {
     var next = new int[] {table.keys().size()};
     return (orFail ? "UPDATE OR FAIL " : "UPDATE ")

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 ///
 /// @param checks the `CHECK` constraints
 /// @param inputs the columns that generated columns and index expressions read and that may show a
-///     placeholder, sorted. They belong to no primary, unique or foreign key
+///     placeholder, sorted. They belong to no primary, unique or foreign key, and do not
+///     select the rows of a partial unique index
 /// @param canFail whether there is a generated column or an index expression
 public record RowExpressions(List<Check> checks, List<String> inputs, boolean canFail) {
   public RowExpressions {
@@ -69,6 +70,7 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
             .forEach(term -> inputs.addAll(columnsIn(create, term)));
         if (index.unique()) {
           index.columns().forEach(term -> unique.addAll(columnsIn(create, term.expression())));
+          Stream.ofNullable(index.where()).forEach(term -> unique.addAll(columnsIn(create, term)));
         }
       }
     }

@@ -72,6 +72,24 @@ public record UniqueKey(
     };
   }
 
+  /// Returns the same value for all values that the index treats as equal.
+  ///
+  /// @param position the index of one of the [#columns]
+  /// @param stored a value as that column stores it
+  public SqlValue normalized(int position, SqlValue stored) {
+    String collation = collations.get(position);
+    boolean isFolded = collation.equals(LOWER) || collation.equals(UPPER);
+    KeyNormalization text =
+        isFolded ? KeyNormalization.NOCASE : KeyNormalization.forCollation(collation);
+    return switch (stored) {
+      case SqlValue.Text(var utf8) -> new SqlValue.Text(text.normalize(utf8));
+      case SqlValue.Blob(var bytes) -> isFolded ? new SqlValue.Text(text.normalize(bytes)) : stored;
+      case SqlValue.Real(var real) ->
+          Affinity.NUMERIC.alters(stored) ? SqlValue.of((long) real) : stored;
+      case SqlValue.Int _, SqlValue.Null _ -> stored;
+    };
+  }
+
   /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value that
   /// is valid for the column's type. Text lets users recognize the original.
   ///

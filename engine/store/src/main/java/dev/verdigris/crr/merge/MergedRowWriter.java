@@ -18,6 +18,7 @@ import dev.verdigris.crr.tables.RowExpressions;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// FAIL` also overrides table conflict clauses that would silently skip a row or end the
 /// transaction. It would override the conflict clauses in user triggers too, so with those it is
 /// used only if a `UNIQUE` constraint would otherwise delete other rows.
-final class RowWriter {
+final class MergedRowWriter {
   /// The maximum number of column sets whose SQL is cached.
   private static final int COLUMN_SETS_MAX = 256;
 
@@ -69,6 +70,9 @@ final class RowWriter {
   private final BitSet written = new BitSet();
   private PackedKey key = PackedKey.pack(List.of());
 
+  /// The unique keys that the current row is known to have lost.
+  private List<UniqueKey> lost = List.of();
+
   /// Null until a write has failed.
   private @Nullable RowExpressions expressions;
 
@@ -79,7 +83,8 @@ final class RowWriter {
   private final Map<Integer, SqlValue> writtenInputs = new HashMap<>();
 
   /// @param deletions performs deletions, or null if no foreign key references the table
-  RowWriter(EngineSql sql, ReplicatedTable table, RowMerge row, @Nullable Deletions deletions) {
+  MergedRowWriter(
+      EngineSql sql, ReplicatedTable table, RowMerge row, @Nullable Deletions deletions) {
     this.deletions = deletions;
     this.sql = sql;
     this.table = table;
@@ -184,7 +189,7 @@ final class RowWriter {
         if (written.isEmpty() || updateRow()) {
           saveShadowValues(false);
         } else {
-          reinsertRow();
+          reinsertRow(List.of());
         }
       }
       case REPLACE -> {
@@ -208,7 +213,25 @@ final class RowWriter {
   }
 
   /// Removes the row and inserts it with all its written values, which hides or reveals it.
-  void reinsertRow() {
+  ///
+  /// @param lostKeys the unique keys for which the row must show a placeholder
+  void reinsertRow(List<UniqueKey> lostKeys) {
+    removeLiveRow();
+    lost = lostKeys;
+    try {
+      insertRow();
+    } finally {
+      lost = List.of();
+    }
+  }
+
+  void removeAndHideRow() {
+    removeLiveRow();
+    hideRow();
+  }
+
+  /// Removes the row and its shadow values, and makes all its written values the merge's result.
+  private void removeLiveRow() {
     var values = new TreeMap<Integer, SqlValue>();
     for (int column = 0; column < row.columns(); column++) {
       if (row.columnVersion(column) != 0) {
@@ -221,7 +244,6 @@ final class RowWriter {
     withKey(tableSql.deleteShadowValues()).run();
     row.begin(table.columns().size());
     values.forEach((column, value) -> row.merge(0, 0, column, value, 1, 1));
-    insertRow();
   }
 
   void insertRow() {
@@ -334,7 +356,7 @@ final class RowWriter {
     } catch (SqliteException e) {
       failure = e;
     }
-    if (!isExpressionFailure(failure)) {
+    if (!isUnstorable(failure)) {
       throw failure;
     }
     List<Integer> inputs = expressions().inputs().stream().map(table.columns()::indexOf).toList();
@@ -343,8 +365,7 @@ final class RowWriter {
       runWithInputPlaceholders(inputs, statement, isNew);
       return true;
     } catch (SqliteException e) {
-      // Which row has a unique placeholder is not decided yet, so that must not hide a row.
-      if (!isExpressionFailure(e) || placeholders.areInUse() || table.presentColumns().isEmpty()) {
+      if (!isUnstorable(e) || table.presentColumns().isEmpty()) {
         throw e;
       }
       requirePrepared(table.presentColumns().stream().map(table.columns()::indexOf), e, true);
@@ -352,10 +373,11 @@ final class RowWriter {
     }
   }
 
-  private boolean isExpressionFailure(SqliteException failure) {
+  /// Returns whether an expression has failed, or all placeholders of a unique key are taken.
+  private boolean isUnstorable(SqliteException failure) {
     return ForcedWrite.isRetryable(sql, failure)
         && failure.extendedCode() != ResultCode.CONSTRAINT_PRIMARYKEY
-        && expressions().canFail();
+        && (expressions().canFail() || failure.isUniqueViolation() && placeholders.areInUse());
   }
 
   private RowExpressions expressions() {
@@ -412,11 +434,12 @@ final class RowWriter {
   private void runWithUniqueValues(Supplier<String> statement, boolean isNew) {
     placeholders.begin();
     writtenInputs.clear();
-    if (placeholders.tryRun(rowKey(), () -> withValues(statement.get()))) {
+    if (lost.isEmpty() && placeholders.tryRun(rowKey(), () -> withValues(statement.get()))) {
       return;
     }
     placeholders.substitute(
         key,
+        lost.isEmpty() ? placeholders.allKeys() : lost,
         written,
         column -> {
           SqlValue value = row.written(column);

@@ -1,0 +1,85 @@
+package dev.verdigris.crr.conflicts;
+
+import dev.verdigris.crr.conflicts.Contender.Entry;
+import dev.verdigris.crr.conflicts.UniqueRows.Claim;
+import dev.verdigris.crr.tables.UniqueKey;
+import dev.verdigris.model.PackedKey;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+
+/// Decides which rows are hidden when rows compete for unique values and an expression may fail on
+/// a placeholder.
+///
+/// All rows start as visible, and each value goes to its best claim. The [first][Contender] row
+/// that cannot be stored with the resulting placeholders is hidden, and its values go to the next
+/// claims. This repeats until all remaining rows can be stored. It terminates because a hidden row
+/// never returns, and it reads nothing but the rows' cells, so all nodes decide alike.
+final class Visibility {
+  /// The claims of the rows that are not hidden, the winner first.
+  private final Map<Entry, TreeSet<Claim>> claims = new HashMap<>();
+
+  private final Map<PackedKey, Contender> rows = new HashMap<>();
+
+  private Visibility(Collection<Contender> contenders) {
+    for (Contender row : contenders) {
+      rows.put(row.key(), row);
+      row.claims().forEach((entry, claim) -> claimsTo(entry).add(claim));
+    }
+  }
+
+  /// Returns the visible rows, each with the unique keys that it has lost.
+  ///
+  /// @param contenders rows that share no value with any other row
+  /// @param canStore whether the table can store a row with placeholders for these keys
+  static Map<PackedKey, List<UniqueKey>> decide(
+      Collection<Contender> contenders, BiPredicate<PackedKey, List<UniqueKey>> canStore) {
+    var contest = new Visibility(contenders);
+    var visible = new HashMap<PackedKey, List<UniqueKey>>();
+    var untested = new TreeSet<>(contenders);
+    while (!untested.isEmpty()) {
+      Contender row = untested.removeFirst();
+      List<UniqueKey> lost = contest.lostBy(row);
+      if (canStore.test(row.key(), lost)) {
+        visible.put(row.key(), lost);
+      } else {
+        visible.remove(row.key());
+        contest.withdraw(row, untested);
+      }
+    }
+    return visible;
+  }
+
+  private List<UniqueKey> lostBy(Contender row) {
+    return row.claims().keySet().stream()
+        .filter(entry -> !isWinner(row, entry))
+        .map(Entry::unique)
+        .toList();
+  }
+
+  /// @param newWinners receives the rows that win a value instead
+  private void withdraw(Contender row, Collection<Contender> newWinners) {
+    row.claims()
+        .forEach(
+            (entry, claim) -> {
+              boolean wasWinner = isWinner(row, entry);
+              TreeSet<Claim> remaining = claimsTo(entry);
+              remaining.remove(claim);
+              if (wasWinner && !remaining.isEmpty()) {
+                newWinners.add(Objects.requireNonNull(rows.get(remaining.first().row())));
+              }
+            });
+  }
+
+  private boolean isWinner(Contender row, Entry entry) {
+    return claimsTo(entry).first().row().equals(row.key());
+  }
+
+  private TreeSet<Claim> claimsTo(Entry entry) {
+    return claims.computeIfAbsent(entry, _ -> new TreeSet<>(Claim.winnerFirst(entry.unique())));
+  }
+}
