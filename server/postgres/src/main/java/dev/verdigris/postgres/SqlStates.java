@@ -98,6 +98,8 @@ final class SqlStates {
           "cannot modify $1 because it is a view; write to its table instead",
           Pattern.compile("cannot drop PRIMARY KEY column: (.*)"),
           "cannot drop PRIMARY KEY column: $1; copy the rows to a table with another key",
+          Pattern.compile("Cannot add a REFERENCES column with non-NULL default value"),
+          "$0; add the column first, and then the foreign key",
           Pattern.compile("cannot drop UNIQUE column: (.*)"),
           "cannot drop UNIQUE column: $1; drop its constraint first",
           Pattern.compile("error in (?:index|table) .* after drop column: .*"),

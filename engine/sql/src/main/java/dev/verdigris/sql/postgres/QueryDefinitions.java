@@ -56,6 +56,7 @@ final class QueryDefinitions {
       Command.CreateView written, boolean postgresOnly, TranslationContext context) {
     Run rows = PostgresSql.run(written.select(), postgresOnly, context);
     requireNoTimeConstants(rows);
+    List<Name> names = names(rows.outputs());
     var view =
         new Command.CreateView(
             written.temporary(),
@@ -63,7 +64,7 @@ final class QueryDefinitions {
             written.schema(),
             written.name(),
             written.columns(),
-            ViewStars.expand(written.select(), context),
+            ViewStars.expand(written.select(), names, context),
             written.span());
     Select translated =
         ((Command.CreateView) Sql.parse(PostgresSql.run(view, true, context).sql())).select();
@@ -74,7 +75,7 @@ final class QueryDefinitions {
         isShared
             ? ""
             : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
-    List<Name> columns = view.columns().isEmpty() ? names(rows.outputs()) : view.columns();
+    List<Name> columns = view.columns().isEmpty() ? names : view.columns();
     var head =
         new Command.CreateView(
             view.temporary(),

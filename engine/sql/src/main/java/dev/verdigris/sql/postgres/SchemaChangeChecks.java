@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// applies new definitions to existing rows as PostgreSQL does.
 final class SchemaChangeChecks {
   private static final Pattern NOT_VALID = Pattern.compile("(?i)\\bNOT\\s++VALID$");
+  private static final Pattern MATCH_FULL = Pattern.compile("(?i)\\bMATCH\\s++FULL\\b");
   private static final Pattern SEQUENCE = Pattern.compile("(?i)\\bnextval[\\s(]++'([^']++)'");
 
   private final TranslationContext context;
@@ -170,6 +171,12 @@ final class SchemaChangeChecks {
         node -> {
           if (node instanceof Constraint.Default value && GeneratedDefault.is(value)) {
             requireNoIncrement(value);
+          } else if (node instanceof Constraint.ForeignKey key
+              && key.columns().size() > 1
+              && MATCH_FULL.matcher(key.span().text()).find()) {
+            throw new UnsupportedSqlException(
+                "MATCH FULL is not supported; add a CHECK constraint that the columns are all NULL"
+                    + " or all set");
           }
           return true;
         });

@@ -72,6 +72,9 @@ final class TypedComparisons {
           new Expression.Binary(
               operand(left, type, isOrdering), operator, operand(right, type, isOrdering)));
     }
+    if (operator.precedence == BinaryOperator.LESS.precedence && !isOrderedByValue(type)) {
+      throw incomparable(type);
+    }
     Expression one = exactOperand(left, type);
     Expression other = exactOperand(right, type);
     Expression nativeOne = nativeNumber(one);
@@ -377,6 +380,7 @@ final class TypedComparisons {
   /// Returns whether the server's functions, which see enums and addresses as text, can order a type.
   static boolean isOrderedByValue(SqlType type) {
     return switch (type.kind()) {
+      case ARRAY -> isOrderedByValue(type.requireElement());
       case ENUM, TIMETZ, INET, CIDR, JSON -> false;
       default -> true;
     };
@@ -407,15 +411,19 @@ final class TypedComparisons {
     }
     SqlType element = type.requireElement();
     if (!isOrderedByValue(element) || element.is(Kind.JSONB)) {
-      throw new UnsupportedSqlException(
-          "comparing values of type "
-              + type.sqlName()
-              + " is not supported here; cast them to text");
+      throw incomparable(type);
     }
     SqlType array =
         (element.isInteger() ? SqlType.INT8 : element.isFloat() ? SqlType.FLOAT8 : element.base())
             .array();
     return CallSpec.COLLATED_TYPES.contains(array) ? array : SqlType.TEXT.array();
+  }
+
+  private static UnsupportedSqlException incomparable(SqlType array) {
+    return new UnsupportedSqlException(
+        "comparing values of type "
+            + array.sqlName()
+            + " is not supported here; cast them to text");
   }
 
   /// Returns the key by which `GROUP BY` and `PARTITION BY` compare a value.

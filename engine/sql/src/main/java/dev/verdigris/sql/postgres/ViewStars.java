@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Expands `*` in the query of a new view. PostgreSQL does so once, whereas SQLite would also return
@@ -17,7 +18,10 @@ final class ViewStars {
   private ViewStars() {}
 
   /// Returns the query with the columns listed in its text, or the same query if it has no `*`.
-  static Select expand(Select query, TranslationContext context) {
+  ///
+  /// @param names the names of its result columns; empty if they are unknown or ambiguous
+  static Select expand(Select query, List<Name> names, TranslationContext context) {
+    boolean hasOtherStar = false;
     var cores = new ArrayList<>(List.of(query.core()));
     query.arms().forEach(arm -> cores.add(arm.core()));
     String written = query.span().text();
@@ -25,9 +29,12 @@ final class ViewStars {
     for (Select.Core core : cores.reversed()) {
       if (core instanceof Select.Plain plain) {
         for (ResultColumn column : plain.columns().reversed()) {
-          boolean isStar =
-              !(column instanceof ResultColumn.Single) && column.span().text().endsWith("*");
-          String list = isStar ? columns(column, plain, query, context) : null;
+          boolean isStar = !(column instanceof ResultColumn.Single);
+          String list =
+              isStar && column.span().text().endsWith("*")
+                  ? columns(column, plain, query, context)
+                  : null;
+          hasOtherStar |= isStar && list == null;
           if (list != null) {
             int start = column.span().start() - query.span().start();
             text.replace(start, start + column.span().text().length(), ' ' + list + ' ');
@@ -35,10 +42,15 @@ final class ViewStars {
         }
       }
     }
-    if (written.contentEquals(text)) {
+    String expanded =
+        hasOtherStar && !names.isEmpty() // such as a query in parentheses
+            ? "SELECT %s FROM (%s) q"
+                .formatted(names.stream().map(Name::sql).collect(Collectors.joining(", ")), written)
+            : text.toString();
+    if (expanded.equals(written)) {
       return query;
     }
-    var script = new PostgresScript(text.toString());
+    var script = new PostgresScript(expanded);
     script.usePostgresPrecedence(true);
     return (Select) script.command();
   }

@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.sqlite.Arguments;
+import dev.verdigris.sqlite.ValueType;
 import java.util.List;
 
 /// Registers the functions that return object definitions, such as `pg_get_indexdef`.
@@ -29,7 +30,7 @@ final class DefinitionFunctions {
           result.setText(
               functions.text(DEFINITION, arguments.longAt(0), column, style(path, arguments, 2)));
         });
-    for (String name : List.of("pg_get_constraintdef", "pg_get_viewdef", "pg_get_triggerdef")) {
+    for (String name : List.of("pg_get_constraintdef", "pg_get_triggerdef")) {
       functions.add(
           name,
           1,
@@ -38,6 +39,17 @@ final class DefinitionFunctions {
               result.setText(
                   functions.text(DEFINITION, arguments.longAt(0), 0, style(path, arguments, 1))));
     }
+    functions.add(
+        "pg_get_viewdef",
+        1,
+        2,
+        (arguments, result) -> {
+          Long view =
+              arguments.type(0) == ValueType.TEXT
+                  ? functions.number("SELECT regclassin(?1)", arguments.textAt(0))
+                  : Long.valueOf(arguments.longAt(0));
+          result.setText(functions.text(DEFINITION, view, 0, style(path, arguments, 1)));
+        });
     functions.add(
         "pg_get_expr",
         2,
