@@ -3,14 +3,17 @@ package dev.verdigris.postgres;
 import dev.verdigris.postgres.copy.CopyColumn;
 import dev.verdigris.postgres.copy.CopyOptions;
 import dev.verdigris.postgres.functions.Assignments;
+import dev.verdigris.postgres.functions.InputFormats;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
+import dev.verdigris.postgres.types.ValueReader;
 import dev.verdigris.sql.postgres.ColumnTypes;
 import dev.verdigris.sql.postgres.Dialect;
 import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sql.postgres.SqlType;
 import dev.verdigris.sql.postgres.SqlType.Kind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -59,10 +62,27 @@ final class CopyConversions {
       SqlType type = ColumnTypes.of(column.type(), schema);
       if (!PARSED.contains(type.kind())) {
         SqlType from = isBinary ? ColumnTypes.of(column.type(), null).base() : SqlType.TEXT;
-        conversions.put(i, Assignments.of(from, type, variables.timeZone()));
-        columns.set(i, isBinary ? copied.get(i) : new CopyColumn(name, PgType.TEXT));
+        UnaryOperator<Value> assignment = Assignments.of(from, type, variables.timeZone());
+        PgType sent = copied.get(i).type();
+        if (isBinary && sent.elementType() != null) {
+          conversions.put(i, value -> assignment.apply(array(value, sent)));
+          columns.set(i, new CopyColumn(name, PgType.BYTEA));
+        } else {
+          conversions.put(i, assignment);
+          columns.set(i, isBinary ? copied.get(i) : new CopyColumn(name, PgType.TEXT));
+        }
       }
     }
+  }
+
+  /// Reads a binary array, whose bounds the stored form would lose.
+  private static Value array(Value sent, PgType type) {
+    if (!(sent instanceof Value.Blob(byte[] bytes))) {
+      return sent;
+    }
+    Value array = ValueReader.read(type, bytes, 0, bytes.length, true);
+    InputFormats.requireDefaultBounds(ByteBuffer.wrap(bytes));
+    return array;
   }
 
   /// Returns the types as which the data must be read.

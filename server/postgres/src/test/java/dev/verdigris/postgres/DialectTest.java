@@ -169,12 +169,31 @@ class DialectTest {
   @CsvSource({"1, 7", "0, 0A000"})
   void binaryArrayMustStartAtOne(int lowerBound, String expected) {
     var bind = new WireClient.Body().text("").text("").int16(1).int16(1).int16(1);
+    client.parse("", "SELECT ($1::int[])[1]").add('B', withArrayOfSeven(bind, lowerBound).int16(0));
+    assertThat(summary(client.execute(0).syncAndRead())).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, {7}", "0, 0A000"})
+  void copiedBinaryArrayMustStartAtOne(int lowerBound, String expected) {
+    result("CREATE TABLE c (a int[] PRIMARY KEY)");
+    var data =
+        new WireClient.Body().plain("PGCOPY").int32(0x0aff0d0a).text("").int32(0).int32(0).int16(1);
+    client.add('Q', new WireClient.Body().text("COPY c FROM STDIN BINARY; SELECT a FROM c")).send();
+    assertThat(client.next()).isEqualTo("G");
+    client
+        .add('d', withArrayOfSeven(data, lowerBound).int16(-1))
+        .add('c', new WireClient.Body())
+        .send();
+    assertThat(summary(client.untilReady())).isEqualTo(expected);
+  }
+
+  private static WireClient.Body withArrayOfSeven(WireClient.Body body, int lowerBound) {
     int int4 = 23;
     for (int field : new int[] {28, 1, 0, int4, 1, lowerBound, Integer.BYTES, 7}) {
-      bind.int32(field); // the value's length, the header, one dimension and one element
+      body.int32(field); // the value's length, the header, one dimension and one element
     }
-    client.parse("", "SELECT ($1::int[])[1]").add('B', bind.int16(0));
-    assertThat(summary(client.execute(0).syncAndRead())).isEqualTo(expected);
+    return body;
   }
 
   @Test

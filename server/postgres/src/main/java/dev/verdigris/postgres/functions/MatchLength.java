@@ -43,7 +43,8 @@ enum MatchLength {
     }
   }
 
-  /// Returns [#FIRST] unless the pattern has alternatives, or greedy as well as lazy quantifiers.
+  /// Returns [#FIRST] unless the pattern has alternatives, a quantified group, or greedy as well as
+  /// lazy quantifiers.
   static MatchLength of(String pattern) {
     var enclosing = new ArrayDeque<Group>();
     var group = new Group(false);
@@ -66,6 +67,7 @@ enum MatchLength {
       } else if (!text.startsWith("{") || token.group("range") != null) {
         group.last = token.group("lazy") == null ? LONGEST : SHORTEST;
         quantifiers.add(group.last);
+        hasAlternatives |= token.start() > 0 && pattern.charAt(token.start() - 1) == ')';
       }
     }
     return hasAlternatives || quantifiers.size() > 1 ? group.preference() : FIRST;
