@@ -6,7 +6,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n</pattern>
     </encoder>
   </appender>
-  <root level="WARN">
+  <root level="${verdigris.bench.log:-WARN}">
     <appender-ref ref="stderr"/>
   </root>
 </configuration>

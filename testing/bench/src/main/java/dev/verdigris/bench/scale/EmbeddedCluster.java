@@ -1,0 +1,279 @@
+package dev.verdigris.bench.scale;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.net.TransportStats;
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.NodeSupervisor;
+import dev.verdigris.node.settings.GossipSettings;
+import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.node.settings.SchemaSettings;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.transport.QueueSizes;
+import dev.verdigris.node.transport.Transports;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.statemachine.ProtocolConfig;
+import dev.verdigris.statemachine.ProtocolStats;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ReaperConfig;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// Real nodes in this process, with default settings, database files, and QUIC through a [Relay].
+final class EmbeddedCluster implements Cluster, AutoCloseable {
+  /// The table and the value size of the simulator's transactions.
+  private static final String SCHEMA =
+      "CREATE TABLE service (id INTEGER NOT NULL PRIMARY KEY, note TEXT);";
+
+  private static final String INSERT = "INSERT INTO service VALUES (%d, hex(randomblob(32)))";
+
+  private static final int BOOTSTRAP_NODES = 3;
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
+
+  /// Another socket can take a free port before the node binds it, so a start is retried.
+  private static final int START_ATTEMPTS = 3;
+
+  private final long originNanos = System.nanoTime();
+  private final Path directory;
+  private final Path schema;
+  private final Relay relay;
+  private final Map<Integer, Integer> nodeByPort = new HashMap<>();
+  private final Map<Integer, NodeSupervisor> running = new TreeMap<>();
+  private final DownLog downs = new DownLog();
+  private final ExecutorService background = Executors.newCachedThreadPool();
+  private final List<Future<?>> tasks = new ArrayList<>();
+  private long rows;
+
+  EmbeddedCluster(int nodes, Duration delay, Path directory) throws IOException {
+    this.directory = directory;
+    schema = Files.writeString(directory.resolve("schema.sql"), SCHEMA);
+    relay = new Relay(nodes, delay);
+    for (int node = 0; node < nodes; node++) {
+      nodeByPort.put(relay.address(node).getPort(), node);
+    }
+  }
+
+  /// Returns the protocol configuration that these nodes derive from their settings.
+  static ProtocolConfig protocolConfig() {
+    return Transports.adaptProtocolConfig(
+        QueueSizes.OF_PROCESS.scale(ProtocolConfig.DEFAULT),
+        GossipSettings.of(Relay.ANY_PORT, List.of(), null));
+  }
+
+  @Override
+  public void start(int node) throws IOException, InterruptedException {
+    for (int attempt = 1; !running.containsKey(node); attempt++) {
+      Relay.Ports ports = freePorts();
+      relay.connect(node, ports);
+      try {
+        running.put(
+            node, NodeSupervisor.start(settings(node, ports), (actor, _) -> observe(node, actor)));
+      } catch (NodeException failure) {
+        if (attempt == START_ATTEMPTS) {
+          throw new IOException("node " + node + " cannot start: " + failure.getMessage(), failure);
+        }
+      }
+    }
+  }
+
+  private static Relay.Ports freePorts() throws IOException {
+    try (var listen = new DatagramSocket(Relay.ANY_PORT);
+        var source = new DatagramSocket(Relay.ANY_PORT)) {
+      return new Relay.Ports(
+          (InetSocketAddress) listen.getLocalSocketAddress(),
+          (InetSocketAddress) source.getLocalSocketAddress());
+    }
+  }
+
+  private NodeSettings settings(int node, Relay.Ports ports) throws IOException {
+    var bootstrap = new ArrayList<String>();
+    for (int peer = 0; peer < BOOTSTRAP_NODES; peer++) {
+      if (peer != node) {
+        InetSocketAddress address = relay.address(peer);
+        bootstrap.add(address.getAddress().getHostAddress() + ":" + address.getPort());
+      }
+    }
+    GossipSettings defaults = GossipSettings.of(ports.listen(), bootstrap, null);
+    return new NodeSettings(
+        StorageSettings.of(directory.resolve("node-" + node).resolve("state.db")),
+        SchemaSettings.of(List.of(schema)),
+        new GossipSettings(
+            new GossipSettings.Endpoints(ports.listen(), relay.address(node), ports.source()),
+            bootstrap,
+            null,
+            null,
+            defaults.broadcast(),
+            defaults.link(),
+            defaults.catchUpTimeout()),
+        ReaperConfig.OFF);
+  }
+
+  private void observe(int node, NodeContext actor) {
+    actor.addMembershipListener(
+        event -> {
+          if (event instanceof Event.MemberDown(var member, _)) {
+            downs.add(node, Objects.requireNonNull(nodeByPort.get(member.address().port())), now());
+          }
+        });
+  }
+
+  /// Disconnects the node before closing it, so that peers cannot tell this from a power failure.
+  @Override
+  public void crash(int node) {
+    relay.disconnect(node);
+    tasks.add(background.submit(Objects.requireNonNull(running.remove(node))::close));
+  }
+
+  @Override
+  public void write(int node) {
+    NodeContext actor = actor(node);
+    String sql = INSERT.formatted(++rows);
+    tasks.add(
+        background.submit(
+            () ->
+                actor
+                    .store()
+                    .transact(
+                        Deadline.after(WRITE_TIMEOUT),
+                        session -> {
+                          try (Statement statement = session.prepare(sql)) {
+                            statement.run();
+                          }
+                          return true;
+                        })));
+  }
+
+  @Override
+  public void partition(Set<Integer> group) {
+    relay.separate(group);
+  }
+
+  @Override
+  public void heal() {
+    relay.separate(Set.of());
+  }
+
+  @Override
+  public Duration now() {
+    return Duration.ofNanos(System.nanoTime() - originNanos);
+  }
+
+  @Override
+  public void runUntil(Duration time) throws InterruptedException {
+    Thread.sleep(time.minus(now()));
+    for (Future<?> task : tasks) {
+      if (task.state() == Future.State.FAILED) {
+        throw new IllegalStateException("a write or a shutdown failed", task.exceptionNow());
+      }
+    }
+    tasks.removeIf(task -> task.state() == Future.State.SUCCESS);
+  }
+
+  @Override
+  public ProtocolStats stats(int node) throws InterruptedException {
+    return actor(node).protocolStats();
+  }
+
+  @Override
+  public SortedMap<ActorId, ActorVersions> versionVector(int node) {
+    return actor(node).store().versionVector();
+  }
+
+  @Override
+  public Sent sent() {
+    List<TransportStats> stats = transportStats();
+    return new Sent(
+        stats.stream().mapToLong(each -> each.datagramsSent() + each.datagramsDropped()).sum(),
+        stats.stream().mapToLong(each -> each.uniSentBytes() + each.uniDroppedBytes()).sum(),
+        relay.bytes());
+  }
+
+  @Override
+  public DownLog downs() {
+    return downs;
+  }
+
+  @Override
+  public Object digest(int node) {
+    var content = actor(node).store().digest();
+    if (content.rowCount() != rows) {
+      throw new IllegalStateException(
+          "node %d has %d rows, but %d were written".formatted(node, content.rowCount(), rows));
+    }
+    return content;
+  }
+
+  @Override
+  public Meter startMeter() throws InterruptedException {
+    Duration start = now();
+    ProcessUsage before = ProcessUsage.current();
+    long packetsBefore = relay.packets();
+    Map<Integer, Long> pausesBefore = pauses();
+    return (phase, results) -> {
+      double seconds = now().minus(start).toNanos() / 1e9;
+      ProcessUsage after = ProcessUsage.current();
+      double nodes = running.size();
+      results.add(phase, "CPU of all nodes and the relay, cores", (after.cpuSeconds() - before.cpuSeconds()) / seconds);
+      results.add(
+          phase,
+          "protocol timers over 200 ms late",
+          pauses().entrySet().stream()
+              .mapToLong(each -> each.getValue() - pausesBefore.getOrDefault(each.getKey(), 0L))
+              .sum());
+      if (phase == Phase.IDLE || phase == Phase.WRITES) {
+        results.add(
+            phase, "UDP packets per node and s", (relay.packets() - packetsBefore) / nodes / seconds);
+      }
+      if (phase == Phase.WRITES) {
+        results.add(
+            phase,
+            "outbound connections per node",
+            transportStats().stream().mapToLong(TransportStats::openOutgoing).sum() / nodes);
+        results.add(phase, "platform threads per node", after.threads() / nodes);
+        results.add(phase, "file descriptors per node", after.descriptors() / nodes);
+        results.add(phase, "resident memory per node, MiB", after.residentMib() / nodes);
+      }
+    };
+  }
+
+  private Map<Integer, Long> pauses() throws InterruptedException {
+    var pauses = new HashMap<Integer, Long>();
+    for (int node : running.keySet()) {
+      pauses.put(node, stats(node).swim().pauses());
+    }
+    return pauses;
+  }
+
+  private List<TransportStats> transportStats() {
+    return running.values().stream().map(node -> node.current().transportStats()).toList();
+  }
+
+  private NodeContext actor(int node) {
+    return Objects.requireNonNull(running.get(node), "the node is not running").current();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (relay;
+        background) {
+      List.copyOf(running.keySet()).forEach(this::crash);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package dev.verdigris.bench.scale;
+
+/// The phases of an [Experiment], in order.
+enum Phase {
+  JOIN("join"),
+  IDLE("idle"),
+  WRITES("writes"),
+  CRASHES("crashes"),
+  SHORT_PARTITION("short partition"),
+  LONG_PARTITION("long partition");
+
+  private final String title;
+
+  Phase(String title) {
+    this.title = title;
+  }
+
+  @Override
+  public String toString() {
+    return title;
+  }
+}

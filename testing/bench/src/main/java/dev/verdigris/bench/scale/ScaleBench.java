@@ -1,0 +1,45 @@
+package dev.verdigris.bench.scale;
+
+import dev.verdigris.bench.engine.Machine;
+import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.postgres.TempDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.function.Consumer;
+
+/// Runs one experiment on embedded nodes, and then on the simulator with several seeds.
+public final class ScaleBench {
+  private ScaleBench() {}
+
+  /// Runs the benchmark.
+  ///
+  /// @param progress receives progress messages
+  /// @throws IllegalStateException if a cluster does not converge
+  public static ScaleReport run(ScaleSettings settings, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Instant start = Instant.now();
+    Machine machine = Machine.current();
+    var real = new Results(progress);
+    progress.accept("starting " + settings.nodes() + " nodes");
+    try (var temporary = TempDirectory.create();
+        var nodes = new EmbeddedCluster(settings.nodes(), settings.delay(), temporary.directory())) {
+      new Experiment(settings, nodes, real).run();
+    }
+    var simulated = new ArrayList<Results>();
+    for (int seed = 1; seed <= settings.seeds(); seed++) {
+      progress.accept("simulating seed " + seed);
+      simulated.add(simulate(settings, seed));
+    }
+    var header = new ReportHeader("scale", machine, start, Duration.between(start, Instant.now()));
+    return new ScaleReport(header, settings, real, simulated);
+  }
+
+  static Results simulate(ScaleSettings settings, long seed)
+      throws IOException, InterruptedException {
+    var results = new Results(_ -> {});
+    new Experiment(settings, new SimulatedCluster(settings, seed), results).run();
+    return results;
+  }
+}
