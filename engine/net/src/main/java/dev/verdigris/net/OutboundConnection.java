@@ -401,7 +401,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 inspectPath(quic, (QuicConnectionPathStats) collected.getNow());
               }
             });
-    timer = quic.eventLoop().schedule(this::sample, path.intervalNanos(), TimeUnit.NANOSECONDS);
+    long delayNanos = context.samples().delayNanos(System.nanoTime(), path.intervalNanos());
+    timer = quic.eventLoop().schedule(this::sample, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   private void inspectPath(QuicChannel quic, QuicConnectionPathStats stats) {

@@ -8,6 +8,7 @@ final class TransportContext {
   private final Counters counters;
   private final ThrottledLog log;
   private final PeerTrust trust;
+  private final SampleSchedule samples = new SampleSchedule(System.nanoTime());
   private volatile TransportConfig config;
 
   TransportContext(
@@ -21,6 +22,10 @@ final class TransportContext {
 
   PeerTrust trust() {
     return trust;
+  }
+
+  SampleSchedule samples() {
+    return samples;
   }
 
   TransportConfig config() {

@@ -39,7 +39,7 @@ final class ScaleCommand implements Callable<Integer> {
   @Option(
       names = "--delay",
       paramLabel = "MS",
-      defaultValue = "10",
+      defaultValue = "1",
       description = "One-way delay of every packet (default: ${DEFAULT-VALUE}).")
   private int delayMillis;
 
