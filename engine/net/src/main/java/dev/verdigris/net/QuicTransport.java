@@ -178,13 +178,23 @@ public final class QuicTransport implements AutoCloseable {
     if (!withPeer(to, peer -> peer.open(request))) {
       throw new IOException(closed ? "the transport is closed" : "too many peers");
     }
+    return awaitOpened(request, to, timeout);
+  }
+
+  static BiStream awaitOpened(
+      CompletableFuture<BiStream> request, InetSocketAddress to, Duration timeout)
+      throws IOException, InterruptedException {
     try {
       return request.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
       if (request.cancel(false)) {
         throw new SocketTimeoutException("could not open a stream to " + to + " within " + timeout);
       }
-      return request.join(); // it completed just as the timeout expired
+      // It succeeded or failed just as the timeout expired.
+      if (request.isCompletedExceptionally()) {
+        throw new IOException("could not open a stream to " + to, request.exceptionNow());
+      }
+      return request.resultNow();
     } catch (InterruptedException e) {
       if (!request.cancel(false) && !request.isCompletedExceptionally()) {
         request.join().reset();

@@ -62,8 +62,6 @@ public final class CertificateAuthority {
   /// Certificates are backdated by this much, for nodes whose clock is behind.
   public static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
-  /// The JDK generates the first key for this curve in half the time that secp256r1 takes, and a
-  /// node without certificates generates one at every start.
   private static final String CURVE = "secp384r1";
 
   private static final String SIGNATURE = "SHA384withECDSA";
@@ -115,7 +113,7 @@ public final class CertificateAuthority {
 
   /// Creates a self-signed certificate, for nodes that do not verify certificates.
   static Credentials selfSigned(Instant now) {
-    KeyPair keys = newKeys();
+    KeyPair keys = newEphemeralKeys();
     X500Name name = commonName("Verdigris");
     var builder =
         new JcaX509v3CertificateBuilder(
@@ -374,6 +372,16 @@ public final class CertificateAuthority {
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has " + CURVE, e);
+    }
+  }
+
+  /// Every pair of nodes completes two handshakes, and P-384 would account for half of their CPU
+  /// time. P-256 is as fast as Ed25519 there, but takes the JDK longer to initialize.
+  private static KeyPair newEphemeralKeys() {
+    try {
+      return KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has Ed25519", e);
     }
   }
 
