@@ -7,7 +7,8 @@ import java.util.List;
 ///
 /// @param incarnation starts at 0; only the member itself increments it, to refute a suspicion
 /// @param accusers the distinct nodes that independently failed to reach the member, at most
-///     [#ACCUSERS_MAX]; empty unless the member is suspected
+///     [#ACCUSERS_MAX]; empty if the member is alive. If it is down, the node whose suspicion
+///     timed out, or none if the member left or the sender does not know the reason
 /// @param zone the latency zone: a number from 1 to [#ZONE_MAX] shared by members that are close to
 ///     each other, or 0 if the member has no close peers or the zone is not specified. It only
 ///     decreases within a generation
@@ -21,7 +22,7 @@ public record MemberUpdate(
   /// @throws IllegalArgumentException if `accusers` or `zone` is outside the documented limits
   public MemberUpdate {
     accusers = List.copyOf(accusers);
-    if (accusers.size() > (liveness == Liveness.SUSPECT ? ACCUSERS_MAX : 0)
+    if (accusers.size() > accusersMax(liveness)
         || accusers.size() > 1 && accusers.stream().distinct().count() != accusers.size()) {
       throw new IllegalArgumentException(
           "invalid accusers for a member in state " + liveness + ": " + accusers);
@@ -29,6 +30,19 @@ public record MemberUpdate(
     if (zone < 0 || zone > ZONE_MAX) {
       throw new IllegalArgumentException("latency zone number is out of range: " + zone);
     }
+  }
+
+  private static int accusersMax(Liveness liveness) {
+    return switch (liveness) {
+      case ALIVE -> 0;
+      case SUSPECT -> ACCUSERS_MAX;
+      case DOWN -> 1;
+    };
+  }
+
+  /// Returns whether a node declared the member down because it did not respond.
+  public boolean isVerdict() {
+    return liveness == Liveness.DOWN && !accusers.isEmpty();
   }
 
   /// Creates an update without a zone.

@@ -137,8 +137,42 @@ final class FailureDetector {
       return;
     }
     counters.verdicts++;
-    updater.apply(member.toDownUpdate(), false, DownReason.UNRESPONSIVE, now, out);
+    // Receivers check a verdict with a ping that carries the suspicion, which plain SWIM lacks.
+    MemberUpdate down =
+        config.suspecting().notifySuspect()
+            ? member.toVerdict(self.identity().actor())
+            : member.toDownUpdate();
+    updater.apply(down, false, DownReason.UNRESPONSIVE, now, out);
     sender.send(member, new SwimBody.YouAreDown(), out);
+  }
+
+  /// Applies an update that a peer reports about a third member.
+  ///
+  /// A verdict is accepted only if the member has had time to refute the suspicion on this node's
+  /// side of the network. Otherwise it may come from the other side of a partition that has just
+  /// healed, so this node suspects the member and times the suspicion itself.
+  ///
+  /// @return whether the update changed the member's state
+  boolean applyReported(MemberUpdate update, Moment now, Consumer<? super Effect> out) {
+    Member member = update.isVerdict() ? members.find(update.member().actor()) : null;
+    if (member == null || !member.isActive() || !member.identity().equals(update.member())) {
+      return updater.apply(update, false, DownReason.REPORTED, now, out);
+    }
+    if (update.incarnation() < member.state().incarnation()) {
+      return false; // The member has refuted that suspicion.
+    }
+    var suspicion =
+        new MemberUpdate(
+            update.member(), update.incarnation(), Liveness.SUSPECT, update.accusers());
+    // Half, because the suspicion and the verdict take different paths to this node.
+    long ageMinNanos = config.suspecting().minTimeout().toNanos() / 2;
+    if (member.isSameSuspicion(suspicion) && now.since(member.suspectedAt).toNanos() >= ageMinNanos) {
+      return updater.apply(update, false, DownReason.REPORTED, now, out);
+    }
+    boolean changed = updater.apply(suspicion, false, DownReason.REPORTED, now, out);
+    suspicionTimer.extend(member, now, out);
+    sender.send(member, new SwimBody.Ping(probe.number()), out);
+    return changed;
   }
 
   /// Pings each member that this node accuses, and gives it a new timeout in which to refute.

@@ -6,6 +6,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.time.Moment;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The local state of another member. Only [Members] changes its membership state.
@@ -21,6 +22,9 @@ final class Member {
   /// When this node failed to reach the member and started timing the current suspicion; null if it
   /// has not.
   private @Nullable Moment accusedAt;
+
+  /// When this node learned of the current or last suspicion.
+  Moment suspectedAt = Moment.START;
 
   /// When the suspicion times out.
   Moment suspicionDeadline = Moment.START;
@@ -75,6 +79,11 @@ final class Member {
   /// Returns an update that declares the member's current generation down.
   MemberUpdate toDownUpdate() {
     return new MemberUpdate(state.member(), state.incarnation(), Liveness.DOWN);
+  }
+
+  /// Like [#toDownUpdate], for a suspicion that has timed out at `accuser`.
+  MemberUpdate toVerdict(ActorId accuser) {
+    return new MemberUpdate(state.member(), state.incarnation(), Liveness.DOWN, List.of(accuser));
   }
 
   boolean isSameSuspicion(MemberUpdate update) {

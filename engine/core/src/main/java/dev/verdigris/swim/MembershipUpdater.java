@@ -94,6 +94,9 @@ final class MembershipUpdater {
       }
       return false;
     }
+    if (change.isSuspicion()) {
+      change.member().suspectedAt = now;
+    }
     queueForGossip(change, now);
     onChanged(change, reason, out);
     if (change.isConfirmation() && change.member().accusedAt() != null) {

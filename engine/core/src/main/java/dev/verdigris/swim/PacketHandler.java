@@ -20,6 +20,7 @@ final class PacketHandler {
   private final MembershipUpdater updater;
   private final LatencyZones zones;
   private final Refuter refuter;
+  private final FailureDetector detector;
   private final PacketResponder responder;
   private final PacketSender sender;
   private final SkewedPeers skewedPeers;
@@ -31,6 +32,7 @@ final class PacketHandler {
       MembershipUpdater updater,
       LatencyZones zones,
       Refuter refuter,
+      FailureDetector detector,
       PacketResponder responder,
       PacketSender sender,
       SkewedPeers skewedPeers,
@@ -40,6 +42,7 @@ final class PacketHandler {
     this.updater = updater;
     this.zones = zones;
     this.refuter = refuter;
+    this.detector = detector;
     this.responder = responder;
     this.sender = sender;
     this.skewedPeers = skewedPeers;
@@ -116,7 +119,7 @@ final class PacketHandler {
       if (!self.hasActorId(update.member().actor())
           && checkPlausible(update)
           && checkCluster(update.member())) {
-        changed |= updater.apply(update, false, DownReason.REPORTED, now, out);
+        changed |= detector.applyReported(update, now, out);
       }
     }
     return changed;

@@ -188,6 +188,9 @@ final class SwimCodec {
       update.accusers().forEach(accuser -> writeActor(out, accuser));
     }
     out.varint(update.zone());
+    if (update.isVerdict()) {
+      writeActor(out, update.accusers().getFirst());
+    }
     out.endSection(section);
   }
 
@@ -205,6 +208,9 @@ final class SwimCodec {
         };
     List<ActorId> accusers = liveness == Liveness.SUSPECT ? readAccusers(in) : List.of();
     int zone = liveness == null ? 0 : readZone(in);
+    if (liveness == Liveness.DOWN && in.remaining() >= ActorId.BYTES) {
+      accusers = List.of(readActor(in));
+    }
     in.leaveSection(outer);
     return liveness == null
         ? null
@@ -235,7 +241,7 @@ final class SwimCodec {
   /// Returns the number of bytes that [#writeUpdate] writes.
   static int sizeOf(MemberUpdate update) {
     int accusers =
-        update.liveness() == Liveness.SUSPECT ? 1 + ActorId.BYTES * update.accusers().size() : 0;
+        (update.liveness() == Liveness.SUSPECT ? 1 : 0) + ActorId.BYTES * update.accusers().size();
     int section =
         sizeOf(update.member())
             + WireWriter.sizeOf(update.incarnation())

@@ -2,6 +2,10 @@ package dev.verdigris.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.wire.MessageCodec;
+import dev.verdigris.wire.Decoded;
+import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
@@ -37,8 +41,63 @@ class SuspicionTest extends SwimFixture {
     advance(CONFIG.suspecting().minTimeout());
     fire(new TimerKey.Suspicion(BOB.actor()));
     assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.UNRESPONSIVE));
-    assertThat(onlySent(SwimBody.YouAreDown.class).updates()).containsExactly(down(BOB, 0));
+    assertThat(onlySent(SwimBody.YouAreDown.class).updates()).containsExactly(verdict(BOB, 0, ANN));
     assertThat(swim.peers()).isEmpty();
+  }
+
+  @Test
+  void verdictOnUnsuspectedMemberIsCheckedAndCanBeRefuted() {
+    receive(BOB, new SwimBody.Gossip());
+    receive(CYN, new SwimBody.Gossip(), verdict(BOB, 0, CYN));
+    assertThat(liveness(BOB)).isEqualTo(Liveness.SUSPECT);
+    assertThat(onlySent(SwimBody.Ping.class).updates()).startsWith(suspect(BOB, 0, CYN));
+
+    receive(CYN, new SwimBody.Gossip(), alive(BOB, 1));
+    receive(CYN, new SwimBody.Gossip(), verdict(BOB, 0, CYN));
+    assertThat(liveness(BOB)).isEqualTo(Liveness.ALIVE);
+    assertThat(sent()).noneMatch(packet -> packet.to().equals(BOB.actor()));
+  }
+
+  @Test
+  void checkedVerdictTakesEffectIfTheMemberStaysSilent() {
+    receive(BOB, new SwimBody.Gossip());
+    receive(CYN, new SwimBody.Gossip(), verdict(BOB, 0, CYN));
+    var timer = new TimerKey.Suspicion(BOB.actor());
+    assertThat(started(timer))
+        .extracting(Effect.StartTimer::after)
+        .containsExactly(CONFIG.suspecting().minTimeout());
+    advance(CONFIG.suspecting().minTimeout());
+    fire(timer);
+    assertThat(liveness(BOB)).isEqualTo(Liveness.DOWN);
+  }
+
+  @Test
+  void verdictIsAcceptedOnceTheMemberHasHadTimeToRefute() {
+    receive(BOB, new SwimBody.Gossip());
+    receive(CYN, new SwimBody.Gossip(), suspect(BOB, 0, CYN), verdict(BOB, 0, CYN));
+    assertThat(liveness(BOB)).isEqualTo(Liveness.SUSPECT);
+    advance(CONFIG.suspecting().minTimeout().dividedBy(2));
+    receive(CYN, new SwimBody.Gossip(), verdict(BOB, 0, CYN));
+    assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.REPORTED));
+  }
+
+  @Test
+  void verdictKeepsItsAccuserOnTheWire() throws MalformedMessageException {
+    var packet =
+        new SwimPacket(
+            CYN,
+            0,
+            ANN.actor(),
+            ANN.address(),
+            new SwimBody.Gossip(),
+            List.of(verdict(BOB, 0, CYN), down(CYN, 0)));
+    byte[] frame = MessageCodec.encode(packet);
+    assertThat(frame).hasSize(MessageCodec.sizeOf(packet));
+    assertThat(MessageCodec.decode(frame)).isEqualTo(new Decoded.Known<>(packet, 0));
+  }
+
+  private static MemberUpdate verdict(Identity member, long incarnation, Identity accuser) {
+    return new MemberUpdate(member, incarnation, Liveness.DOWN, List.of(accuser.actor()));
   }
 
   @Test

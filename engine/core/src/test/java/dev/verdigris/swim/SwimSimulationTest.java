@@ -136,6 +136,33 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  void brieflyPartitionedGroupRemovesNoMemberFromTheMajority(long seed) {
+    int minority = 6;
+    for (int seconds : new int[] {3, 5, 8, 11, 14, 20}) {
+      var cluster = new SwimCluster(40, seed);
+      cluster.startAllKnowingEachOther();
+      cluster.run(Duration.ofSeconds(2));
+      cluster.reachable = (from, to) -> from < minority == to < minority;
+      cluster.run(Duration.ofSeconds(seconds));
+      cluster.reachable = (_, _) -> true;
+      cluster.run(Duration.ofSeconds(40));
+      String context = "partition of " + seconds + " s " + cluster.context();
+      assertThat(cluster.hasConverged()).as(context).isTrue();
+      assertThat(
+              cluster.events.stream()
+                  .filter(
+                      seen ->
+                          seen.event() instanceof Event.MemberDown down
+                              && seen.at() >= minority
+                              && SwimCluster.indexOf(down.member().actor()) >= minority)
+                  .count())
+          .as(context)
+          .isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
   void singleBrokenLinkCausesNoSuspicion(long seed) {
     var cluster = joined(8, seed);
     cluster.reachable = (from, to) -> from + to != 1; // hosts 0 and 1
