@@ -27,6 +27,8 @@ final class Experiment {
   /// which separate hosts would compute in parallel.
   private static final double PAIRS_PER_SECOND = 200;
 
+  private static final int JOINS_AT_ONCE = 5;
+
   /// The default number of members that a node probes per second.
   private static final int PROBES_PER_SECOND = 4;
 
@@ -81,16 +83,16 @@ final class Experiment {
   }
 
   private void join() throws IOException, InterruptedException {
-    Duration next = cluster.now();
-    for (int node = 0; node < settings.nodes(); node++) {
-      next = next.plus(seconds(Math.max(0.1, node / PAIRS_PER_SECOND)));
-      cluster.runUntil(next);
-      cluster.start(node);
-      running.add(node);
+    while (running.size() < settings.nodes()) {
+      Duration start = cluster.now();
+      int count = Math.min(JOINS_AT_ONCE, settings.nodes() - running.size());
+      for (int i = 0; i < count; i++) {
+        cluster.start(running.size());
+        running.add(running.size());
+      }
+      await(running.size() + " nodes know each other", this::knowsAllMembers);
+      cluster.runUntil(start.plus(seconds(count * running.size() / PAIRS_PER_SECOND)));
     }
-    Duration lastStart = cluster.now();
-    await("all nodes know each other", this::knowsAllMembers);
-    results.add(Phase.JOIN, "last start until all know all, s", secondsSince(lastStart));
     // Half a pass of probes at both ends has connected most pairs.
     runFor(SETTLE.plus(seconds(settings.nodes() / 2.0 / PROBES_PER_SECOND)));
     results.add(Phase.JOIN, "healthy members marked down", cluster.downs().drain().size());
@@ -301,10 +303,6 @@ final class Experiment {
       stats.add(cluster.stats(node));
     }
     return new Counters(at, sent, stats);
-  }
-
-  private double secondsSince(Duration start) {
-    return seconds(cluster.now().minus(start));
   }
 
   private static double seconds(Duration duration) {
