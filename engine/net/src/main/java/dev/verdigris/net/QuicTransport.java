@@ -122,6 +122,12 @@ public final class QuicTransport implements AutoCloseable {
         socket -> Sockets.reconfigure(socket, next, QuicCodecs.server(tls, context, inbound)));
   }
 
+  /// Passes the packets that arrive at the sockets that are open now through `filter`.
+  public void filterPackets(PacketFilter filter) {
+    clients.forEach(socket -> socket.pipeline().addFirst(new PacketFilterHandler(filter)));
+    listeners.forEach(socket -> socket.pipeline().addFirst(new PacketFilterHandler(filter)));
+  }
+
   /// Returns one of the transport's event loops, for tasks that mostly process messages from peers.
   /// Tasks must not block. The loop stops with the transport.
   public ScheduledExecutorService eventLoop() {

@@ -190,6 +190,7 @@ final class ActorRuntime implements NodeContext {
     boolean started = false;
     try {
       var actor = new ActorRuntime(settings, acceptsSnapshots, resources);
+      hooks.packetFilter().ifPresent(actor.transport::filterPackets);
       hooks.prepare(actor, resources);
       actor.startLoop();
       hooks.start(actor, resources);

@@ -1,10 +1,12 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.net.PacketFilter;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.settings.NodeSettings;
 import java.io.IOException;
+import java.util.Optional;
 
 /// Lets the host of a node tie its own services to the lifetime of each actor.
 ///
@@ -27,6 +29,11 @@ public interface NodeHooks {
   /// @param resources closed while the actor is still fully usable, before it leaves the cluster
   void start(NodeContext node, ShutdownStack resources)
       throws NodeException, IOException, TlsException, InterruptedException;
+
+  /// Returns a filter for the packets from peers, with which a test injects network faults.
+  default Optional<PacketFilter> packetFilter() {
+    return Optional.empty();
+  }
 
   /// Returns the settings for the next actor. Called after the previous actor has been closed.
   ///

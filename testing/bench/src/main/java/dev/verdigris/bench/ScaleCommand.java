@@ -37,16 +37,9 @@ final class ScaleCommand implements Callable<Integer> {
   private double rate;
 
   @Option(
-      names = "--delay",
-      paramLabel = "MS",
-      defaultValue = "1",
-      description = "One-way delay of every packet (default: ${DEFAULT-VALUE}).")
-  private int delayMillis;
-
-  @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "20",
+      defaultValue = "15",
       description = "Duration of the idle phase and of the write phase (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
@@ -72,7 +65,7 @@ final class ScaleCommand implements Callable<Integer> {
     try {
       settings =
           new ScaleSettings(
-              nodes, rate, Duration.ofMillis(delayMillis), Duration.ofSeconds(seconds), seeds);
+              nodes, rate, Duration.ofSeconds(seconds), seeds);
     } catch (IllegalArgumentException invalid) {
       throw new ParameterException(command, invalid.getMessage(), invalid);
     }

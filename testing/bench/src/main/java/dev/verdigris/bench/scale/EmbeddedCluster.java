@@ -2,7 +2,13 @@ package dev.verdigris.bench.scale;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.net.PacketFilter;
 import dev.verdigris.net.TransportStats;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.runtime.NodeHooks;
+import dev.verdigris.node.transport.Addresses;
+import java.util.Optional;
+import java.net.InetAddress;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.NodeSupervisor;
@@ -36,13 +42,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Real nodes in this process, with default settings, database files, and QUIC through a [Relay].
+/// Real nodes in this process, with default settings, database files, and QUIC on loopback.
 final class EmbeddedCluster implements Cluster, AutoCloseable {
   /// The table and the value size of the simulator's transactions.
   private static final String SCHEMA =
       "CREATE TABLE service (id INTEGER NOT NULL PRIMARY KEY, note TEXT);";
 
   private static final String INSERT = "INSERT INTO service VALUES (%d, hex(randomblob(32)))";
+
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private static final int BOOTSTRAP_NODES = 3;
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
@@ -53,38 +62,37 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private final long originNanos = System.nanoTime();
   private final Path directory;
   private final Path schema;
-  private final Relay relay;
-  private final Map<Integer, Integer> nodeByPort = new HashMap<>();
+  private final Network network = new Network();
+  private final List<String> bootstrap = new ArrayList<>();
   private final Map<Integer, NodeSupervisor> running = new TreeMap<>();
   private final DownLog downs = new DownLog();
   private final ExecutorService background = Executors.newCachedThreadPool();
   private final List<Future<?>> tasks = new ArrayList<>();
   private long rows;
 
-  EmbeddedCluster(int nodes, Duration delay, Path directory) throws IOException {
+  EmbeddedCluster(Path directory) throws IOException {
     this.directory = directory;
     schema = Files.writeString(directory.resolve("schema.sql"), SCHEMA);
-    relay = new Relay(nodes, delay);
-    for (int node = 0; node < nodes; node++) {
-      nodeByPort.put(relay.address(node).getPort(), node);
-    }
   }
 
   /// Returns the protocol configuration that these nodes derive from their settings.
   static ProtocolConfig protocolConfig() {
     return Transports.adaptProtocolConfig(
         QueueSizes.OF_PROCESS.scale(ProtocolConfig.DEFAULT),
-        GossipSettings.of(Relay.ANY_PORT, List.of(), null));
+        GossipSettings.of(ANY_PORT, List.of(), null));
   }
 
   @Override
   public void start(int node) throws IOException, InterruptedException {
     for (int attempt = 1; !running.containsKey(node); attempt++) {
-      Relay.Ports ports = freePorts();
-      relay.connect(node, ports);
+      GossipSettings.Endpoints ports = freePorts();
+      network.register(node, ports.bind());
+      network.register(node, Objects.requireNonNull(ports.client()));
       try {
-        running.put(
-            node, NodeSupervisor.start(settings(node, ports), (actor, _) -> observe(node, actor)));
+        running.put(node, NodeSupervisor.start(settings(node, ports), new Hooks(node)));
+        if (node < BOOTSTRAP_NODES) {
+          bootstrap.add(Addresses.of(ports.bind()).toString());
+        }
       } catch (NodeException failure) {
         if (attempt == START_ATTEMPTS) {
           throw new IOException("node " + node + " cannot start: " + failure.getMessage(), failure);
@@ -93,29 +101,23 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
     }
   }
 
-  private static Relay.Ports freePorts() throws IOException {
-    try (var listen = new DatagramSocket(Relay.ANY_PORT);
-        var source = new DatagramSocket(Relay.ANY_PORT)) {
-      return new Relay.Ports(
+  private static GossipSettings.Endpoints freePorts() throws IOException {
+    try (var listen = new DatagramSocket(ANY_PORT);
+        var source = new DatagramSocket(ANY_PORT)) {
+      return new GossipSettings.Endpoints(
           (InetSocketAddress) listen.getLocalSocketAddress(),
+          null,
           (InetSocketAddress) source.getLocalSocketAddress());
     }
   }
 
-  private NodeSettings settings(int node, Relay.Ports ports) throws IOException {
-    var bootstrap = new ArrayList<String>();
-    for (int peer = 0; peer < BOOTSTRAP_NODES; peer++) {
-      if (peer != node) {
-        InetSocketAddress address = relay.address(peer);
-        bootstrap.add(address.getAddress().getHostAddress() + ":" + address.getPort());
-      }
-    }
-    GossipSettings defaults = GossipSettings.of(ports.listen(), bootstrap, null);
+  private NodeSettings settings(int node, GossipSettings.Endpoints ports) {
+    GossipSettings defaults = GossipSettings.of(ports.bind(), bootstrap, null);
     return new NodeSettings(
         StorageSettings.of(directory.resolve("node-" + node).resolve("state.db")),
         SchemaSettings.of(List.of(schema)),
         new GossipSettings(
-            new GossipSettings.Endpoints(ports.listen(), relay.address(node), ports.source()),
+            ports,
             bootstrap,
             null,
             null,
@@ -125,19 +127,10 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
         ReaperConfig.OFF);
   }
 
-  private void observe(int node, NodeContext actor) {
-    actor.addMembershipListener(
-        event -> {
-          if (event instanceof Event.MemberDown(var member, _)) {
-            downs.add(node, Objects.requireNonNull(nodeByPort.get(member.address().port())), now());
-          }
-        });
-  }
-
   /// Disconnects the node before closing it, so that peers cannot tell this from a power failure.
   @Override
   public void crash(int node) {
-    relay.disconnect(node);
+    network.disconnect(node);
     tasks.add(background.submit(Objects.requireNonNull(running.remove(node))::close));
   }
 
@@ -162,12 +155,12 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
 
   @Override
   public void partition(Set<Integer> group) {
-    relay.separate(group);
+    network.separate(group);
   }
 
   @Override
   public void heal() {
-    relay.separate(Set.of());
+    network.separate(Set.of());
   }
 
   @Override
@@ -202,7 +195,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
     return new Sent(
         stats.stream().mapToLong(each -> each.datagramsSent() + each.datagramsDropped()).sum(),
         stats.stream().mapToLong(each -> each.uniSentBytes() + each.uniDroppedBytes()).sum(),
-        relay.bytes());
+        network.bytes());
   }
 
   @Override
@@ -224,13 +217,13 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   public Meter startMeter() throws InterruptedException {
     Duration start = now();
     ProcessUsage before = ProcessUsage.current();
-    long packetsBefore = relay.packets();
+    long packetsBefore = network.packets();
     Map<Integer, Long> pausesBefore = pauses();
     return (phase, results) -> {
       double seconds = now().minus(start).toNanos() / 1e9;
       ProcessUsage after = ProcessUsage.current();
       double nodes = running.size();
-      results.add(phase, "CPU of all nodes and the relay, cores", (after.cpuSeconds() - before.cpuSeconds()) / seconds);
+      results.add(phase, "CPU of all nodes, cores", (after.cpuSeconds() - before.cpuSeconds()) / seconds);
       results.add(
           phase,
           "protocol timers over 200 ms late",
@@ -239,7 +232,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
               .sum());
       if (phase == Phase.IDLE || phase == Phase.WRITES) {
         results.add(
-            phase, "UDP packets per node and s", (relay.packets() - packetsBefore) / nodes / seconds);
+            phase, "UDP packets per node and s", (network.packets() - packetsBefore) / nodes / seconds);
       }
       if (phase == Phase.WRITES) {
         results.add(
@@ -270,10 +263,32 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    try (relay;
-        background) {
-      List.copyOf(running.keySet()).forEach(this::crash);
+  public void close() {
+    running.keySet().forEach(network::disconnect);
+    List.copyOf(running.keySet()).forEach(this::crash);
+    background.close();
+  }
+
+  private final class Hooks implements NodeHooks {
+    private final int node;
+
+    Hooks(int node) {
+      this.node = node;
+    }
+
+    @Override
+    public Optional<PacketFilter> packetFilter() {
+      return Optional.of(network.filterOf(node));
+    }
+
+    @Override
+    public void start(NodeContext actor, ShutdownStack resources) {
+      actor.addMembershipListener(
+          event -> {
+            if (event instanceof Event.MemberDown(var member, _)) {
+              downs.add(node, network.nodeAt(member.address().port()), now());
+            }
+          });
     }
   }
 }

@@ -38,8 +38,9 @@ final class Experiment {
   /// How long relays and repairs may follow the last delivery.
   private static final Duration SETTLE = Duration.ofSeconds(2);
 
-  /// How long the membership must stay complete after a partition to count as recovered.
-  private static final Duration STABLE = Duration.ofSeconds(5);
+  /// How long the membership must stay complete after a partition to count as recovered. It
+  /// exceeds the longest suspicion timeout.
+  private static final Duration STABLE = Duration.ofSeconds(10);
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
@@ -91,6 +92,7 @@ final class Experiment {
         running.add(running.size());
       }
       await(running.size() + " nodes know each other", this::knowsAllMembers);
+      results.note(running.size() + " nodes have joined");
       cluster.runUntil(start.plus(seconds(count * running.size() / PAIRS_PER_SECOND)));
     }
     // Half a pass of probes at both ends has connected most pairs.
@@ -252,8 +254,7 @@ final class Experiment {
   }
 
   private boolean knowsAllMembers(int node) throws InterruptedException {
-    ProtocolStats stats = cluster.stats(node);
-    return stats.peers() == running.size() - 1 && stats.swim().suspected() == 0;
+    return cluster.stats(node).peers() == running.size() - 1;
   }
 
   private boolean hasAllWrites(int node) {

@@ -24,6 +24,11 @@ final class Results {
     progress.accept(phase + ": " + name + " " + ScaleReport.format(value));
   }
 
+  /// Reports progress that is not a measurement.
+  void note(String message) {
+    progress.accept(message);
+  }
+
   List<Metric> metrics() {
     return List.copyOf(values.keySet());
   }

@@ -24,7 +24,7 @@ public final class ScaleBench {
     var real = new Results(progress);
     progress.accept("starting " + settings.nodes() + " nodes");
     try (var temporary = TempDirectory.create();
-        var nodes = new EmbeddedCluster(settings.nodes(), settings.delay(), temporary.directory())) {
+        var nodes = new EmbeddedCluster(temporary.directory())) {
       new Experiment(settings, nodes, real).run();
     }
     var simulated = new ArrayList<Results>();

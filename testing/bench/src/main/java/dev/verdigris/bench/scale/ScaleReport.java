@@ -31,8 +31,8 @@ public final class ScaleReport {
     text.append(
         "%d x %s, %s%n".formatted(machine.processors(), machine.processor(), machine.java()));
     text.append(
-        "%d nodes, %s writes per second, %d ms one-way delay; all replicas ended equal%n"
-            .formatted(settings.nodes(), format(settings.rate()), settings.delay().toMillis()));
+        "%d nodes, %s writes per second; all replicas ended equal%n"
+            .formatted(settings.nodes(), format(settings.rate())));
     text.append(
         "%d crashes; partitions separate %d nodes for %d s and %d s%n%n"
             .formatted(
@@ -67,7 +67,6 @@ public final class ScaleReport {
           json.writeObjectPropertyStart("settings");
           json.writeNumberProperty("nodes", settings.nodes());
           json.writeNumberProperty("rate", settings.rate());
-          json.writeNumberProperty("delay_ms", settings.delay().toMillis());
           json.writeNumberProperty("seconds", settings.window().toSeconds());
           json.writeEndObject();
           json.writeArrayPropertyStart("results");

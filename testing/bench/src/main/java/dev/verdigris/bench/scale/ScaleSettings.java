@@ -6,10 +6,9 @@ import java.time.Duration;
 ///
 /// @param nodes at least [#NODES_MIN]
 /// @param rate the transactions per second of the whole cluster
-/// @param delay the one-way delay of every packet
 /// @param window how long the idle cluster and the writes are measured
 /// @param seeds the number of simulated runs
-public record ScaleSettings(int nodes, double rate, Duration delay, Duration window, int seeds) {
+public record ScaleSettings(int nodes, double rate, Duration window, int seeds) {
   /// Enough for the bootstrap nodes, a crash and two partitioned groups.
   public static final int NODES_MIN = 8;
 
@@ -21,9 +20,6 @@ public record ScaleSettings(int nodes, double rate, Duration delay, Duration win
     if (!window.isPositive() || !(rate * window.toMillis() >= 1_000) || Double.isInfinite(rate)) {
       throw new IllegalArgumentException(
           "--rate and --seconds must be positive and allow at least one write");
-    }
-    if (delay.isNegative()) {
-      throw new IllegalArgumentException("--delay must not be negative");
     }
     if (seeds < 1) {
       throw new IllegalArgumentException("--seeds must be at least 1, but is " + seeds);

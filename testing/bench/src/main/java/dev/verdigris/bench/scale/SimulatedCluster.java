@@ -24,9 +24,7 @@ final class SimulatedCluster implements Cluster {
 
   SimulatedCluster(ScaleSettings settings, long seed) {
     nodes = settings.nodes();
-    var lan = UniformLatency.lan(nodes);
-    var latency = new UniformLatency(nodes, lan.oneWay().plus(settings.delay()), lan.jitterMax());
-    fleet = new ScriptedFleet(latency, EmbeddedCluster.protocolConfig(), seed, new Listener());
+    fleet = new ScriptedFleet(UniformLatency.lan(nodes), EmbeddedCluster.protocolConfig(), seed, new Listener());
   }
 
   @Override
