@@ -26,6 +26,7 @@ final class DeadPathDetector {
   private long sent;
   private long lastTrafficNanos;
   private long unansweredSinceNanos;
+  private long checkedNanos;
   private boolean unanswered;
   private boolean probed;
 
@@ -43,10 +44,26 @@ final class DeadPathDetector {
     return intervalNanos;
   }
 
+  /// Returns whether a [#check] could find anything. It cannot if the last one saw neither traffic
+  /// nor an unanswered packet, nothing was sent since, and no keep-alive is due. That applies to
+  /// most connections of a large cluster, and reading their counts would dominate idle CPU time.
+  boolean needsCheck(long nowNanos, long lastUsedNanos) {
+    return received < 0
+        || unanswered
+        || lastTrafficNanos == checkedNanos
+        || lastUsedNanos - checkedNanos >= 0
+        || isQuiet(nowNanos);
+  }
+
+  private boolean isQuiet(long nowNanos) {
+    return nowNanos - lastTrafficNanos >= idleNanos / 2 - intervalNanos;
+  }
+
   /// Evaluates the connection's cumulative packet counts.
   ///
   /// @param lastUsedNanos when application data was last sent
   Action check(long sentPackets, long receivedPackets, long nowNanos, long lastUsedNanos) {
+    checkedNanos = nowNanos;
     boolean hasReceived = receivedPackets != received;
     if (hasReceived || sentPackets != sent) {
       lastTrafficNanos = nowNanos;
@@ -61,9 +78,8 @@ final class DeadPathDetector {
     if (sentPackets > sentAtLastReceive) {
       return unanswered(nowNanos);
     }
-    boolean quiet = nowNanos - lastTrafficNanos >= idleNanos / 2 - intervalNanos;
     boolean used = nowNanos - lastUsedNanos < unusedNanos;
-    return quiet && used ? Action.PROBE : Action.FINE;
+    return isQuiet(nowNanos) && used ? Action.PROBE : Action.FINE;
   }
 
   /// The packets sent may have been only acknowledgements, which get no response. So the path is

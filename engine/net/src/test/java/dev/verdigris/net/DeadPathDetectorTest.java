@@ -11,6 +11,24 @@ class DeadPathDetectorTest {
   private long lastUsedSeconds;
 
   @Test
+  void idleConnectionIsCheckedOnlyAfterUseAndForKeepAlives() {
+    long second = 1_000_000_000;
+    var idle = new DeadPathDetector(TransportTimes.DEFAULT);
+    assertThat(idle.needsCheck(second, 0)).isTrue();
+    idle.check(5, 5, second, 0);
+    assertThat(idle.needsCheck(2 * second, 0)).isTrue();
+    idle.check(5, 5, 2 * second, 0);
+
+    assertThat(idle.needsCheck(14 * second, 0)).isFalse();
+    assertThat(idle.needsCheck(15 * second, 0)).as("keep-alive").isTrue();
+    assertThat(idle.needsCheck(4 * second, 3 * second)).as("used").isTrue();
+
+    idle.check(6, 5, 4 * second, 3 * second);
+    idle.check(6, 5, 5 * second, 3 * second);
+    assertThat(idle.needsCheck(6 * second, 3 * second)).as("unanswered").isTrue();
+  }
+
+  @Test
   void respondingPeerNeedsNoAction() {
     for (int second = 0; second < 100; second++) {
       assertThat(check(second, 3L * second, 2L * second)).isEqualTo(Action.FINE);
