@@ -166,7 +166,8 @@ final class FailureDetector {
             update.member(), update.incarnation(), Liveness.SUSPECT, update.accusers());
     // Half, because the suspicion and the verdict take different paths to this node.
     long ageMinNanos = config.suspecting().minTimeout().toNanos() / 2;
-    if (member.isSameSuspicion(suspicion) && now.since(member.suspectedAt).toNanos() >= ageMinNanos) {
+    if (member.isSameSuspicion(suspicion)
+        && now.since(member.suspectedAt).toNanos() >= ageMinNanos) {
       return updater.apply(update, false, DownReason.REPORTED, now, out);
     }
     boolean changed = updater.apply(suspicion, false, DownReason.REPORTED, now, out);

@@ -50,7 +50,8 @@ public final class PacketSize {
   }
 
   static int of(MemberUpdate update) {
-    int accusers = (update.liveness() == Liveness.SUSPECT ? 1 : 0) + ACTOR * update.accusers().size();
+    int accusers =
+        (update.liveness() == Liveness.SUSPECT ? 1 : 0) + ACTOR * update.accusers().size();
     return of(update.member()) + INCARNATION_MAX + 1 + accusers + ZONE_MAX;
   }
 

@@ -100,7 +100,16 @@ public final class Swim {
     var skewedPeers = new SkewedPeers(self, packets);
     handler =
         new PacketHandler(
-            self, members, updater, zones, refuter, detector, responder, sender, skewedPeers, counters);
+            self,
+            members,
+            updater,
+            zones,
+            refuter,
+            detector,
+            responder,
+            sender,
+            skewedPeers,
+            counters);
   }
 
   /// Restores the members of an earlier run, announces this node to some of them and starts the

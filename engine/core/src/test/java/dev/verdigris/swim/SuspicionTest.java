@@ -2,19 +2,19 @@ package dev.verdigris.swim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.wire.MessageCodec;
-import dev.verdigris.wire.Decoded;
-import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Event.DownReason;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.wire.Decoded;
+import dev.verdigris.wire.MessageCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -394,15 +394,16 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     } else if (isReplaced && !recyclePolicy.hasOpenBiStreams()) {
       closeWhenQuiet();
     }
-    if (recyclePolicy.hasOpenBiStreams() || path.needsCheck(System.nanoTime(), peer.lastUsedNanos())) {
-    quic.collectPathStats(0)
-        .addListener(
-            collected -> {
-              if (collected.isSuccess() && !ended) {
-                inspectPath(quic, (QuicConnectionPathStats) collected.getNow());
-              }
-            });
-}
+    if (recyclePolicy.hasOpenBiStreams()
+        || path.needsCheck(System.nanoTime(), peer.lastUsedNanos())) {
+      quic.collectPathStats(0)
+          .addListener(
+              collected -> {
+                if (collected.isSuccess() && !ended) {
+                  inspectPath(quic, (QuicConnectionPathStats) collected.getNow());
+                }
+              });
+    }
     long delayNanos = context.samples().delayNanos(System.nanoTime(), path.intervalNanos());
     timer = quic.eventLoop().schedule(this::sample, delayNanos, TimeUnit.NANOSECONDS);
   }

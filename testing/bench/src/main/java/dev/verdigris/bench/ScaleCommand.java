@@ -40,7 +40,8 @@ final class ScaleCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "15",
-      description = "Duration of the idle phase and of the write phase (default: ${DEFAULT-VALUE}).")
+      description =
+          "Duration of the idle phase and of the write phase (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
@@ -63,9 +64,7 @@ final class ScaleCommand implements Callable<Integer> {
     CommandLine command = spec.commandLine();
     ScaleSettings settings;
     try {
-      settings =
-          new ScaleSettings(
-              nodes, rate, Duration.ofSeconds(seconds), seeds);
+      settings = new ScaleSettings(nodes, rate, Duration.ofSeconds(seconds), seeds);
     } catch (IllegalArgumentException invalid) {
       throw new ParameterException(command, invalid.getMessage(), invalid);
     }

@@ -4,18 +4,16 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.net.PacketFilter;
 import dev.verdigris.net.TransportStats;
-import dev.verdigris.node.lifecycle.ShutdownStack;
-import dev.verdigris.node.runtime.NodeHooks;
-import dev.verdigris.node.transport.Addresses;
-import java.util.Optional;
-import java.net.InetAddress;
 import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.NodeHooks;
 import dev.verdigris.node.runtime.NodeSupervisor;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.QueueSizes;
 import dev.verdigris.node.transport.Transports;
 import dev.verdigris.protocol.Event;
@@ -26,6 +24,7 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -223,7 +223,8 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
       double seconds = now().minus(start).toNanos() / 1e9;
       ProcessUsage after = ProcessUsage.current();
       double nodes = running.size();
-      results.add(phase, "CPU of all nodes, cores", (after.cpuSeconds() - before.cpuSeconds()) / seconds);
+      results.add(
+          phase, "CPU of all nodes, cores", (after.cpuSeconds() - before.cpuSeconds()) / seconds);
       results.add(
           phase,
           "protocol timers over 200 ms late",
@@ -232,7 +233,9 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
               .sum());
       if (phase == Phase.IDLE || phase == Phase.WRITES) {
         results.add(
-            phase, "UDP packets per node and s", (network.packets() - packetsBefore) / nodes / seconds);
+            phase,
+            "UDP packets per node and s",
+            (network.packets() - packetsBefore) / nodes / seconds);
       }
       if (phase == Phase.WRITES) {
         results.add(

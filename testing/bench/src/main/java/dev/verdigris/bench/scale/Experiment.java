@@ -91,12 +91,16 @@ final class Experiment {
         cluster.start(running.size());
         running.add(running.size());
       }
-      await(running.size() + " nodes know each other", this::knowsAllMembers);
+      // A new node finds its last few members only when they probe it, so this waits for most.
+      await(
+          running.size() + " nodes have joined",
+          node -> cluster.stats(node).peers() >= running.size() / 2);
       results.note(running.size() + " nodes have joined");
       cluster.runUntil(start.plus(seconds(count * running.size() / PAIRS_PER_SECOND)));
     }
     // Half a pass of probes at both ends has connected most pairs.
     runFor(SETTLE.plus(seconds(settings.nodes() / 2.0 / PROBES_PER_SECOND)));
+    await("all nodes know each other", this::knowsAllMembers);
     results.add(Phase.JOIN, "healthy members marked down", cluster.downs().drain().size());
   }
 

@@ -24,7 +24,9 @@ final class SimulatedCluster implements Cluster {
 
   SimulatedCluster(ScaleSettings settings, long seed) {
     nodes = settings.nodes();
-    fleet = new ScriptedFleet(UniformLatency.lan(nodes), EmbeddedCluster.protocolConfig(), seed, new Listener());
+    fleet =
+        new ScriptedFleet(
+            UniformLatency.lan(nodes), EmbeddedCluster.protocolConfig(), seed, new Listener());
   }
 
   @Override
