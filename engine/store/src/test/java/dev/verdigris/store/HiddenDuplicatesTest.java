@@ -172,6 +172,22 @@ class HiddenDuplicatesTest {
   }
 
   @Test
+  void loserIsHiddenIfAllPlaceholdersAreTaken() {
+    String table = "CREATE TABLE t(id INTEGER PRIMARY KEY, n pg_int2 NOT NULL UNIQUE)";
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    run(
+        a,
+        "INSERT INTO t WITH RECURSIVE s(i) AS (SELECT 1 UNION ALL SELECT i - 1 FROM s WHERE i >"
+            + " -32768) SELECT i, i FROM s");
+
+    a.apply(run(b, "INSERT INTO t VALUES (2, 1), (3, 3)"));
+
+    assertThat(text(a, "SELECT * FROM t WHERE id > 0")).isEqualTo("1,1 3,3");
+    assertThat(text(a, CONFLICTS)).startsWith("expression,2,n,1,");
+  }
+
+  @Test
   void rolledBackResolutionLeavesNoTrace() {
     Replica a = group.open(TABLE);
     Replica b = group.open(TABLE);

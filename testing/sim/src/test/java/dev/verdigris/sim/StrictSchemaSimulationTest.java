@@ -33,6 +33,8 @@ class StrictSchemaSimulationTest {
               + " NULL)",
           "CREATE TABLE path (id INTEGER PRIMARY KEY, doc TEXT, name TEXT, found AS (doc ->> name)"
               + " NOT NULL)",
+          "CREATE TABLE seat (id INTEGER PRIMARY KEY, n INT UNIQUE, name TEXT UNIQUE, root AS"
+              + " (sqrt(n)) NOT NULL)",
           "CREATE TABLE typed (id INTEGER PRIMARY KEY, v TEXT) STRICT",
           "CREATE TABLE watched (id INTEGER PRIMARY KEY, n INT)");
 
@@ -58,6 +60,7 @@ class StrictSchemaSimulationTest {
           "SELECT * FROM span ORDER BY id",
           "SELECT * FROM pair ORDER BY id",
           "SELECT * FROM path ORDER BY id",
+          "SELECT * FROM seat ORDER BY id",
           "SELECT * FROM typed ORDER BY id",
           "SELECT * FROM watched ORDER BY id",
           "SELECT kind, table_name, key, columns, value FROM verdigris_conflicts");
@@ -154,6 +157,13 @@ class StrictSchemaSimulationTest {
           "UPDATE path SET " + (isFirst ? "doc" : "name") + " = ? WHERE id = ?",
           isFirst ? "{\"a\": " + id + "}" : value == 2 ? "a" : "b",
           row);
+      cluster.write(
+          node,
+          "INSERT INTO seat VALUES (?, ?, ?)",
+          id,
+          4 * round + value,
+          "name " + (2 * round + random.nextInt(2)));
+      cluster.write(node, "DELETE FROM seat WHERE id = ?", random.nextInt(ROUNDS * NODES));
       cluster.write(node, "INSERT INTO watched VALUES (?, ?)", id, random.nextInt(5));
     }
     runAndHeal(cluster);

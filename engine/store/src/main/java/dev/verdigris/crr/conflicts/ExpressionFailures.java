@@ -68,11 +68,13 @@ public final class ExpressionFailures implements MergedConstraint {
   /// @param inputs the IDs of the columns that expressions read
   /// @param former the IDs of the other columns with shadow values, which expressions may have read
   ///     before a schema change
+  /// @param orFail see [RowExpressions#haveConflictClause]
   private record Columns(
       ReplicatedTable table,
       List<Integer> inputs,
       List<Integer> former,
-      Map<String, ImplicitDefault> defaults) {}
+      Map<String, ImplicitDefault> defaults,
+      boolean orFail) {}
 
   /// @param placements is called after a table has been [prepared][#prepare] for hidden rows
   public ExpressionFailures(
@@ -314,7 +316,7 @@ public final class ExpressionFailures implements MergedConstraint {
             inputs,
             values ->
                 update(
-                    table,
+                    columns,
                     row.key(),
                     all,
                     Stream.concat(values.stream(), former.stream().map(Input::value)).toList()));
@@ -373,8 +375,8 @@ public final class ExpressionFailures implements MergedConstraint {
   }
 
   /// Updates the cells that do not have these values yet.
-  private void update(
-      ReplicatedTable table, PackedKey key, List<Input> cells, List<SqlValue> values) {
+  private void update(Columns of, PackedKey key, List<Input> cells, List<SqlValue> values) {
+    ReplicatedTable table = of.table();
     var changed = new TreeMap<Integer, SqlValue>();
     for (int i = 0; i < cells.size(); i++) {
       String column = Names.quoted(table.columns().get(cells.get(i).column()));
@@ -394,7 +396,7 @@ public final class ExpressionFailures implements MergedConstraint {
         new RowKey(table.name(), key),
         () -> {
           Statement update =
-              KeyBinder.bind(sql.get(new MergeSql(table).updateRow(columns, false)), key);
+              KeyBinder.bind(sql.get(new MergeSql(table).updateRow(columns, of.orFail())), key);
           int parameter = key.valueCount();
           for (SqlValue value : changed.values()) {
             SqlValues.bind(update, ++parameter, value);
@@ -431,7 +433,8 @@ public final class ExpressionFailures implements MergedConstraint {
               table,
               inputs,
               former.stream().boxed().toList(),
-              ImplicitDefault.of(sql, table.name()));
+              ImplicitDefault.of(sql, table.name()),
+              RowExpressions.haveConflictClause(sql, table.name()));
       columnsByTable.put(table.name(), cached);
     }
     return cached;

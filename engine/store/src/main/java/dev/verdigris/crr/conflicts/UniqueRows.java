@@ -13,6 +13,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowExpressions;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableSql;
@@ -60,7 +61,9 @@ final class UniqueRows {
     this.table = table;
     this.tableSql = new TableSql(table);
     this.mergeSql = new MergeSql(table);
-    this.orFail = keys.stream().anyMatch(unique -> unique.resolution() != Resolution.LIST);
+    this.orFail =
+        keys.stream().anyMatch(unique -> unique.resolution() != Resolution.LIST)
+            || !keys.isEmpty() && RowExpressions.haveConflictClause(sql, table.name());
     keys.forEach(unique -> uniques.put(Conflicts.columns(unique.columns()), unique));
   }
 

@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// pages to undo a failed statement, which is safe because the whole version is rolled back. `OR
 /// FAIL` also overrides table conflict clauses that would silently skip a row or end the
 /// transaction. It would override the conflict clauses in user triggers too, so with those it is
-/// used only if a `UNIQUE` constraint would otherwise delete other rows.
+/// used only if a `UNIQUE` constraint would otherwise delete other rows, or if a generated
+/// column has a conflict clause.
 final class MergedRowWriter {
   /// The maximum number of column sets whose SQL is cached.
   private static final int COLUMN_SETS_MAX = 256;
@@ -95,7 +96,10 @@ final class MergedRowWriter {
     this.placeholders = new UniquePlaceholders(sql, table);
     Set<String> triggers = triggers();
     this.hasUserTriggers = !triggers.stream().allMatch(Names::maintainsClocks);
-    this.orFail = !hasUserTriggers || placeholders.haveResolution();
+    this.orFail =
+        !hasUserTriggers
+            || placeholders.haveResolution()
+            || RowExpressions.haveConflictClause(sql, table.name());
     this.deleteRow = mergeSql.deleteRow(triggers.contains(Names.deleteGuardOf(table.name())));
     this.storages = table.storages().toArray(Storage[]::new);
   }

@@ -14,6 +14,7 @@ import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
+import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.types.ParkedVersion;
 import dev.verdigris.versionvector.ApplyDecision;
@@ -184,6 +185,12 @@ public final class RemoteWrites {
       if (e instanceof UnstorableRowException unstorable) {
         expressionFailures.prepare(unstorable.table(), unstorable.hidesRow());
         merger.clearCaches();
+        return merge(site, version, effects);
+      }
+      if (e instanceof SqliteException failure
+          && failure.extendedCode() == ResultCode.CONSTRAINT_FOREIGNKEY
+          && sql.enforcesForeignKeys()) {
+        sql.enforceForeignKeys(false); // a trigger has violated a deferred key of a local table
         return merge(site, version, effects);
       }
       return reason(e);

@@ -1,9 +1,12 @@
 package dev.verdigris.crr.references;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
 
@@ -27,7 +30,7 @@ public final class Deletions {
   }
 
   /// Runs the statement that deletes a row. A local table cannot prevent that: its rows remain as
-  /// orphans unless their foreign key has an action.
+  /// orphans unless their foreign key has an action that succeeds.
   public void run(ReplicatedTable table, PackedKey key, Runnable deletion) {
     List<Referrer> withChildren =
         references.referrers(table).stream()
@@ -41,14 +44,34 @@ public final class Deletions {
       deletion.run();
       return;
     }
+    sql.control("SAVEPOINT vg_local_actions");
+    try {
+      runWithActions(table, key, deletion, local, local.size() < withChildren.size());
+    } catch (SqliteException e) {
+      if (!ForcedWrite.isRetryable(sql, e)) {
+        throw e;
+      }
+      sql.control("ROLLBACK TO vg_local_actions");
+      sql.enforceForeignKeys(false);
+      deletion.run();
+    }
+    sql.control("RELEASE vg_local_actions");
+  }
+
+  private void runWithActions(
+      ReplicatedTable table,
+      PackedKey key,
+      Runnable deletion,
+      List<Referrer> local,
+      boolean hasReplicatedChildren) {
     boolean enforced = sql.enforcesForeignKeys();
     sql.enforceForeignKeys(true);
     try {
-      if (local.size() < withChildren.size()
+      if (hasReplicatedChildren
           || local.stream().anyMatch(referrer -> referrer.onDelete() == Reference.Action.KEEP)) {
         local.stream()
             .filter(referrer -> referrer.onDelete() != Reference.Action.KEEP)
-            .forEach(referrer -> runAction(referrer, key));
+            .forEach(referrer -> runAction(referrer, new RowKey(table.name(), key)));
         enforced = false;
         sql.enforceForeignKeys(false);
       }
@@ -66,10 +89,8 @@ public final class Deletions {
     return hasChildren;
   }
 
-  private void runAction(Referrer referrer, PackedKey key) {
-    KeyBinder.bind(
-            sql.get(referrer.actionSql(references.defaults(referrer.child(), referrer.columns()))),
-            key)
-        .run();
+  private void runAction(Referrer referrer, RowKey parent) {
+    String action = referrer.actionSql(references.defaults(referrer.child(), referrer.columns()));
+    ForcedWrite.run(sql, parent, () -> KeyBinder.bind(sql.get(action), parent.key()));
   }
 }

@@ -79,6 +79,21 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
     return new RowExpressions(checks, List.copyOf(inputs), canFail);
   }
 
+  /// Returns whether a generated column is `NOT NULL ON CONFLICT …`. A merge must override that
+  /// clause, which could skip the row or end the transaction.
+  public static boolean haveConflictClause(EngineSql sql, String table) {
+    List<Command> definitions = definitions(sql, table);
+    return !definitions.isEmpty()
+        && definitions.getFirst() instanceof CreateTable create
+        && create.columns().stream()
+            .map(ColumnDefinition::constraints)
+            .filter(column -> column.stream().anyMatch(Constraint.Generated.class::isInstance))
+            .flatMap(List::stream)
+            .anyMatch(
+                constraint ->
+                    constraint instanceof Constraint.NotNull notNull && notNull.conflict() != null);
+  }
+
   /// Returns whether a generated column of a table reads this column.
   static boolean isReadByGenerated(EngineSql sql, String table, String column) {
     var create = (CreateTable) definitions(sql, table).getFirst();
