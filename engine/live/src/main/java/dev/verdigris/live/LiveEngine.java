@@ -182,17 +182,12 @@ final class LiveEngine implements AutoCloseable {
     if (isMaintenanceDue || !afterCommit.isEmpty() || results.isCommitDue()) {
       commit();
     }
-    if (results.beginCheckpoint()) {
-      checkpointer.submit(
-          worker -> {
-            worker.checkpoint();
-            live.submit(engine -> engine.results.restartWal());
-          });
-    }
     List<Runnable> actions = List.copyOf(afterCommit);
     afterCommit.clear();
     actions.forEach(Runnable::run);
-    long wait = Math.min(runDue(now), MAINTENANCE_INTERVAL_NANOS);
+    limitWal();
+    boolean isUnused = feed == null && registry.size() == 0;
+    long wait = Math.min(runDue(now), isUnused ? Long.MAX_VALUE : MAINTENANCE_INTERVAL_NANOS);
     if (runners.hasQueuedJobs()) {
       growRunnerPool();
       wait = Math.min(wait, POOL_GROWTH_NANOS);
@@ -204,6 +199,27 @@ final class LiveEngine implements AutoCloseable {
   void commit() {
     history.enforceLimit();
     results.commit();
+  }
+
+  /// Starts a checkpoint of the results when it is due. Waits for one that has fallen behind, so
+  /// that the WAL restarts before the next step.
+  private void limitWal() {
+    if (results.beginCheckpoint()) {
+      checkpointer.submit(
+          worker -> {
+            worker.checkpoint();
+            live.submit(engine -> engine.results.restartWal());
+          });
+    }
+    if (results.isCheckpointBehind()) {
+      var done = new BlockingReply<Boolean>();
+      checkpointer.submit(_ -> done.complete(true));
+      try {
+        done.get(live::isClosing);
+      } catch (BlockingReply.StoppedException _) {
+        // Closing the database checkpoints it.
+      }
+    }
   }
 
   /// Publishes the last transaction if that takes little work; see [InlineEvaluation]. Must be

@@ -19,11 +19,14 @@ final class ResultCheckpointer implements WorkerPool.Resources {
   /// cache. The limit is about 64 MiB only if each restart makes the live thread wait for fsync.
   static final int RESTART_FRAMES = ResultTables.syncsWrites() ? 16_000 : CHECKPOINT_FRAMES;
 
-  /// The number of frames at which a restart waits for readers, which may otherwise overlap
-  /// indefinitely.
+  /// The number of frames at which the live thread waits for the checkpoint, and then for readers,
+  /// which may otherwise overlap indefinitely.
   static final int OVERSIZED_FRAMES = RESTART_FRAMES + 8_000;
 
-  /// How long it waits. Readers never wait for a client while they hold a snapshot.
+  /// The size to which the WAL file is truncated when it restarts.
+  static final long WAL_FILE_BYTES = 2L * 4096 * RESTART_FRAMES;
+
+  /// How long a restart waits for readers. They never wait for a client while they hold a snapshot.
   static final Duration READER_WAIT = Duration.ofMillis(50);
 
   private static final System.Logger LOG = System.getLogger(ResultCheckpointer.class.getName());

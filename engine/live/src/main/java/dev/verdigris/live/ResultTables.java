@@ -41,9 +41,6 @@ final class ResultTables {
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
   private static final int CACHE_KIB = 16 * 1024;
 
-  /// The size to which the WAL file is truncated when it restarts.
-  private static final long WAL_FILE_BYTES = 2L * 4096 * ResultCheckpointer.RESTART_FRAMES;
-
   /// The `application_id` of a file that was closed cleanly and is fully on disk.
   private static final int CLOSED = 0;
 
@@ -146,7 +143,7 @@ final class ResultTables {
       connection.exec("PRAGMA synchronous = " + (syncsWrites() ? "NORMAL" : "OFF"));
       connection.exec("PRAGMA journal_mode = WAL"); // For a new file, [#mark] makes this durable.
       connection.exec("PRAGMA wal_autocheckpoint = 0"); // See [ResultCheckpointer].
-      connection.exec("PRAGMA journal_size_limit = " + WAL_FILE_BYTES);
+      connection.exec("PRAGMA journal_size_limit = " + ResultCheckpointer.WAL_FILE_BYTES);
       connection.exec("PRAGMA cache_size = -" + CACHE_KIB);
       long format = queryLong(connection, "PRAGMA user_version");
       if (format != FORMAT) {

@@ -384,6 +384,11 @@ final class ResultWriter implements AutoCloseable {
     return true;
   }
 
+  /// Returns whether a checkpoint is running and the WAL is oversized.
+  boolean isCheckpointBehind() {
+    return isCheckpointing && walFrames >= ResultCheckpointer.OVERSIZED_FRAMES;
+  }
+
   /// Restarts a WAL that was just checkpointed, if it has reached the restart threshold and has no
   /// readers. Waits briefly for the readers of an oversized WAL. Commits any pending writes first.
   void restartWal() {
