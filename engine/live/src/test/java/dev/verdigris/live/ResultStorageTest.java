@@ -125,6 +125,26 @@ class ResultStorageTest {
     }
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void oversizedWalDelaysWriterAndIsTruncated() throws IOException {
+    ResultTables.prepare(directory);
+    try (var results = new ResultWriter(directory)) {
+      var cells = new byte[1 << 20];
+      for (int row = 1; row <= 40; row++) {
+        results.changeRow(1, new RowChange(EventJson.ChangeType.INSERT, row, row, cells));
+      }
+      results.commit();
+      assertThat(results.beginCheckpoint()).isTrue();
+      assertThat(results.isCheckpointBehind()).isTrue();
+      results.restartWal();
+      assertThat(results.isCheckpointBehind()).isFalse();
+      results.complete(results.create(UUID.randomUUID(), ALL, new byte[] {'\n'}));
+      results.commit();
+      assertThat(Files.size(directory.resolve("live.db-wal"))).isLessThanOrEqualTo(8 << 20);
+    }
+  }
+
   /// Leaves the files of a crashed process: one query, whose journal has changes with these IDs.
   private void crashWithJournal(long committedChanges, long... journaledIds) {
     ResultTables.prepare(directory);
