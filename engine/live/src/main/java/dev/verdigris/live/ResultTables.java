@@ -95,7 +95,7 @@ final class ResultTables {
           System.Logger.Level.WARNING,
           state == OPEN
               ? "discarded the stored live query results because their journal is missing or"
-                    + " corrupt"
+                  + " corrupt"
               : "discarded the stored live query results because the host went down while they were"
                   + " open");
     } catch (SqliteException failure) {
