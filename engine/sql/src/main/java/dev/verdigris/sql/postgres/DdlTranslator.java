@@ -299,8 +299,21 @@ final class DdlTranslator {
           : switch (node) {
             case Expression.Call call when NOW.contains(call.function().folded()) -> TIME_NOW;
             case Expression.Call call when RANDOM_UUID.contains(call.function().folded()) -> UUID;
+            case Expression.Binary operation when IntegerRangeChecks.mayOverflow(operation) ->
+                new Expression.Binary(
+                    operand(operation.left()), operation.operator(), operand(operation.right()));
             default -> super.expression(node);
           };
+    }
+
+    /// Writes `1000::bigint` as `+1000`, which [IntegerRangeChecks] does not take for an `integer`.
+    private Expression operand(Expression written) {
+      Expression value = expression(written);
+      return written.operandOfCast() != null
+              && value instanceof Expression.Literal number
+              && number.kind() == Expression.Literal.Kind.INTEGER
+          ? new Expression.Unary(Expression.UnaryOperator.PLUS, value)
+          : value;
     }
   }
 

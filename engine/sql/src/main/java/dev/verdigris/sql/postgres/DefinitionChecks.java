@@ -55,10 +55,12 @@ final class DefinitionChecks {
 
   private final CreateTable table;
   private final TranslationContext context;
+  private final IntegerRangeChecks ranges;
 
   DefinitionChecks(CreateTable table, TranslationContext context) {
     this.table = table;
     this.context = context;
+    this.ranges = new IntegerRangeChecks(table);
   }
 
   /// Returns the checks for a row that a statement has written.
@@ -72,6 +74,7 @@ final class DefinitionChecks {
       for (Constraint constraint : column.constraints()) {
         if (constraint instanceof Constraint.Generated generated && reads(generated, isWritten)) {
           checks.addAll(ofGenerated(column, generated.value()));
+          checks.addAll(ranges.of(generated));
           addJsonColumns(generated, jsonColumns);
         }
       }
@@ -79,6 +82,7 @@ final class DefinitionChecks {
     for (TableConstraints.Entry entry : TableConstraints.of(table)) {
       if (entry.constraint() instanceof Constraint.Check check && reads(check, isWritten)) {
         checks.addAll(ofCheck(entry.name(), check));
+        checks.addAll(ranges.of(check));
         addJsonColumns(check, jsonColumns);
       }
     }
@@ -88,6 +92,7 @@ final class DefinitionChecks {
         if (index.unique() && folds(index)) {
           checks.addAll(ofUniqueIndex(index, resolvesConflicts));
         }
+        checks.addAll(ranges.of(index));
         addJsonColumns(index, jsonColumns);
       }
     }
@@ -99,7 +104,7 @@ final class DefinitionChecks {
   ///
   /// @param added an index, column or `ADD CONSTRAINT` clause, in its stored form
   List<PostgresCommand> ofExistingRows(Node added) {
-    var checks = new ArrayList<Expression>();
+    var checks = new ArrayList<>(ranges.of(added));
     var jsonColumns = new LinkedHashSet<String>();
     addJsonColumns(added, jsonColumns);
     jsonColumns.forEach(column -> checks.add(ofJson(Name.of(column))));

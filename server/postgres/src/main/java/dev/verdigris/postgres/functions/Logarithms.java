@@ -18,13 +18,19 @@ final class Logarithms {
   /// The largest magnitude of an exponent of e. It bounds the length of a result.
   private static final int EXPONENT_MAX = 2_000;
 
+  /// The digits of the logarithm from which the magnitude of a power is estimated.
+  private static final int ROUGH_DIGITS = 8;
+
+  private static final double LOG10_OF_E = 0.434294481903252;
   private static final MathContext ESTIMATE = new MathContext(GUARD_DIGITS);
   private static final BigDecimal TENTH = new BigDecimal("0.1");
 
   private Logarithms() {}
 
   static void addTo(FunctionTable table) {
-    table.strict("exp(numeric) numeric", a -> exp(_ -> a.decimal(0), a.decimal(0).scale()));
+    table.strict(
+        "exp(numeric) numeric",
+        a -> exp(_ -> a.decimal(0), a.decimal(0).doubleValue(), a.decimal(0).scale()));
     table.strict("ln(numeric) numeric", a -> ln(a.decimal(0)));
     table.strict("log(numeric) numeric", a -> log(BigDecimal.TEN, a.decimal(0)));
     table.strict("log10(numeric) numeric", a -> log(BigDecimal.TEN, a.decimal(0)));
@@ -33,11 +39,20 @@ final class Logarithms {
 
   /// Raises a number that is not negative to a fractional power.
   static BigDecimal power(BigDecimal base, BigDecimal exponent) {
-    return base.signum() == 0
-        ? BigDecimal.ZERO.setScale(SIGNIFICANT_DIGITS_MIN)
-        : exp(
-            digits -> ln(base, digits).multiply(exponent, digits),
-            Math.max(base.scale(), exponent.scale()));
+    if (base.signum() == 0) {
+      return BigDecimal.ZERO.setScale(SIGNIFICANT_DIGITS_MIN);
+    }
+    // Near a power of ten, the result's scale depends on how PostgreSQL rounds its estimate.
+    int rough = Math.max(0, ROUGH_DIGITS - magnitudeOfLn(base));
+    BigDecimal estimate =
+        ln(base, ESTIMATE)
+            .setScale(rough, RoundingMode.HALF_UP)
+            .multiply(exponent)
+            .setScale(rough, RoundingMode.HALF_UP);
+    return exp(
+        digits -> ln(base, digits).multiply(exponent, digits),
+        estimate.doubleValue(),
+        Math.max(base.scale(), exponent.scale()));
   }
 
   private static BigDecimal ln(BigDecimal number) {
@@ -56,8 +71,8 @@ final class Logarithms {
   }
 
   /// @param exponent computes the exponent to a given precision
-  private static BigDecimal exp(Function<MathContext, BigDecimal> exponent, int argumentScale) {
-    double estimate = exponent.apply(ESTIMATE).doubleValue();
+  private static BigDecimal exp(
+      Function<MathContext, BigDecimal> exponent, double estimate, int argumentScale) {
     if (Math.abs(estimate) > EXPONENT_MAX) {
       throw TextValues.error(
           "0A000",
@@ -67,7 +82,7 @@ final class Logarithms {
               + EXPONENT_MAX
               + " are not supported; compute with logarithms");
     }
-    int magnitude = (int) (estimate / Math.log(10));
+    int magnitude = (int) (estimate * LOG10_OF_E);
     int scale = scale(magnitude, argumentScale);
     var digits = new MathContext(scale + Math.max(0, magnitude) + GUARD_DIGITS);
     // The series converges quickly for a fraction of the exponent, and squaring restores the rest.
