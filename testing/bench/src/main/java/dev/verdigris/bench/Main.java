@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
       DiscoveryCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
+      TraceCommand.class,
       ScaleCommand.class,
       VerifyCommand.class,
       ReadYourWritesCommand.class,

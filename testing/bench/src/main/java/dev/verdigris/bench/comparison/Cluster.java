@@ -44,6 +44,12 @@ public interface Cluster extends AutoCloseable {
   /// @param onRow receives the number of each new row, on any thread
   Watch watch(int group, IntConsumer onRow) throws IOException, InterruptedException;
 
+  /// Like [#watch], for a program that has many watches at once.
+  default Watch watchAmongMany(int group, IntConsumer onRow)
+      throws IOException, InterruptedException {
+    return watch(group, onRow);
+  }
+
   /// Writes rows 0 to `rows - 1` of a group with the product's fastest method.
   void fill(int group, int rows) throws IOException, InterruptedException;
 

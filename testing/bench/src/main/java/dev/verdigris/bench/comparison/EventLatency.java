@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /// Measures, at a fixed write rate, the latency from a write to the event on another node, and the
 /// CPU time of all nodes.
@@ -29,8 +30,29 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
         Metric.lowerIsBetter("CPU time of all nodes per write" + at, "us"));
   }
 
+  /// The times of all writes and of their events, from `System.nanoTime`.
+  ///
+  /// @param cpuSeconds the CPU time that the nodes used meanwhile
+  record Samples(List<Sample> writes, double cpuSeconds) {}
+
+  record Sample(long startNanos, long eventNanos) {}
+
   @Override
   public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+    Samples samples = measure(cluster, group);
+    var latencies =
+        new Latencies(
+            samples.writes().stream()
+                .mapToLong(write -> write.eventNanos() - write.startNanos())
+                .toArray());
+    return new double[] {
+      latencies.millis(0.5),
+      latencies.millis(0.99),
+      samples.cpuSeconds() * 1e6 / samples.writes().size()
+    };
+  }
+
+  Samples measure(Cluster cluster, int group) throws IOException, InterruptedException {
     int rows = Math.max(1, Math.toIntExact(duration.toMillis() * perSecond / 1_000));
     var eventNanos = new AtomicLongArray(rows + 1); // the extra row is written before timing starts
     var left = new CountDownLatch(rows + 1);
@@ -66,12 +88,11 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
                   + " s");
         }
         double cpu = ResourceUsage.cpuSeconds(cluster.nodes()) - before;
-        var nanos = new long[rows];
-        for (int row = 0; row < rows; row++) {
-          nanos[row] = eventNanos.get(row) - started[row];
-        }
-        var latencies = new Latencies(nanos);
-        return new double[] {latencies.millis(0.5), latencies.millis(0.99), cpu * 1e6 / rows};
+        return new Samples(
+            IntStream.range(0, rows)
+                .mapToObj(row -> new Sample(started[row], eventNanos.get(row)))
+                .toList(),
+            cpu);
       }
     }
   }

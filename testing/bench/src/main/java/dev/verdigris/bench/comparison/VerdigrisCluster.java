@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A row's key combines its group and its number, so each group is a key range.
 final class VerdigrisCluster implements Cluster {
+  static final String WATCH_THREAD = "watch";
+
   private static final int ROWS_PER_TRANSACTION = 10_000;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -144,6 +146,18 @@ final class VerdigrisCluster implements Cluster {
 
   @Override
   public Watch watch(int group, IntConsumer onRow) throws InterruptedException {
+    return watch(group, onRow, Thread.ofPlatform().daemon());
+  }
+
+  /// A virtual thread is cheaper to wake in large numbers, but gets data from a socket through two
+  /// more threads.
+  @Override
+  public Watch watchAmongMany(int group, IntConsumer onRow) throws InterruptedException {
+    return watch(group, onRow, Thread.ofVirtual());
+  }
+
+  private Watch watch(int group, IntConsumer onRow, Thread.Builder thread)
+      throws InterruptedException {
     Subscription rows =
         nodes
             .get(1)
@@ -154,8 +168,8 @@ final class VerdigrisCluster implements Cluster {
                     key(group, 0),
                     key(group, Integer.MAX_VALUE)));
     var started = new CountDownLatch(1);
-    Thread.ofVirtual()
-        .name("watch")
+    thread
+        .name(WATCH_THREAD)
         .start(
             () -> {
               for (LiveEvent event : rows) {

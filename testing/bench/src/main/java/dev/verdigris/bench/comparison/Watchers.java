@@ -33,7 +33,7 @@ record Watchers(int count, int rows) implements ComparisonBenchmark {
     var watches = new ArrayList<Cluster.Watch>();
     try (Session session = cluster.connect()) {
       for (int i = 0; i < count; i++) {
-        watches.add(cluster.watch(group, _ -> events.release()));
+        watches.add(cluster.watchAmongMany(group, _ -> events.release()));
       }
       var nanos = new long[rows];
       for (int row = -1; row < rows; row++) { // the first write is an unmeasured warm-up

@@ -1,0 +1,176 @@
+package dev.verdigris.bench.comparison;
+
+import dev.verdigris.bench.trace.SchedulerEvent;
+import dev.verdigris.bench.trace.SchedulerEvent.Task;
+import dev.verdigris.bench.trace.SchedulerTrace;
+import dev.verdigris.bench.trace.ThreadTimelines;
+import dev.verdigris.bench.trace.ThreadTimelines.Stage;
+import dev.verdigris.bench.trace.ThreadTimelines.Usage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Traces the workload of [EventLatency], and reports the threads that a write passes through on
+/// its way to the subscriber, and the threads that use CPU time meanwhile.
+public final class WriteTrace {
+  private static final List<String> NODE_NAMES = List.of("origin", "subscribed peer", "other peer");
+
+  /// Threads that use less CPU time per write appear only in the total.
+  private static final double LISTED_MICROS_MIN = 10;
+
+  private final Map<Long, String> processNames = new HashMap<>();
+  private final List<EventLatency.Sample> writes;
+  private final ThreadTimelines timelines;
+  private final long watcherId;
+
+  private WriteTrace(
+      Cluster cluster, List<EventLatency.Sample> writes, List<SchedulerEvent> events) {
+    for (int node = 0; node < Cluster.NODES; node++) {
+      processNames.put(cluster.nodes().get(node).handle().pid(), NODE_NAMES.get(node));
+    }
+    long self = ProcessHandle.current().pid();
+    processNames.put(self, "client");
+    this.writes = writes;
+    timelines = new ThreadTimelines(events);
+    watcherId =
+        events.reversed().stream()
+            .map(SchedulerEvent::current)
+            .filter(task -> task.process() == self)
+            .filter(task -> task.name().equals(VerdigrisCluster.WATCH_THREAD))
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException("the trace lacks the subscriber's thread"))
+            .id();
+  }
+
+  /// Starts three nodes, warms them up and traces them.
+  ///
+  /// @param launcher another build to trace, or null for the current one
+  /// @param rates the writes per second, each of which is traced for `duration`
+  /// @return the report, as text
+  public static String run(
+      @Nullable Path launcher, List<Integer> rates, Duration duration, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    var product =
+        launcher == null ? new VerdigrisProduct() : new VerdigrisProduct("build", launcher);
+    var settings = new PeersSettings(List.of(), 1, 1, Path.of(""));
+    var report = new StringBuilder();
+    try (SchedulerTrace trace = SchedulerTrace.open();
+        var sandbox = new ProductSandbox(settings.programs(), progress);
+        Cluster cluster = product.start(sandbox)) {
+      int group = 1;
+      for (ComparisonBenchmark warmUp : settings.warmUp()) {
+        progress.accept("warming up: " + warmUp.name());
+        warmUp.run(cluster, group++);
+      }
+      for (int rate : rates) {
+        progress.accept("tracing " + rate + " writes a second");
+        var workload = new EventLatency(rate, duration);
+        workload.run(cluster, group++);
+        report.append(String.format(Locale.ROOT, "%d writes a second%n%n", rate));
+        report.append(trace(trace, cluster, workload, group++));
+      }
+    }
+    return report.toString();
+  }
+
+  static String trace(SchedulerTrace trace, Cluster cluster, EventLatency workload, int group)
+      throws IOException, InterruptedException {
+    trace.start();
+    List<EventLatency.Sample> writes = workload.measure(cluster, group).writes();
+    var traced = new WriteTrace(cluster, writes, trace.stop());
+    return traced.pathTable() + traced.cpuTable();
+  }
+
+  /// Lists the stages of the most common path, each with its median over the writes on that path.
+  private String pathTable() {
+    Map<List<String>, List<List<Stage>>> pathsByThreads =
+        writes.stream()
+            .map(write -> timelines.criticalPath(watcherId, write.startNanos(), write.eventNanos()))
+            .collect(
+                Collectors.groupingBy(
+                    path -> path.stream().map(stage -> name(stage.thread())).toList()));
+    var common =
+        Collections.max(
+            pathsByThreads.entrySet(), Comparator.comparingInt(entry -> entry.getValue().size()));
+    List<List<Stage>> paths = common.getValue();
+    var table = new StringBuilder();
+    row(table, "%-40s %12s %12s", "Path to the event", "waiting, us", "running, us");
+    for (int i = 0; i < common.getKey().size(); i++) {
+      int stage = i;
+      row(
+          table,
+          "%-40s %12.0f %12.0f",
+          common.getKey().get(stage),
+          medianMicros(paths, path -> path.get(stage).waitingNanos()),
+          medianMicros(paths, path -> path.get(stage).runningNanos()));
+    }
+    row(
+        table,
+        "%d of %d writes took this path. The median of all writes is %.0f us.%n",
+        paths.size(),
+        writes.size(),
+        medianMicros(writes, write -> write.eventNanos() - write.startNanos()));
+    return table.toString();
+  }
+
+  private String cpuTable() {
+    Map<String, List<Usage>> byName =
+        timelines.usage(writes.getFirst().startNanos(), writes.getLast().eventNanos()).stream()
+            .filter(usage -> NODE_NAMES.contains(processName(usage.thread())))
+            .collect(
+                Collectors.groupingBy(
+                    usage -> name(usage.thread()), TreeMap::new, Collectors.toList()));
+    var table = new StringBuilder();
+    row(table, "%-40s %12s %12s", "Per write", "wake-ups", "running, us");
+    byName.forEach(
+        (name, threads) -> {
+          if (perWrite(threads, Usage::runningNanos) / 1e3 >= LISTED_MICROS_MIN) {
+            cpuRow(table, name, threads);
+          }
+        });
+    cpuRow(
+        table, "all threads of all nodes", byName.values().stream().flatMap(List::stream).toList());
+    return table + System.lineSeparator();
+  }
+
+  private void cpuRow(StringBuilder table, String name, List<Usage> threads) {
+    row(
+        table,
+        "%-40s %12.2f %12.0f",
+        name,
+        perWrite(threads, Usage::wakeUps),
+        perWrite(threads, Usage::runningNanos) / 1e3);
+  }
+
+  private double perWrite(List<Usage> threads, ToLongFunction<Usage> amount) {
+    return (double) threads.stream().mapToLong(amount).sum() / writes.size();
+  }
+
+  private String processName(Task thread) {
+    return processNames.getOrDefault(thread.process(), "other process");
+  }
+
+  /// Omits the numbers that distinguish the threads of one pool.
+  private String name(Task thread) {
+    return processName(thread) + ": " + thread.name().replaceFirst("[-#]\\d.*", "");
+  }
+
+  private static <T> double medianMicros(List<T> items, ToLongFunction<T> nanos) {
+    return items.stream().mapToLong(nanos).sorted().toArray()[items.size() / 2] / 1e3;
+  }
+
+  private static void row(StringBuilder table, String format, Object... values) {
+    table.append(String.format(Locale.ROOT, format, values)).append(System.lineSeparator());
+  }
+}
