@@ -21,9 +21,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See RFC 9000 section 13.2 and RFC 5681 section 4.2.
 final class DelayedAcks extends ChannelInboundHandlerAdapter {
-  /// Well within the 25 ms that a peer allows before it considers a packet lost. Messages that
-  /// arrive further apart than this are acknowledged without a delay.
-  static final Duration DELAY = Duration.ofMillis(10);
+  /// The longest delay, which is QUIC's default. Messages that arrive further apart than this are
+  /// acknowledged without a delay.
+  static final Duration DELAY = Duration.ofMillis(25);
+
+  /// The delay that peers must allow before they consider a packet lost, including a late timer.
+  static final Duration ADVERTISED_DELAY = DELAY.plusMillis(5);
+
+  /// A message that arrives this long after an unacknowledged one ends the delay, so that the timer
+  /// wakes the thread only after the last message of a burst.
+  static final Duration EARLY_RELEASE = DELAY.dividedBy(2);
 
   /// The limit of unacknowledged bytes: half of the smallest congestion window, so that the delay
   /// never blocks a sender.
@@ -33,6 +40,7 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
   private final LongSupplier nanoClock;
   private long messages;
   private long lastNanos;
+  private long timerStartedNanos;
   private int bytes;
   private boolean isUrgent;
   private @Nullable Future<?> timer;
@@ -66,9 +74,11 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
     long now = nanoClock.getAsLong();
     boolean isPartOfBurst = now - lastNanos < DELAY.toNanos();
     lastNanos = now;
-    if (!isPartOfBurst || bytes > BYTES_MAX) {
+    boolean isDue = timer != null && now - timerStartedNanos >= EARLY_RELEASE.toNanos();
+    if (!isPartOfBurst || isDue || bytes > BYTES_MAX) {
       ctx.executor().execute(() -> release(ctx)); // runs after the tasks that deliver the messages
     } else if (timer == null) {
+      timerStartedNanos = now;
       timer =
           ctx.executor()
               .schedule(

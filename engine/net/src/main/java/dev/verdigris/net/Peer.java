@@ -263,7 +263,9 @@ final class Peer {
   }
 
   private boolean wake() {
-    if (woken.compareAndSet(false, true)) {
+    if (loop.inEventLoop() && state == State.UP) {
+      run(); // a task would wait for whatever the caller does next, such as a merge
+    } else if (woken.compareAndSet(false, true)) {
       try {
         loop.execute(this::run);
       } catch (RejectedExecutionException _) {

@@ -64,6 +64,7 @@ final class QuicCodecs {
             discover ? TransportConfig.MTU_BYTES_DISCOVERED_MAX : config.maxMtuBytes())
         .maxRecvUdpPayloadSize(config.receivedBytesMax())
         .discoverPmtu(discover)
+        .maxAckDelay(DelayedAcks.ADVERTISED_DELAY.toMillis(), TimeUnit.MILLISECONDS)
         .initialMaxData(CONNECTION_WINDOW_BYTES)
         .hystart(false) // it left slow start at the first burst: 4 to 8 times slower
         .activeMigration(false)

@@ -67,6 +67,17 @@ class DelayedAcksTest {
   }
 
   @Test
+  void steadyStreamIsAcknowledgedWithoutTheTimer() {
+    message(Duration.ZERO, SMALL_BYTES);
+    for (int pair = 0; pair < 3; pair++) {
+      assertThat(message(DelayedAcks.EARLY_RELEASE, SMALL_BYTES)).containsExactly("delivered");
+      assertThat(message(DelayedAcks.EARLY_RELEASE, SMALL_BYTES))
+          .containsExactly("delivered", "acknowledged");
+    }
+    assertThat(after(DelayedAcks.DELAY)).isEmpty();
+  }
+
+  @Test
   void acknowledgesWhenUnacknowledgedBytesExceedTheLimit() {
     message(Duration.ZERO, SMALL_BYTES);
     assertThat(message(SOON_AFTER, DelayedAcks.BYTES_MAX)).containsExactly("delivered");
