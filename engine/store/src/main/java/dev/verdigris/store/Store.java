@@ -286,6 +286,12 @@ public final class Store
   }
 
   @Override
+  public void applyInlineOrQueue(
+      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
+    clusterWrites.mergeInlineOrQueue(batch, epochs, onCompletion);
+  }
+
+  @Override
   public EpochState loadEpochs() {
     return writer.callLocal(Deadline.NONE, replica -> replica.transactions().epochs());
   }

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,28 @@ class WriterTest {
       store.transactAsync(Deadline.NONE, WriterTest::write, false, _ -> events.add("completed"));
       Eventually.await().until(() -> events.size() == 2);
       assertThat(events).containsExactly("completed", "notified 1");
+    }
+  }
+
+  @Test
+  void inlineTransactionOnQuietNodeIsAnnouncedAtOnce() {
+    try (Store store = open()) {
+      store.applySchema(Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)"));
+      // The maintenance thread would announce it within a second, so three in a row must succeed.
+      var consecutive = new AtomicInteger();
+      Eventually.await()
+          .until(
+              () -> {
+                events.clear();
+                var writer = new CompletableFuture<Thread>();
+                store.transactAsync(
+                    Deadline.NONE,
+                    WriterTest::write,
+                    true,
+                    _ -> writer.complete(Thread.currentThread()));
+                boolean isAnnounced = writer.join() == Thread.currentThread() && !events.isEmpty();
+                return consecutive.updateAndGet(count -> isAnnounced ? count + 1 : 0) == 3;
+              });
     }
   }
 

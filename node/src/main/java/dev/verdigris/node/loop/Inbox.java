@@ -82,7 +82,23 @@ public final class Inbox {
   ///
   /// @return false if the inbox is closed, in which case no item was added
   public boolean put(Item... items) throws InterruptedException {
-    return add(true, items);
+    Runnable wakeUp;
+    lock.lockInterruptibly();
+    try {
+      while (inputs.size() >= INPUTS_MAX && !closed) {
+        inputTaken.await();
+      }
+      if (closed) {
+        return false;
+      }
+      flushCommitBatch();
+      Collections.addAll(inputs, items);
+      wakeUp = takeWakeUpAction();
+    } finally {
+      lock.unlock();
+    }
+    wakeUp.run();
+    return true;
   }
 
   /// Adds a local chunk that was read back from the database. Blocks like [#put].
@@ -100,34 +116,26 @@ public final class Inbox {
     put(new Item.ForNode(new Input.LocalChunkRead(chunk)));
   }
 
-  /// Reports that a batch of remote changes was applied. Blocks like [#put]. Wakes the event loop
-  /// only if versions are missing or parked, or if the loop is waiting for this result.
-  public void putApplied(Input.Applied applied) throws InterruptedException {
+  /// Reports that a batch of remote changes was applied. Never blocks, so the event loop itself may
+  /// call it; only one batch is applied at a time, which bounds the excess. Wakes the event loop only
+  /// if versions are missing or parked, or if the loop is waiting for this result.
+  public void putApplied(Input.Applied applied) {
     boolean isUrgent = applied.parked();
     for (ActorVersions versions : applied.versions().values()) {
       isUrgent |= !versions.isComplete();
     }
-    add(isUrgent, new Item.ForNode(applied));
-  }
-
-  private boolean add(boolean isUrgent, Item... items) throws InterruptedException {
-    Runnable wakeUp;
-    lock.lockInterruptibly();
+    Runnable wakeUp = () -> {};
+    lock.lock();
     try {
-      while (inputs.size() >= INPUTS_MAX && !closed) {
-        inputTaken.await();
+      if (!closed) {
+        flushCommitBatch();
+        inputs.add(new Item.ForNode(applied));
+        wakeUp = isUrgent || awaitsApplied ? takeWakeUpAction() : wakeUp;
       }
-      if (closed) {
-        return false;
-      }
-      flushCommitBatch();
-      Collections.addAll(inputs, items);
-      wakeUp = isUrgent || awaitsApplied ? takeWakeUpAction() : () -> {};
     } finally {
       lock.unlock();
     }
     wakeUp.run();
-    return true;
   }
 
   /// Adds a local transaction to the open batch. Must be called in commit order. Blocks while too

@@ -46,6 +46,9 @@ public final class Loop {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private @Nullable Alarm alarm;
 
+  /// The batch that the current step has started. There is at most one at a time.
+  private Effect.@Nullable Apply pendingApply;
+
   /// The number of inbox items processed since a timer expired.
   private int itemsBeforeTimer;
 
@@ -100,7 +103,9 @@ public final class Loop {
   private void run(BooleanSupplier step) {
     try {
       for (int i = 0; i < STEPS_MAX; i++) {
-        if (ended.isDone() || !step.getAsBoolean()) {
+        boolean mayHaveMore = !ended.isDone() && step.getAsBoolean();
+        performPendingApply();
+        if (!mayHaveMore) {
           return;
         }
       }
@@ -188,10 +193,20 @@ public final class Loop {
     inbox.close();
   }
 
+  /// The driver may merge on this thread, which must not delay the messages of the same step.
+  private void performPendingApply() {
+    Effect.Apply apply = pendingApply;
+    if (apply != null) {
+      pendingApply = null;
+      driver.accept(apply);
+    }
+  }
+
   private void perform(Effect effect) {
     switch (effect) {
       case Effect.StartTimer(var key, var after) -> timers.start(key, after, clock.get());
       case Effect.StopTimer(var key) -> timers.stop(key);
+      case Effect.Apply apply -> pendingApply = apply;
       default -> driver.accept(effect);
     }
   }

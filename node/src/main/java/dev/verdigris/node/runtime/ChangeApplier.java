@@ -43,11 +43,12 @@ final class ChangeApplier {
     listener = new ListenerPair(listener, added);
   }
 
-  /// Queues a batch for the writer. Called on the event loop; does not block.
+  /// Merges a small batch or queues it for the writer. Called on the event loop; does not wait for
+  /// another thread.
   void apply(List<Changeset> batch, List<Epoch> epochs) {
     long queuedAt = System.nanoTime();
     try {
-      store.apply(batch, epochs, result -> onApplied(batch, queuedAt, result));
+      store.applyInlineOrQueue(batch, epochs, result -> onApplied(batch, queuedAt, result));
     } catch (StoreException rejected) {
       LOG.log(Level.WARNING, "changes not applied reason={0}", rejected.getMessage());
       Throwable cause = store.failure();
@@ -60,7 +61,7 @@ final class ChangeApplier {
     }
   }
 
-  /// Runs on the writer thread.
+  /// Runs on the writer thread or the event loop.
   private void onApplied(List<Changeset> batch, long queuedAt, @Nullable RemoteResult result) {
     if (result == null) {
       reportFailure();
@@ -99,11 +100,7 @@ final class ChangeApplier {
           parked.version(),
           parked.reason());
     }
-    try {
-      inbox.putApplied(new Input.Applied(result.updatedVersions(), result.hasParked()));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    inbox.putApplied(new Input.Applied(result.updatedVersions(), result.hasParked()));
   }
 
   private void reportFailure() {

@@ -14,7 +14,10 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
@@ -49,12 +52,17 @@ class LoopTest {
     thread.shutdownNow();
   }
 
-  private static NodeStateMachine node() {
+  private static NodeStateMachine node(PersistedMember... members) {
     var clock = new HybridClock(() -> 1);
     var self =
         new Identity(new ActorId(0, 1), new NodeAddress(0, 1, 1), clock.now(), ClusterId.DEFAULT);
     return new NodeStateMachine(
-        ProtocolConfig.DEFAULT, self, new TreeMap<>(), List.of(), clock, new SplittableRandom(1));
+        ProtocolConfig.DEFAULT,
+        self,
+        new TreeMap<>(),
+        List.of(members),
+        clock,
+        new SplittableRandom(1));
   }
 
   @Test
@@ -142,6 +150,35 @@ class LoopTest {
       executor.run(() -> {});
     }
     assertThat(done.indexOf("timer")).isEqualTo(Loop.ITEMS_BEFORE_TIMER_MAX);
+  }
+
+  @Test
+  void changesAreRelayedBeforeTheyAreMerged() {
+    var done = new ArrayList<Effect>();
+    var writer = new ActorId(0, 2);
+    var peer =
+        new Identity(
+            new ActorId(0, 3), new NodeAddress(0, 1, 3), new Timestamp(1), ClusterId.DEFAULT);
+    var member = new PersistedMember(new MemberUpdate(peer, 0, Liveness.ALIVE), null);
+    var changes =
+        new Changeset.Full(
+            writer,
+            new DbVersion(1),
+            List.of(),
+            SeqRange.upTo(Seq.ZERO),
+            Seq.ZERO,
+            new Timestamp(1));
+    try (var executor = new ManualExecutor()) {
+      new Loop(node(member), inbox, () -> Moment.START, executor, done::add, failure::complete)
+          .start();
+      executor.run(() -> {});
+      done.clear();
+      var rumor = new Message.Rumor(changes, new RelayInstruction.Hops(1));
+      inbox.offer(new Input.Received(new Message.Push(writer, ClusterId.DEFAULT, List.of(rumor))));
+      executor.run(() -> {});
+    }
+
+    assertThat(done).hasExactlyElementsOfTypes(Effect.Send.class, Effect.Apply.class);
   }
 
   @Test

@@ -28,7 +28,9 @@ public final class ReplicaCore implements AutoCloseable {
   private final TombstoneCollector tombstones;
   private final StorageControl storage;
 
-  private ReplicaCore(Connection connection, Engine engine, HybridClock clock, ActorId seed) {
+  private ReplicaCore(
+      Connection connection, Engine engine, HybridClock clock, ReplicaConfig config) {
+    ActorId seed = Objects.requireNonNullElse(config.actorIfNew(), engine.actor());
     var authorizer = new ClientSqlAuthorizer(engine.tables());
     this.engine = engine;
     engine.beginEpoch(clock, seed.high() ^ seed.low());
@@ -38,7 +40,7 @@ public final class ReplicaCore implements AutoCloseable {
     this.orphans = new OrphanActions(localWrites, engine);
     this.merger = new ChangeMerger(transactions, engine, schema, orphans);
     this.tombstones = new TombstoneCollector(transactions, engine);
-    this.storage = new StorageControl(transactions, engine);
+    this.storage = new StorageControl(transactions, engine, config.durability());
     engine.advanceClock(clock);
     connection.authorizer(authorizer);
   }
@@ -50,11 +52,7 @@ public final class ReplicaCore implements AutoCloseable {
       connection.exec("BEGIN IMMEDIATE");
       Engine engine = Engine.open(connection, config.actorIfNew());
       connection.exec("COMMIT");
-      return new ReplicaCore(
-          connection,
-          engine,
-          clock,
-          Objects.requireNonNullElse(config.actorIfNew(), engine.actor()));
+      return new ReplicaCore(connection, engine, clock, config);
     } catch (Throwable e) {
       connection.close();
       throw e;

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The thread that owns the [ReplicaCore] of a [dev.verdigris.store.Store]. It runs one job at a
@@ -38,6 +39,10 @@ public final class Writer implements AutoCloseable {
   /// Transactions from a single client are further apart than this. Those from several clients are
   /// cheaper in groups.
   private static final long SINGLE_CLIENT_GAP_NANOS = 20_000;
+
+  /// After this long without a write, no client is waiting to send its next one. A commit is then
+  /// announced before its client gets the response, so that peers receive it sooner.
+  private static final long QUIET_NANOS = 1_000_000;
 
   /// Work for the writer. A job reports a failure to its caller, and throws it only if it is fatal
   /// for the writer.
@@ -184,7 +189,8 @@ public final class Writer implements AutoCloseable {
   ///
   /// @throws StoreException if the queue is full
   public void runInlineOrQueue(LocalTransaction<?, ?> transaction) {
-    if (!looksLikeSingleClient() || !tryBorrow()) {
+    boolean wasQuiet = hasBeenUnusedFor(QUIET_NANOS);
+    if (!hasBeenUnusedFor(SINGLE_CLIENT_GAP_NANOS) || !tryBorrow()) {
       addLocal(transaction);
       return;
     }
@@ -199,13 +205,32 @@ public final class Writer implements AutoCloseable {
     }
     if (!finished) {
       addLocal(transaction);
+    } else if (wasQuiet) {
+      deliverPendingNotifications();
     }
   }
 
-  /// Returns whether some time has passed since the last transaction, as is typical of a single
-  /// client.
-  private boolean looksLikeSingleClient() {
-    return System.nanoTime() - lastUsedNanos >= SINGLE_CLIENT_GAP_NANOS;
+  /// Runs `work` on the calling thread if no thread has used the replica for `idleNanos`.
+  ///
+  /// @param work returns false if it has done nothing. It must leave notifications pending
+  /// @return false if the work was not done
+  boolean tryRunIfIdle(long idleNanos, Predicate<ReplicaCore> work) {
+    if (!hasBeenUnusedFor(idleNanos) || !tryBorrow()) {
+      return false;
+    }
+    try {
+      return work.test(replica);
+    } catch (Throwable e) { // Same handling as in the writer's own thread.
+      stopWithFailure(e);
+      return false;
+    } finally {
+      hasPendingNotifications = true;
+      returnReplica();
+    }
+  }
+
+  private boolean hasBeenUnusedFor(long nanos) {
+    return System.nanoTime() - lastUsedNanos >= nanos;
   }
 
   /// Delivers the pending notifications for versions that a borrowing thread has written. The
