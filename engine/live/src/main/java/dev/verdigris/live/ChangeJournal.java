@@ -3,7 +3,6 @@ package dev.verdigris.live;
 import dev.verdigris.hash.SeaHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.Arena;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +19,7 @@ import java.util.UUID;
 ///
 /// The file starts with the total length of its records. A record is its payload's length and hash,
 /// followed by the payload: query ID, change ID, row ID, key, type and cells.
-final class ChangeJournal implements AutoCloseable {
+final class ChangeJournal {
   /// The size of the file. Changes that do not fit must be committed before they are published.
   static final int FILE_BYTES = 256 << 10;
 
@@ -30,12 +29,10 @@ final class ChangeJournal implements AutoCloseable {
 
   record Entry(UUID query, long id, RowChange change) {}
 
-  private final Arena arena;
   private final ByteBuffer mapped;
   private int length;
 
-  private ChangeJournal(Arena arena, ByteBuffer mapped) {
-    this.arena = arena;
+  private ChangeJournal(ByteBuffer mapped) {
     this.mapped = mapped;
   }
 
@@ -69,15 +66,12 @@ final class ChangeJournal implements AutoCloseable {
   }
 
   /// Maps a [prepared][#prepare] file. Its [#entries] must be committed and [cleared][#clear]
-  /// before the first [#append].
+  /// before the first [#append]. The garbage collector releases the mapping.
   static ChangeJournal open(Path directory) {
     Path file = file(directory);
-    Arena arena = Arena.ofShared();
     try (var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      return new ChangeJournal(
-          arena, channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES, arena).asByteBuffer());
+      return new ChangeJournal(channel.map(FileChannel.MapMode.READ_WRITE, 0, FILE_BYTES));
     } catch (IOException failure) {
-      arena.close();
       throw new UncheckedIOException("cannot map " + file, failure);
     }
   }
@@ -161,10 +155,5 @@ final class ChangeJournal implements AutoCloseable {
     mapped.putInt(0, bytes);
     VarHandle.storeStoreFence();
     length = bytes;
-  }
-
-  @Override
-  public void close() {
-    arena.close();
   }
 }

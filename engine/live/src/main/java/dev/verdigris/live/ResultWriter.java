@@ -60,13 +60,8 @@ final class ResultWriter implements AutoCloseable {
   private boolean isCheckpointing;
 
   ResultWriter(Path directory) {
+    journal = ChangeJournal.open(directory);
     connection = ResultTables.writer(directory);
-    try {
-      journal = ChangeJournal.open(directory);
-    } catch (RuntimeException e) {
-      connection.close();
-      throw e;
-    }
     connection.afterCommit(this::onCommit);
     sql = new PreparedStatements(connection);
   }
@@ -408,7 +403,6 @@ final class ResultWriter implements AutoCloseable {
 
   @Override
   public void close() {
-    journal.close();
     sql.close();
     connection.close();
   }

@@ -156,11 +156,10 @@ class ResultStorageTest {
     try (Connection connection = ResultTables.writer(directory)) {
       connection.exec("UPDATE query SET last_change = " + committedChanges);
     }
-    try (var journal = ChangeJournal.open(directory)) {
-      for (long change : journaledIds) {
-        var row = new RowChange(EventJson.ChangeType.INSERT, change, change, new byte[] {'1'});
-        assertThat(journal.append(id, change, row)).isTrue();
-      }
+    ChangeJournal journal = ChangeJournal.open(directory);
+    for (long change : journaledIds) {
+      var row = new RowChange(EventJson.ChangeType.INSERT, change, change, new byte[] {'1'});
+      assertThat(journal.append(id, change, row)).isTrue();
     }
   }
 
