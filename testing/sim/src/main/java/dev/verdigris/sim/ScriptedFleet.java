@@ -78,6 +78,7 @@ public final class ScriptedFleet {
 
   /// Advances virtual time.
   public void run(Duration duration) {
+    traffic.addKeepAlives(world.hosts.size(), duration);
     world.run(duration);
   }
 

@@ -2,7 +2,8 @@ package dev.verdigris.sim.stats;
 
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.swim.PacketSize;
+import dev.verdigris.wire.MessageCodec;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -18,7 +19,9 @@ public final class Traffic {
     /// Broadcast control messages.
     CONTROL,
     /// Anti-entropy, including the changes that it transfers.
-    SYNC
+    SYNC,
+    /// QUIC's acknowledgments and keep-alives.
+    TRANSPORT
   }
 
   /// A message count and the estimated size of those messages.
@@ -34,8 +37,18 @@ public final class Traffic {
     }
   }
 
-  /// The size of the frame, stream and packet headers of a message.
-  private static final int HEADER_BYTES = 60;
+  /// The size of the IPv4, UDP, QUIC and frame headers of a message, with the authentication tag.
+  /// An acknowledgment or a keep-alive is about as large.
+  private static final int HEADER_BYTES = 72;
+
+  /// The transport sends a keep-alive on a connection that has been silent for this long.
+  private static final double KEEP_ALIVE_SECONDS = 14.5;
+
+  /// The transport keeps a connection alive for this long after its last message.
+  private static final double KEPT_ALIVE_SECONDS = 600;
+
+  /// The messages that an idle node sends per second, each to a random peer.
+  private static final double IDLE_MESSAGES_PER_SECOND = 8;
 
   /// The size of one version vector entry in a sync state.
   private static final int VECTOR_ENTRY_BYTES = 24;
@@ -44,6 +57,8 @@ public final class Traffic {
 
   private final EnumMap<Kind, Amount> amounts = new EnumMap<>(Kind.class);
 
+  private double keepAlivesOwed;
+
   public Traffic() {
     for (Kind kind : Kind.values()) {
       amounts.put(kind, Amount.NOTHING);
@@ -51,8 +66,9 @@ public final class Traffic {
   }
 
   public void add(Message message) {
+    add(Kind.TRANSPORT, 0);
     switch (message) {
-      case Message.SwimPacket packet -> add(Kind.SWIM, PacketSize.upperBound(packet));
+      case Message.SwimPacket packet -> add(Kind.SWIM, MessageCodec.sizeOf(packet));
       case Message.Progress _ -> add(Kind.PUSH, VECTOR_ENTRY_BYTES);
       case Message.Push push -> {
         long bytes = 0;
@@ -65,6 +81,7 @@ public final class Traffic {
   }
 
   public void add(SyncMessage message) {
+    add(Kind.TRANSPORT, 0);
     add(
         Kind.SYNC,
         switch (message) {
@@ -92,6 +109,23 @@ public final class Traffic {
         kind,
         new Amount(1, HEADER_BYTES + contentBytes),
         (before, _) -> before.plus(HEADER_BYTES + contentBytes));
+  }
+
+  /// Adds the keep-alives that a long-running cluster sends during `time`, and their
+  /// acknowledgments. The estimate treats the messages on a connection as a Poisson process at the
+  /// idle rate, so it is too high for a busy cluster.
+  public void addKeepAlives(int nodes, Duration time) {
+    double messagesPerSecond = IDLE_MESSAGES_PER_SECOND / (nodes - 1);
+    double silent = StrictMath.exp(-messagesPerSecond * KEEP_ALIVE_SECONDS);
+    double abandoned = StrictMath.exp(-messagesPerSecond * KEPT_ALIVE_SECONDS);
+    double perMessage = (silent - abandoned) / (1 - silent);
+    keepAlivesOwed += nodes * IDLE_MESSAGES_PER_SECOND * perMessage * time.toNanos() / 1e9;
+    long packets = 2 * (long) keepAlivesOwed;
+    keepAlivesOwed %= 1;
+    amounts.merge(
+        Kind.TRANSPORT,
+        new Amount(packets, packets * HEADER_BYTES),
+        (sum, more) -> new Amount(sum.messages + more.messages, sum.bytes + more.bytes));
   }
 
   /// Returns the traffic between two readings.
