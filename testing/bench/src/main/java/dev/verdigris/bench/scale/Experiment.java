@@ -29,6 +29,9 @@ final class Experiment {
 
   private static final int JOINS_AT_ONCE = 5;
 
+  /// Joining may take twice its scheduled time plus this long, which allows for JIT compilation.
+  private static final Duration JOIN_SLACK = Duration.ofSeconds(60);
+
   /// The default number of members that a node probes per second.
   private static final int PROBES_PER_SECOND = 4;
 
@@ -84,8 +87,15 @@ final class Experiment {
   }
 
   private void join() throws IOException, InterruptedException {
+    Duration scheduled = seconds(Math.pow(settings.nodes(), 2) / 2 / PAIRS_PER_SECOND);
+    Duration deadline = cluster.now().plus(scheduled).plus(scheduled).plus(JOIN_SLACK);
     while (running.size() < settings.nodes()) {
       Duration start = cluster.now();
+      if (start.compareTo(deadline) > 0) {
+        throw new IllegalStateException(
+            "only %d of %d nodes joined in time, because the CPU is saturated; lower --nodes"
+                .formatted(running.size(), settings.nodes()));
+      }
       int count = Math.min(JOINS_AT_ONCE, settings.nodes() - running.size());
       for (int i = 0; i < count; i++) {
         cluster.start(running.size());
