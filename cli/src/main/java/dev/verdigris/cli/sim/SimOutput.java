@@ -84,7 +84,8 @@ final class SimOutput {
 
   private static long messagesExcludingSwim(FleetReport report) {
     return report.traffic().entrySet().stream()
-        .filter(kind -> kind.getKey() != Traffic.Kind.SWIM && kind.getKey() != Traffic.Kind.TRANSPORT)
+        .filter(
+            kind -> kind.getKey() != Traffic.Kind.SWIM && kind.getKey() != Traffic.Kind.TRANSPORT)
         .mapToLong(kind -> kind.getValue().messages())
         .sum();
   }

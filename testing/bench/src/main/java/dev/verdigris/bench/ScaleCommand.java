@@ -25,24 +25,43 @@ final class ScaleCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      defaultValue = "200",
-      description = "Nodes in the cluster (default: ${DEFAULT-VALUE}).")
+      defaultValue = "100",
+      description =
+          "Nodes in the cluster (default: ${DEFAULT-VALUE}). Two cores do not sustain 200.")
   private int nodes;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      defaultValue = "2",
+      defaultValue = "1",
       description = "Writes per second in the whole cluster (default: ${DEFAULT-VALUE}).")
   private double rate;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "15",
+      defaultValue = "20",
       description =
           "Duration of the idle phase and of the write phase (default: ${DEFAULT-VALUE}).")
   private int seconds;
+
+  @Option(
+      names = "--idle-timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description =
+          "The nodes' gossip.idle_timeout (default: ${DEFAULT-VALUE}). A longer one saves"
+              + " keep-alives.")
+  private int idleTimeoutSeconds;
+
+  @Option(
+      names = "--jitter",
+      paramLabel = "MS",
+      defaultValue = "0",
+      description =
+          "Delay each simulated packet by up to this long, as sharing the CPU delays real nodes"
+              + " (default: ${DEFAULT-VALUE}).")
+  private int jitterMillis;
 
   @Option(
       names = "--seeds",
@@ -64,7 +83,14 @@ final class ScaleCommand implements Callable<Integer> {
     CommandLine command = spec.commandLine();
     ScaleSettings settings;
     try {
-      settings = new ScaleSettings(nodes, rate, Duration.ofSeconds(seconds), seeds);
+      settings =
+          new ScaleSettings(
+              nodes,
+              rate,
+              Duration.ofSeconds(seconds),
+              Duration.ofSeconds(idleTimeoutSeconds),
+              Duration.ofMillis(jitterMillis),
+              seeds);
     } catch (IllegalArgumentException invalid) {
       throw new ParameterException(command, invalid.getMessage(), invalid);
     }

@@ -23,6 +23,7 @@ public final class ScriptedFleet {
   private static final List<Workload.Sql> ONE_ROW = List.of(Workload.Sql.of("INSERT"));
 
   private final Traffic traffic = new Traffic();
+  private final Duration idleTimeout;
   private final World world;
 
   /// Observes the nodes.
@@ -35,8 +36,15 @@ public final class ScriptedFleet {
   }
 
   /// Creates the hosts of `latencyModel`. None is running.
+  ///
+  /// @param idleTimeout that of the transport, which determines the keep-alive traffic
   public ScriptedFleet(
-      LatencyModel latencyModel, ProtocolConfig config, long seed, Listener listener) {
+      LatencyModel latencyModel,
+      ProtocolConfig config,
+      Duration idleTimeout,
+      long seed,
+      Listener listener) {
+    this.idleTimeout = idleTimeout;
     var archive = new TransactionArchive();
     world =
         new World(
@@ -78,7 +86,7 @@ public final class ScriptedFleet {
 
   /// Advances virtual time.
   public void run(Duration duration) {
-    traffic.addKeepAlives(world.hosts.size(), duration);
+    traffic.addKeepAlives(world.hosts.size(), idleTimeout, duration);
     world.run(duration);
   }
 

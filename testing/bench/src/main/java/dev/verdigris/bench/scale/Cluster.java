@@ -3,7 +3,6 @@ package dev.verdigris.bench.scale;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.statemachine.ProtocolStats;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,7 +17,7 @@ interface Cluster {
   record Sent(long membershipMessages, long broadcastBytes, long networkBytes) {}
 
   /// Starts a node, which joins through the first three.
-  void start(int node) throws IOException, InterruptedException;
+  void start(int node);
 
   /// Stops a node without notifying its peers.
   void crash(int node);

@@ -38,11 +38,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Real nodes in this process, with default settings, database files, and QUIC on loopback.
+/// Real nodes in this process, with database files and QUIC on loopback.
 final class EmbeddedCluster implements Cluster, AutoCloseable {
   /// The table and the value size of the simulator's transactions.
   private static final String SCHEMA =
@@ -62,6 +65,8 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private final long originNanos = System.nanoTime();
   private final Path directory;
   private final Path schema;
+  private final GossipSettings.Link link;
+  private final Map<Integer, Hooks> opened = new TreeMap<>();
   private final Network network = new Network();
   private final List<String> bootstrap = new ArrayList<>();
   private final Map<Integer, NodeSupervisor> running = new TreeMap<>();
@@ -70,7 +75,8 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private final List<Future<?>> tasks = new ArrayList<>();
   private long rows;
 
-  EmbeddedCluster(Path directory) throws IOException {
+  EmbeddedCluster(Path directory, Duration idleTimeout) throws IOException {
+    link = new GossipSettings.Link(null, idleTimeout, false);
     this.directory = directory;
     schema = Files.writeString(directory.resolve("schema.sql"), SCHEMA);
   }
@@ -82,23 +88,49 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
         GossipSettings.of(ANY_PORT, List.of(), null));
   }
 
-  @Override
-  public void start(int node) throws IOException, InterruptedException {
-    for (int attempt = 1; !running.containsKey(node); attempt++) {
-      GossipSettings.Endpoints ports = freePorts();
-      network.register(node, ports.bind());
-      network.register(node, Objects.requireNonNull(ports.client()));
-      try {
-        running.put(node, NodeSupervisor.start(settings(node, ports), new Hooks(node)));
-        if (node < BOOTSTRAP_NODES) {
-          bootstrap.add(Addresses.of(ports.bind()).toString());
-        }
-      } catch (NodeException failure) {
-        if (attempt == START_ATTEMPTS) {
-          throw new IOException("node " + node + " cannot start: " + failure.getMessage(), failure);
+  /// Opens the databases and sockets of all nodes, which costs much CPU time, before any of them
+  /// competes for it.
+  void open(int nodes) throws IOException, InterruptedException {
+    for (int node = 0; node < nodes; node++) {
+      for (int attempt = 1; !opened.containsKey(node); attempt++) {
+        try {
+          tryToOpen(node);
+        } catch (ExecutionException failure) {
+          if (attempt == START_ATTEMPTS) {
+            throw new IOException("node " + node + " cannot start", failure.getCause());
+          }
         }
       }
     }
+  }
+
+  private void tryToOpen(int node) throws IOException, InterruptedException, ExecutionException {
+    GossipSettings.Endpoints ports = freePorts();
+    network.register(node, ports.bind());
+    network.register(node, Objects.requireNonNull(ports.client()));
+    NodeSettings settings = settings(node, ports);
+    var hooks = new Hooks(node);
+    background.execute(
+        () -> {
+          try {
+            hooks.started.complete(NodeSupervisor.start(settings, hooks));
+          } catch (NodeException | InterruptedException | RuntimeException | Error failure) {
+            hooks.prepared.completeExceptionally(failure);
+            hooks.started.completeExceptionally(failure);
+          }
+        });
+    hooks.prepared.get();
+    opened.put(node, hooks);
+    if (node < BOOTSTRAP_NODES) {
+      bootstrap.add(Addresses.of(ports.bind()).toString());
+    }
+  }
+
+  @Override
+  public void start(int node) {
+    Hooks hooks = Objects.requireNonNull(opened.remove(node), "the node is not open");
+    hooks.mayStart.countDown();
+    running.put(node, hooks.started.join());
   }
 
   private static GossipSettings.Endpoints freePorts() throws IOException {
@@ -117,13 +149,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
         StorageSettings.of(directory.resolve("node-" + node).resolve("state.db")),
         SchemaSettings.of(List.of(schema)),
         new GossipSettings(
-            ports,
-            bootstrap,
-            null,
-            null,
-            defaults.broadcast(),
-            defaults.link(),
-            defaults.catchUpTimeout()),
+            ports, bootstrap, null, null, defaults.broadcast(), link, defaults.catchUpTimeout()),
         ReaperConfig.OFF);
   }
 
@@ -267,12 +293,16 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
 
   @Override
   public void close() {
+    List.copyOf(opened.keySet()).forEach(this::start);
     running.keySet().forEach(network::disconnect);
     List.copyOf(running.keySet()).forEach(this::crash);
     background.close();
   }
 
   private final class Hooks implements NodeHooks {
+    final CompletableFuture<Boolean> prepared = new CompletableFuture<>();
+    final CountDownLatch mayStart = new CountDownLatch(1);
+    final CompletableFuture<NodeSupervisor> started = new CompletableFuture<>();
     private final int node;
 
     Hooks(int node) {
@@ -282,6 +312,12 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
     @Override
     public Optional<PacketFilter> packetFilter() {
       return Optional.of(network.filterOf(node));
+    }
+
+    @Override
+    public void prepare(NodeContext actor, ShutdownStack resources) throws InterruptedException {
+      prepared.complete(true);
+      mayStart.await();
     }
 
     @Override

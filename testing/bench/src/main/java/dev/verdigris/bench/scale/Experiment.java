@@ -3,7 +3,6 @@ package dev.verdigris.bench.scale;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.sim.stats.Distribution;
 import dev.verdigris.statemachine.ProtocolStats;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +26,8 @@ final class Experiment {
   /// which separate hosts would compute in parallel.
   private static final double PAIRS_PER_SECOND = 200;
 
-  private static final int JOINS_AT_ONCE = 5;
+  /// Nodes that join together share the packets that announce them.
+  private static final int JOINS_AT_ONCE = 20;
 
   /// Joining may take twice its scheduled time plus this long, which allows for JIT compilation.
   private static final Duration JOIN_SLACK = Duration.ofSeconds(60);
@@ -70,7 +70,7 @@ final class Experiment {
   /// Runs all phases.
   ///
   /// @throws IllegalStateException if the nodes do not converge, or end with different contents
-  void run() throws IOException, InterruptedException {
+  void run() throws InterruptedException {
     for (Phase phase : Phase.values()) {
       Cluster.Meter meter = cluster.startMeter();
       switch (phase) {
@@ -86,7 +86,7 @@ final class Experiment {
     requireEqualReplicas();
   }
 
-  private void join() throws IOException, InterruptedException {
+  private void join() throws InterruptedException {
     Duration scheduled = seconds(Math.pow(settings.nodes(), 2) / 2 / PAIRS_PER_SECOND);
     Duration deadline = cluster.now().plus(scheduled).plus(scheduled).plus(JOIN_SLACK);
     while (running.size() < settings.nodes()) {

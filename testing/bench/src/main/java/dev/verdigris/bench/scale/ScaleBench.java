@@ -24,7 +24,8 @@ public final class ScaleBench {
     var real = new Results(progress);
     progress.accept("starting " + settings.nodes() + " nodes");
     try (var temporary = TempDirectory.create();
-        var nodes = new EmbeddedCluster(temporary.directory())) {
+        var nodes = new EmbeddedCluster(temporary.directory(), settings.idleTimeout())) {
+      nodes.open(settings.nodes());
       new Experiment(settings, nodes, real).run();
     }
     var simulated = new ArrayList<Results>();
@@ -36,8 +37,7 @@ public final class ScaleBench {
     return new ScaleReport(header, settings, real, simulated);
   }
 
-  static Results simulate(ScaleSettings settings, long seed)
-      throws IOException, InterruptedException {
+  static Results simulate(ScaleSettings settings, long seed) throws InterruptedException {
     var results = new Results(_ -> {});
     new Experiment(settings, new SimulatedCluster(settings, seed), results).run();
     return results;

@@ -67,6 +67,8 @@ public final class ScaleReport {
           json.writeObjectPropertyStart("settings");
           json.writeNumberProperty("nodes", settings.nodes());
           json.writeNumberProperty("rate", settings.rate());
+          json.writeNumberProperty("idle_timeout_s", settings.idleTimeout().toSeconds());
+          json.writeNumberProperty("jitter_ms", settings.jitter().toMillis());
           json.writeNumberProperty("seconds", settings.window().toSeconds());
           json.writeEndObject();
           json.writeArrayPropertyStart("results");

@@ -24,9 +24,16 @@ final class SimulatedCluster implements Cluster {
 
   SimulatedCluster(ScaleSettings settings, long seed) {
     nodes = settings.nodes();
+    var lan = UniformLatency.lan(nodes);
+    double jitterMax =
+        lan.jitterMax() + (double) settings.jitter().toNanos() / lan.oneWay().toNanos();
     fleet =
         new ScriptedFleet(
-            UniformLatency.lan(nodes), EmbeddedCluster.protocolConfig(), seed, new Listener());
+            new UniformLatency(nodes, lan.oneWay(), jitterMax),
+            EmbeddedCluster.protocolConfig(),
+            settings.idleTimeout(),
+            seed,
+            new Listener());
   }
 
   @Override

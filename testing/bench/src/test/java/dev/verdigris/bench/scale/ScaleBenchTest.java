@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The whole experiment takes minutes in real time, so only the simulated nodes run it here.
 class ScaleBenchTest {
-  private static final ScaleSettings SETTINGS = new ScaleSettings(12, 2, Duration.ofSeconds(5), 1);
+  private static final Duration IDLE = Duration.ofSeconds(30);
+  private static final ScaleSettings SETTINGS =
+      new ScaleSettings(12, 2, Duration.ofSeconds(5), IDLE, Duration.ZERO, 1);
 
   @Test
   void simulatedExperimentMeasuresEveryPhase() throws Exception {
@@ -37,7 +39,8 @@ class ScaleBenchTest {
 
   @Test
   void embeddedNodesReplicateUnlessPartitioned(@TempDir Path directory) throws Exception {
-    try (var cluster = new EmbeddedCluster(directory)) {
+    try (var cluster = new EmbeddedCluster(directory, IDLE)) {
+      cluster.open(3);
       cluster.start(0);
       cluster.start(1);
       await(cluster, () -> cluster.stats(0).peers() == 1 && cluster.stats(1).peers() == 1);
@@ -58,7 +61,8 @@ class ScaleBenchTest {
 
   @Test
   void settingsWithoutWritesAreRejected() {
-    assertThatThrownBy(() -> new ScaleSettings(200, 0, Duration.ofSeconds(15), 5))
+    assertThatThrownBy(
+            () -> new ScaleSettings(200, 0, Duration.ofSeconds(15), IDLE, Duration.ZERO, 5))
         .hasMessageContaining("--rate");
   }
 

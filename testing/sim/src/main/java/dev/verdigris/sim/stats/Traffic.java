@@ -41,8 +41,8 @@ public final class Traffic {
   /// An acknowledgment or a keep-alive is about as large.
   private static final int HEADER_BYTES = 72;
 
-  /// The transport sends a keep-alive on a connection that has been silent for this long.
-  private static final double KEEP_ALIVE_SECONDS = 14.5;
+  /// The default of `gossip.idle_timeout`. A connection gets a keep-alive after half of it.
+  public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   /// The transport keeps a connection alive for this long after its last message.
   private static final double KEPT_ALIVE_SECONDS = 600;
@@ -114,11 +114,11 @@ public final class Traffic {
   /// Adds the keep-alives that a long-running cluster sends during `time`, and their
   /// acknowledgments. The estimate treats the messages on a connection as a Poisson process at the
   /// idle rate, so it is too high for a busy cluster.
-  public void addKeepAlives(int nodes, Duration time) {
+  public void addKeepAlives(int nodes, Duration idleTimeout, Duration time) {
     double messagesPerSecond = IDLE_MESSAGES_PER_SECOND / (nodes - 1);
-    double silent = StrictMath.exp(-messagesPerSecond * KEEP_ALIVE_SECONDS);
+    double silent = StrictMath.exp(-messagesPerSecond * idleTimeout.toMillis() / 2_000);
     double abandoned = StrictMath.exp(-messagesPerSecond * KEPT_ALIVE_SECONDS);
-    double perMessage = (silent - abandoned) / (1 - silent);
+    double perMessage = Math.max(0, silent - abandoned) / (1 - silent);
     keepAlivesOwed += nodes * IDLE_MESSAGES_PER_SECOND * perMessage * time.toNanos() / 1e9;
     long packets = 2 * (long) keepAlivesOwed;
     keepAlivesOwed %= 1;

@@ -19,13 +19,13 @@ class TrafficTest {
   void keepAlivesGrowWithTheCluster() {
     assertThat(keepAlivesPerNodeAndSecond(5)).isZero();
     assertThat(keepAlivesPerNodeAndSecond(200)).isBetween(9.0, 11.0);
-    assertThat(keepAlivesPerNodeAndSecond(800)).isBetween(48.0, 55.0);
+    assertThat(keepAlivesPerNodeAndSecond(800)).isBetween(46.0, 53.0);
   }
 
   private static double keepAlivesPerNodeAndSecond(int nodes) {
     var traffic = new Traffic();
     for (int i = 0; i < 100; i++) {
-      traffic.addKeepAlives(nodes, Duration.ofMillis(100));
+      traffic.addKeepAlives(nodes, Traffic.IDLE_TIMEOUT, Duration.ofMillis(100));
     }
     return transportPackets(traffic) / 2.0 / nodes / 10;
   }
