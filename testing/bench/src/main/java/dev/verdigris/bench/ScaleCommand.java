@@ -40,7 +40,7 @@ final class ScaleCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "N",
-      defaultValue = "20",
+      defaultValue = "10",
       description =
           "Duration of the idle phase and of the write phase (default: ${DEFAULT-VALUE}).")
   private int seconds;

@@ -23,11 +23,12 @@ final class Experiment {
   static final Duration LONG_PARTITION = Duration.ofSeconds(20);
 
   /// How many pairs of nodes form per second while nodes join. Each pair costs two TLS handshakes,
-  /// which separate hosts would compute in parallel.
-  private static final double PAIRS_PER_SECOND = 200;
+  /// which separate hosts would compute in parallel. A faster pace saturates two cores, and flap
+  /// damping of the falsely suspected members then delays the detection of their crashes.
+  private static final double PAIRS_PER_SECOND = 100;
 
   /// Nodes that join together share the packets that announce them.
-  private static final int JOINS_AT_ONCE = 20;
+  private static final int JOINS_AT_ONCE = 5;
 
   /// Joining may take twice its scheduled time plus this long, which allows for JIT compilation.
   private static final Duration JOIN_SLACK = Duration.ofSeconds(60);
