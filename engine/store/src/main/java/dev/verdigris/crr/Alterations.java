@@ -24,6 +24,7 @@ import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.crr.tables.UnwrittenCells;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -35,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -374,7 +376,15 @@ public final class Alterations {
     if (!restored.isEmpty()) {
       Map<String, String> triggers = userTriggers(table);
       triggers.keySet().forEach(trigger -> exec("DROP TRIGGER " + quoted(trigger)));
-      restored.forEach(column -> shadowValues.restore(tables.byId(table.id()), column));
+      var failed = new TreeSet<PackedKey>();
+      for (int column : restored) {
+        failed.addAll(shadowValues.restore(tables.byId(table.id()), column));
+      }
+      if (!failed.isEmpty()) {
+        updateAlteredColumns(table.id(), table.name());
+        tables.load(table.id());
+        shadowValues.hide(tables.byId(table.id()), failed);
+      }
       triggers.values().forEach(this::exec);
     }
     if (updateAlteredColumns(table.id(), table.name()) || table.hasAltered()) {
@@ -515,7 +525,7 @@ public final class Alterations {
 
   /// Changes the number of key columns of a table. The rows move to shadow storage under their old
   /// keys, where peers with the old schema can still update them. The current local transaction
-  /// reinserts them under the new keys.
+  /// reinserts them under the new keys, including the hidden ones.
   ///
   /// @param create returns the `CREATE TABLE` statement for a given table name
   /// @throws AlterationException if existing rows do not fit, or two would have the same key
@@ -524,6 +534,7 @@ public final class Alterations {
     TableColumns tableColumns = TableColumns.of(sql, REBUILT);
     var values = new LinkedHashMap<String, String>();
     List<String> before = allColumns(table.name());
+    String isVisible = "t." + quoted(table.keys().getFirst()) + " IS NOT NULL";
     Map<String, ImplicitDefault> implicitDefaults = ImplicitDefault.of(sql, REBUILT);
     for (String name : tableColumns.all()) {
       ImplicitDefault fallback = Objects.requireNonNull(implicitDefaults.get(name));
@@ -531,9 +542,13 @@ public final class Alterations {
         String written = new TableSql(table).writtenValue(name);
         values.put(
             name,
-            tableColumns.storage(name).isRequired()
-                ? "ifnull(" + written + ", t." + quoted(name) + ")"
-                : written);
+            "CASE WHEN %s THEN %s ELSE %s END"
+                .formatted(
+                    isVisible,
+                    tableColumns.storage(name).isRequired()
+                        ? "ifnull(" + written + ", t." + quoted(name) + ")"
+                        : written,
+                    HiddenRows.valueSql(table, name, fallback, tableColumns.storage(name))));
       } else if (!tableColumns.keys().contains(name) && !fallback.isDefault()) {
         values.put(name, fallback.value());
       }
@@ -546,9 +561,8 @@ public final class Alterations {
             + ") SELECT "
             + String.join(", ", values.values())
             + new TableSql(table).fromClockAndRow()
-            + " WHERE t."
-            + quoted(table.keys().getFirst())
-            + " IS NOT NULL");
+            + " WHERE "
+            + HiddenRows.presence(table, isVisible));
     Collection<String> triggers = userTriggers(table).values();
     drop(table);
     if (tables.find(table.name(), tableColumns.keys().size()) == null) {

@@ -7,6 +7,7 @@ import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
@@ -27,6 +28,8 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -63,7 +66,11 @@ final class ShadowValueRestorer {
   }
 
   /// Restores the cells that have clocks in a column that is present again.
-  void restore(ReplicatedTable table, int column) {
+  ///
+  /// @return the rows in which an expression fails on the value. They are marked as hidden, so that
+  ///     the value stays in shadow storage, and the caller must [#hide] them
+  List<PackedKey> restore(ReplicatedTable table, int column) {
+    var failed = new ArrayList<PackedKey>();
     var rows = new TableRows(sql, sites, table);
     try (Statement values =
         sql.connection().prepare("SELECT key, value FROM __vg_attic WHERE tbl = ?1 AND col = ?2")) {
@@ -71,10 +78,22 @@ final class ShadowValueRestorer {
       while (values.step()) {
         var key = new PackedKey(Objects.requireNonNull(values.columnBlob(0)));
         SqlValue value = SqlValues.read(values, 1);
-        write(table, key, () -> rows.restoreCell(key, column, value));
+        write(table, key, () -> {
+          if (!rows.restoreCell(key, column, value)) {
+            failed.add(key);
+          }
+        });
       }
     }
+    failed.forEach(key -> HiddenRows.mark(sql, table, key));
     dropOriginals(table, table.name(), column, table.storages().get(column));
+    return failed;
+  }
+
+  /// Hides and lists rows, which the end of the schema change inserts again if it can.
+  void hide(ReplicatedTable table, Collection<PackedKey> keys) {
+    conflicts.create();
+    keys.forEach(new TableRows(sql, sites, table)::hide);
   }
 
   /// Prepares for a change of a column's type: keeps in shadow storage exactly the values that the

@@ -526,12 +526,22 @@ final class MergedRowWriter {
   }
 
   /// Writes the cells that were merged into an empty clock to a row that exists.
-  void restoreCells() {
+  ///
+  /// @return false, with the row unchanged, if an expression fails on them
+  boolean restoreCells() {
     collectWrittenColumns();
-    runWithUniqueValues(this::updateSql, false);
+    try {
+      runWithUniqueValues(this::updateSql, false);
+    } catch (SqliteException e) {
+      if (!isUnstorable(e)) {
+        throw e;
+      }
+      return false;
+    }
     if (placeholders.areInUse()) {
       saveShadowValues(false);
     }
+    return true;
   }
 
   /// Returns the written value of a cell, as it is stored now.

@@ -162,13 +162,16 @@ public final class TableRows implements RowMerge.TieBreak, RowPlacement {
   // Moving data that has already been merged.
 
   /// Writes a value to a row if the cell has a clock. The clock is unchanged.
-  public void restoreCell(PackedKey rowKey, int column, SqlValue value) {
+  ///
+  /// @return false, with the row unchanged, if an expression fails on the value
+  public boolean restoreCell(PackedKey rowKey, int column, SqlValue value) {
     writer.select(rowKey);
     if (clocks.read(rowKey) && row.columnVersion(column) != 0) {
       row.begin(table.columns().size());
       row.merge(0, 0, column, value, 1, 1);
-      writer.restoreCells();
+      return writer.restoreCells();
     }
+    return true;
   }
 
   @Override

@@ -58,10 +58,26 @@ public final class HiddenRows {
             + ")");
   }
 
+  /// Returns an expression for a column of the hidden row of a clock, whose alias is `c`.
+  ///
+  /// @param fallback applies if the cell was never written, or is NULL and `target` requires a value
+  public static String valueSql(
+      ReplicatedTable table, String column, ImplicitDefault fallback, Storage target) {
+    String key = "vg_pack(" + TableSql.list(table.keys(), name -> "c." + quoted(name)) + ")";
+    int id = table.columns().indexOf(column);
+    if (id < 0) {
+      return table.keys().contains(column) ? "c." + quoted(column) : fallback.value();
+    }
+    return TableSql.shadowValueOr(
+        fallback.value(),
+        "tbl = " + table.id() + " AND key = " + key + " AND col = " + id
+            + (target.isRequired() ? " AND value IS NOT NULL" : ""));
+  }
+
   /// Returns an expression that is [#VISIBLE], [#HIDDEN] or 0 for a clock, whose alias is `c`.
   ///
   /// @param exists the condition that the table has the row
-  static String presence(ReplicatedTable table, String exists) {
+  public static String presence(ReplicatedTable table, String exists) {
     if (!table.hasAltered()) {
       return exists;
     }
