@@ -78,11 +78,14 @@ final class ShadowValueRestorer {
       while (values.step()) {
         var key = new PackedKey(Objects.requireNonNull(values.columnBlob(0)));
         SqlValue value = SqlValues.read(values, 1);
-        write(table, key, () -> {
-          if (!rows.restoreCell(key, column, value)) {
-            failed.add(key);
-          }
-        });
+        write(
+            table,
+            key,
+            () -> {
+              if (!rows.restoreCell(key, column, value)) {
+                failed.add(key);
+              }
+            });
       }
     }
     failed.forEach(key -> HiddenRows.mark(sql, table, key));

@@ -3,6 +3,7 @@ package dev.verdigris.crr.conflicts;
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.HiddenRows;
+import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,6 +40,11 @@ final class HiddenContenders {
   private final Uniqueness uniqueness;
   private final Function<String, RowPlacement> placements;
   private final Map<String, ContenderIndex> indexes = new HashMap<>();
+
+  /// The indexed tables in which a row is hidden because all its placeholders are taken. A change to
+  /// any row may free one.
+  private final Set<String> exhausted = new HashSet<>();
+
   private long revision;
 
   /// @param placements prepares a table for hidden rows, which can change the schema
@@ -57,6 +64,7 @@ final class HiddenContenders {
   /// Discards the indexes. Must be called if rows or the schema change without [#resolve].
   void invalidate() {
     indexes.clear();
+    exhausted.clear();
   }
 
   /// Decides the rows that a change may affect. The table must have a unique key.
@@ -73,15 +81,18 @@ final class HiddenContenders {
     if (index == null) {
       index = new ContenderIndex();
       indexes.put(table, index);
-      conflicts.ofTable(Kind.EXPRESSION, table).stream()
-          .map(Conflict::row)
-          .filter(this::isHidden)
-          .forEach(row -> seeds.add(row.key()));
+      seeds.addAll(hiddenRows(table));
     } else {
       seeds.addAll(affected(table, index, touched));
-      if (seeds.isEmpty()) {
+      if (seeds.isEmpty() && !exhausted.contains(table)) {
         return List.of();
       }
+    }
+    if ((exhausted.remove(table) || !seeds.isEmpty())
+        && rows(table).uniques().values().stream().anyMatch(UniqueKey::placeholdersMayCollide)) {
+      // Rows with different values compete for placeholders.
+      seeds.addAll(hiddenRows(table));
+      conflicts.ofTable(Kind.UNIQUE, table).forEach(loser -> seeds.add(loser.row().key()));
     }
     storeNextRevision();
     List<Contender> contenders = takeConnected(table, index, seeds);
@@ -89,12 +100,40 @@ final class HiddenContenders {
       return List.of();
     }
     RowPlacement placement = placements.apply(table);
-    Map<PackedKey, List<UniqueKey>> visible = decide(table, placement, contenders);
-    List<RowKey> changed = apply(table, placement, contenders, visible);
+    Visibility.Decision decision = decide(table, placement, contenders);
+    List<RowKey> changed = apply(table, placement, contenders, decision.visible());
+    if (decision.lacksPlaceholders()) {
+      exhausted.add(table);
+    }
     if (contenders.stream().anyMatch(row -> isHidden(new RowKey(table, row.key())))) {
       contenders.forEach(index::add);
     }
+    if (hidesDuplicate(contenders, decision)) {
+      Layout.flagUniqueKeyDependents(sql);
+    }
     return changed;
+  }
+
+  /// Returns whether a hidden row shares a unique value with another row.
+  private static boolean hidesDuplicate(List<Contender> contenders, Visibility.Decision decision) {
+    var once = new HashSet<Contender.Entry>();
+    Set<Contender.Entry> shared =
+        contenders.stream()
+            .flatMap(row -> row.claims().keySet().stream())
+            .filter(entry -> !once.add(entry))
+            .collect(Collectors.toSet());
+    return contenders.stream()
+        .filter(row -> !decision.visible().containsKey(row.key()))
+        .flatMap(row -> row.claims().keySet().stream())
+        .anyMatch(shared::contains);
+  }
+
+  private List<PackedKey> hiddenRows(String table) {
+    return conflicts.ofTable(Kind.EXPRESSION, table).stream()
+        .map(Conflict::row)
+        .filter(this::isHidden)
+        .map(RowKey::key)
+        .toList();
   }
 
   private long storedRevision() {
@@ -157,9 +196,9 @@ final class HiddenContenders {
 
   /// Only SQLite knows whether it can store a row, so each row is inserted on trial, without the
   /// others. All of that is rolled back.
-  private Map<PackedKey, List<UniqueKey>> decide(
+  private Visibility.Decision decide(
       String table, RowPlacement placement, List<Contender> contenders) {
-    var visible = new HashMap<PackedKey, List<UniqueKey>>();
+    var result = new ArrayList<Visibility.Decision>();
     BiPredicate<PackedKey, List<UniqueKey>> canStore =
         (key, lost) ->
             rolledBack(
@@ -169,14 +208,14 @@ final class HiddenContenders {
                 });
     Runnable trials =
         () ->
-            visible.putAll(
+            result.add(
                 rolledBack(
                     () -> {
                       contenders.forEach(row -> placement.hide(row.key()));
-                      return Visibility.decide(contenders, canStore);
+                      return Visibility.decide(contenders, rows(table), canStore);
                     }));
     sql.withoutTriggers(() -> sql.withoutChecks(() -> sql.withoutForeignKeys(trials)));
-    return visible;
+    return result.getFirst();
   }
 
   /// After an exception, the caller's transaction must be rolled back.
@@ -206,6 +245,10 @@ final class HiddenContenders {
             List<UniqueKey> lost = visible.get(row.key());
             if (lost != null) {
               placement.reinsert(row.key(), lost);
+              if (!lost.isEmpty() && isHidden(row)) {
+                // A value that it has won is another row's placeholder, which is moved below.
+                placement.reinsert(row.key(), List.of());
+              }
             }
           }
         });

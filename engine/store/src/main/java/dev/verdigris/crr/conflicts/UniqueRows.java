@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -123,15 +124,19 @@ final class UniqueRows {
       }
       all.add(claim);
       if (!claim.hasNull() && (isHidden ? appliesToHidden(unique, key) : appliesTo(unique, key))) {
-        var values = new ArrayList<SqlValue>();
-        for (int i = 0; i < unique.columns().size(); i++) {
-          Affinity affinity = affinity(unique.columns().get(i));
-          values.add(unique.normalized(i, affinity.stored(sql, claim.values().get(i))));
-        }
-        claims.put(new Contender.Entry(unique, values), claim);
+        claims.put(entry(unique, claim.values()), claim);
       }
     }
     return new Contender(Collections.max(all), claims);
+  }
+
+  private Contender.Entry entry(UniqueKey unique, List<SqlValue> values) {
+    var normalized = new ArrayList<SqlValue>();
+    for (int i = 0; i < unique.columns().size(); i++) {
+      Affinity affinity = affinity(unique.columns().get(i));
+      normalized.add(unique.normalized(i, affinity.stored(sql, values.get(i))));
+    }
+    return new Contender.Entry(unique, normalized);
   }
 
   private @Nullable Claim readClaim(UniqueKey unique, PackedKey key, boolean isHidden) {
@@ -420,11 +425,24 @@ final class UniqueRows {
 
   /// Returns the row that shows one of a claim's possible placeholders, or null.
   @Nullable PackedKey findPlaceholderOwner(UniqueKey unique, Claim claim, int attempt) {
+    return findOwner(unique, withPlaceholder(unique, claim, attempt));
+  }
+
+  /// Returns the index entries of the placeholders that a claim may keep and that no row shows, in
+  /// order of preference.
+  Stream<Contender.Entry> freePlaceholders(UniqueKey unique, Claim claim) {
+    return IntStream.range(0, PlaceholderRowWriter.ATTEMPTS_MAX)
+        .mapToObj(attempt -> withPlaceholder(unique, claim, attempt))
+        .filter(values -> findOwner(unique, values) == null)
+        .map(values -> entry(unique, values));
+  }
+
+  private static List<SqlValue> withPlaceholder(UniqueKey unique, Claim claim, int attempt) {
     var values = new ArrayList<>(claim.values());
     values.set(
         unique.columns().indexOf(unique.placeholderColumn()),
         unique.placeholder(claim.row(), originalValue(unique, claim), attempt));
-    return findOwner(unique, values);
+    return values;
   }
 
   private static SqlValue originalValue(UniqueKey unique, Claim claim) {

@@ -22,8 +22,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves `UNIQUE` conflicts. Among live rows with the same values, the one written first owns
@@ -47,6 +50,14 @@ public final class Uniqueness implements MergedConstraint {
   private final Map<String, UniqueRows> rowsByTable = new HashMap<>();
   private final List<RowKey> changed = new ArrayList<>();
   private final List<RowKey> localLosers = new ArrayList<>();
+
+  /// The IDs of the tables in which a losing row may not have its first placeholder, so that a
+  /// change to any row may free a better one. Null until it is first needed.
+  private @Nullable Set<Integer> crowded;
+
+  /// The tables that were removed from [#crowded], which a rollback may undo.
+  private final Set<Integer> formerlyCrowded = new HashSet<>();
+
   private volatile boolean mayHaveLosers = true; // unknown at startup
 
   public Uniqueness(EngineSql sql, Tables tables, Sites sites, Conflicts conflicts) {
@@ -62,7 +73,10 @@ public final class Uniqueness implements MergedConstraint {
       return List.of();
     }
     var rows = new HashSet<>(touched);
-    return resolve(affectedConflicts(rows.size(), rows::contains, () -> touched), List::of);
+    return resolve(
+        affectedConflicts(rows.size(), rows::contains, () -> touched),
+        List::of,
+        crowdedTables(() -> touched));
   }
 
   @Override
@@ -78,12 +92,38 @@ public final class Uniqueness implements MergedConstraint {
               return table != null && touched.contains(table.id(), row.key().bytes());
             },
             () -> touched.asRowKeys(tables)),
-        () -> touched.asRowKeys(tables));
+        () -> touched.asRowKeys(tables),
+        crowdedTables(() -> touched.asRowKeys(tables)));
+  }
+
+  private Set<Integer> crowded() {
+    if (crowded == null) {
+      crowded =
+          conflicts.all(Kind.UNIQUE).stream()
+              .flatMap(conflict -> Stream.ofNullable(tables.find(conflict.row().table())))
+              .map(ReplicatedTable::id)
+              .collect(Collectors.toCollection(HashSet::new));
+    }
+    return crowded;
+  }
+
+  /// Returns the [#crowded] tables among those of the rows.
+  private List<String> crowdedTables(Supplier<List<RowKey>> rows) {
+    return crowded().isEmpty()
+        ? List.of()
+        : rows.get().stream()
+            .map(RowKey::table)
+            .distinct()
+            .filter(
+                name ->
+                    tables.find(name) instanceof ReplicatedTable table
+                        && crowded().contains(table.id()))
+            .toList();
   }
 
   /// Reexamines all conflicts of a table after its rows were rewritten.
   public void resolve(String table) {
-    resolve(conflicts.ofTable(Kind.UNIQUE, table), List::of);
+    resolve(conflicts.ofTable(Kind.UNIQUE, table), List::of, List.of());
   }
 
   /// Removes a table's conflicts, because the table is being rebuilt or dropped. Original values
@@ -104,7 +144,7 @@ public final class Uniqueness implements MergedConstraint {
   /// @return the rows whose visible values changed
   public List<RowKey> restorePendingValues() {
     return PendingUniqueValues.restore(sql)
-        ? resolve(conflicts.all(Kind.UNIQUE), List::of)
+        ? resolve(conflicts.all(Kind.UNIQUE), List::of, List.of())
         : List.of();
   }
 
@@ -177,9 +217,11 @@ public final class Uniqueness implements MergedConstraint {
   /// Resolves conflicts and returns the rows whose visible values changed.
   ///
   /// @param moved the rows to search if a listed row has vanished, since its key may have changed
-  private List<RowKey> resolve(Collection<Conflict> affected, Supplier<List<RowKey>> moved) {
+  /// @param reordered the tables whose placeholders are ordered even if no conflict is affected
+  private List<RowKey> resolve(
+      Collection<Conflict> affected, Supplier<List<RowKey>> moved, List<String> reordered) {
     changed.clear();
-    if (!affected.isEmpty()) {
+    if (!affected.isEmpty() || !reordered.isEmpty()) {
       sql.withoutForeignKeys(
           () -> {
             boolean anyRowMissing = false;
@@ -189,8 +231,8 @@ public final class Uniqueness implements MergedConstraint {
             if (anyRowMissing) {
               moved.get().forEach(this::resolveRekeyed);
             }
-            affected.stream()
-                .map(conflict -> conflict.row().table())
+            Stream.concat(
+                    affected.stream().map(conflict -> conflict.row().table()), reordered.stream())
                 .distinct()
                 .forEach(this::orderPlaceholders);
           });
@@ -199,10 +241,15 @@ public final class Uniqueness implements MergedConstraint {
   }
 
   /// Makes the result independent of arrival order when rows need the same placeholder: in key
-  /// order, each row takes its first placeholder that no earlier row has.
+  /// order, each row takes its first placeholder that no earlier row has. A row that finds none is
+  /// left undecided.
   private void orderPlaceholders(String table) {
     UniqueRows rows = rows(table);
     if (rows != null) {
+      int id = Objects.requireNonNull(tables.find(table)).id();
+      if (crowded().remove(id)) {
+        formerlyCrowded.add(id);
+      }
       rows.uniques()
           .forEach(
               (columns, unique) -> {
@@ -217,22 +264,40 @@ public final class Uniqueness implements MergedConstraint {
       String table, UniqueRows rows, UniqueKey unique, Map<PackedKey, Claim> later) {
     for (Claim claim : List.copyOf(later.values())) {
       later.remove(claim.row());
-      for (int attempt = 0; attempt < PlaceholderRowWriter.ATTEMPTS_MAX; attempt++) {
-        PackedKey owner = rows.findPlaceholderOwner(unique, claim, attempt);
-        if (claim.row().equals(owner)) {
-          break;
-        }
-        Claim displaced = owner == null ? null : later.get(owner);
-        boolean isFree =
-            owner == null
-                || displaced != null
-                    && rows.setPlaceholder(unique, displaced, PlaceholderRowWriter.ATTEMPTS_MAX);
-        if (isFree && rows.setPlaceholder(unique, claim, attempt)) {
-          changed.add(new RowKey(table, claim.row()));
-          break;
-        }
+      var row = new RowKey(table, claim.row());
+      int attempt = takeFirstPlaceholder(row, rows, unique, claim, later);
+      if (attempt > 0) {
+        crowded().add(Objects.requireNonNull(tables.find(table)).id());
+      }
+      if (attempt == PlaceholderRowWriter.ATTEMPTS_MAX) {
+        leaveUndecided(
+            new Conflict(Kind.UNIQUE, row, Conflicts.columns(unique.columns()), row), claim);
       }
     }
+  }
+
+  /// Returns the number of the row's placeholder, or [PlaceholderRowWriter#ATTEMPTS_MAX] if none is
+  /// available.
+  ///
+  /// @param later the rows that must give up a placeholder for this one
+  private int takeFirstPlaceholder(
+      RowKey row, UniqueRows rows, UniqueKey unique, Claim claim, Map<PackedKey, Claim> later) {
+    for (int attempt = 0; attempt < PlaceholderRowWriter.ATTEMPTS_MAX; attempt++) {
+      PackedKey owner = rows.findPlaceholderOwner(unique, claim, attempt);
+      if (claim.row().equals(owner)) {
+        return attempt;
+      }
+      Claim displaced = owner == null ? null : later.get(owner);
+      boolean isFree =
+          owner == null
+              || displaced != null
+                  && rows.setPlaceholder(unique, displaced, PlaceholderRowWriter.ATTEMPTS_MAX);
+      if (isFree && rows.setPlaceholder(unique, claim, attempt)) {
+        changed.add(row);
+        return attempt;
+      }
+    }
+    return PlaceholderRowWriter.ATTEMPTS_MAX;
   }
 
   /// Returns the claims of the existing rows that are listed for one unique key, in key order.
@@ -402,6 +467,9 @@ public final class Uniqueness implements MergedConstraint {
   /// Discards the findings of a transaction that was rolled back.
   public void onRollback() {
     localLosers.clear();
+    if (crowded != null) {
+      crowded.addAll(formerlyCrowded);
+    }
   }
 
   private boolean mustDelete(RowKey row) {

@@ -4,6 +4,7 @@ import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
+import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -37,7 +38,7 @@ final class ReleasedKeys {
     this.references = references;
   }
 
-  /// Makes the triggers match the current foreign keys.
+  /// Makes the triggers match the current foreign keys, and flags the file format if it has any.
   void installTriggers() {
     var existing = new ArrayList<String>();
     Statement names = sql.get("SELECT name FROM sqlite_temp_schema");
@@ -49,7 +50,9 @@ final class ReleasedKeys {
         .filter(Names::isKeyRecorder)
         .forEach(name -> sql.connection().exec("DROP TRIGGER temp." + quoted(name)));
     references.toDeclaredKeys().forEach(this::createTriggers);
-    if (references.toDeclaredKeys().isEmpty() && existing.contains(TABLE)) {
+    if (!references.toDeclaredKeys().isEmpty()) {
+      Layout.flagUniqueKeyDependents(sql);
+    } else if (existing.contains(TABLE)) {
       sql.run(DELETE_ALL); // the keys of a dropped parent
     }
   }

@@ -70,7 +70,12 @@ public final class HiddenRows {
     }
     return TableSql.shadowValueOr(
         fallback.value(),
-        "tbl = " + table.id() + " AND key = " + key + " AND col = " + id
+        "tbl = "
+            + table.id()
+            + " AND key = "
+            + key
+            + " AND col = "
+            + id
             + (target.isRequired() ? " AND value IS NOT NULL" : ""));
   }
 

@@ -31,6 +31,11 @@ public final class Layout {
   /// Flags a file with replication metadata that version 0.1.0 would misread.
   private static final long WITH_EXTENDED_METADATA = 16;
 
+  /// Flags a file with a foreign key to a declared key, or with a row that is hidden because of a
+  /// `UNIQUE` conflict. An older program would look for the parent by its hidden key, and would not
+  /// reveal the row when the conflict ends.
+  private static final long WITH_UNIQUE_KEY_DEPENDENTS = 32;
+
   /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
   static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
 
@@ -179,6 +184,12 @@ public final class Layout {
     setFormatFlag(sql, WITH_EXTENDED_METADATA);
   }
 
+  /// Must be called in the transaction that stores a foreign key to a declared key, or that hides a
+  /// row because of a `UNIQUE` conflict.
+  public static void flagUniqueKeyDependents(EngineSql sql) {
+    setFormatFlag(sql, WITH_UNIQUE_KEY_DEPENDENTS);
+  }
+
   private static void setFormatFlag(EngineSql sql, long flag) {
     sql.run(
         "UPDATE __vg_state SET value = value + "
@@ -211,7 +222,8 @@ public final class Layout {
             + WITH_TOMBSTONE_GC
             + WITH_CROSS_ROW_CONSTRAINTS
             + WITH_SHADOW_NULLS
-            + WITH_EXTENDED_METADATA;
+            + WITH_EXTENDED_METADATA
+            + WITH_UNIQUE_KEY_DEPENDENTS;
     if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
       throw new IncompatibleDatabaseException(
           "the database has format "

@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 
 /// Writes a row that contains a [placeholder value][UniqueKey].
 public final class PlaceholderRowWriter {
-  /// The maximum number of placeholder values to try.
+  /// The number of placeholders that a row may keep. Later ones are temporary: they let the row be
+  /// written until the conflicts of its table are resolved.
   public static final int ATTEMPTS_MAX = 100;
 
   private PlaceholderRowWriter() {}
@@ -21,7 +22,7 @@ public final class PlaceholderRowWriter {
         ForcedWrite.run(sql, row, statement);
         return;
       } catch (SqliteException e) {
-        if (!e.isUniqueViolation() || attempt == ATTEMPTS_MAX) {
+        if (!e.isUniqueViolation() || attempt == 2 * ATTEMPTS_MAX) {
           throw e;
         }
       }

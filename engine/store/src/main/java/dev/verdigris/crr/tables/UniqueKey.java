@@ -102,7 +102,12 @@ public record UniqueKey(
     }
     int bits = ColumnFormat.narrowIntegerBits(type);
     if (bits > 0) {
-      return SqlValue.of(-1 - (hash(row, written, attempt) & (1L << bits - 1) - 1));
+      // A temporary placeholder is below the type's range, which may be full.
+      long hash = hash(row, written, attempt);
+      return SqlValue.of(
+          attempt < PlaceholderRowWriter.ATTEMPTS_MAX
+              ? -1 - (hash & (1L << bits - 1) - 1)
+              : -1 - (1L << bits - 1) - (hash & Integer.MAX_VALUE));
     }
     ColumnFormat format = ColumnFormat.of(type);
     if (ColumnFormat.isArray(type)) {
