@@ -11,6 +11,7 @@ import dev.verdigris.sql.GeneratedDefault.Kind;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
@@ -173,7 +174,7 @@ final class AlterTableEvaluator {
             && column.constraints().stream().anyMatch(GeneratedDefault::isMarker);
     return isGeneratedKey && type.matches("(?i)(pg_|big|small)?int(eger|[248])?")
         ? GeneratedDefault.retypeKey(column, type)
-        : with(column, type, column.constraints());
+        : RangeGuard.applyTo(with(column, type, column.constraints()));
   }
 
   private void runInSqlite(AlterTable.Change change) {

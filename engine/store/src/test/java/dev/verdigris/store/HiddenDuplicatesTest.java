@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.Changeset;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.RangeGuard;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -169,6 +172,51 @@ class HiddenDuplicatesTest {
     run(a, "DELETE FROM t WHERE id = 1");
     sync(a, b);
     assertThat(text(a, ROWS)).isEqualTo("2,4,max,2.0 3,9,null,3.0").isEqualTo(text(b, ROWS));
+  }
+
+  @Test
+  void loserIsHiddenIfItsPlaceholderOverflowsGeneratedInteger() {
+    String table = withRangeGuard("n pg_int4 UNIQUE, g pg_int4 AS (n * 100000000) STORED NOT NULL");
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    run(a, "INSERT INTO t VALUES (1, 4)");
+    run(b, "INSERT INTO t VALUES (2, 4)");
+
+    sync(a, b);
+    assertThat(text(a, ROWS)).isEqualTo("1,4,400000000").isEqualTo(text(b, ROWS));
+    assertThat(text(a, CONFLICTS)).startsWith("expression,2,").isEqualTo(text(b, CONFLICTS));
+
+    run(a, "DELETE FROM t WHERE id = 1");
+    sync(a, b);
+    assertThat(text(a, ROWS)).isEqualTo("2,4,400000000").isEqualTo(text(b, ROWS));
+  }
+
+  @Test
+  void updatesThatMergeIntoOverflowShowPlaceholder() {
+    String table = withRangeGuard("x pg_int2, y pg_int2, g pg_int2 AS (x + y) STORED");
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    b.apply(run(a, "INSERT INTO t VALUES (1, 0, 0)"));
+    run(a, "UPDATE t SET x = 20000");
+    run(b, "UPDATE t SET y = 20000");
+
+    sync(a, b);
+
+    assertThat(text(a, ROWS)).isEqualTo("1,null,20000,null").isEqualTo(text(b, ROWS));
+    assertThat(text(a, CONFLICTS)).startsWith("expression,1,").isEqualTo(text(b, CONFLICTS));
+  }
+
+  /// Returns a table whose generated columns are stored as in the `postgres` dialect.
+  private static String withRangeGuard(String columns) {
+    String table = "CREATE TABLE t(id INTEGER PRIMARY KEY, %s)";
+    var parsed = (CreateTable) Sql.parse(table.formatted(columns));
+    return table.formatted(
+        String.join(
+            ", ",
+            parsed.columns().stream()
+                .skip(1)
+                .map(each -> RangeGuard.applyTo(each).sql())
+                .toList()));
   }
 
   @Test

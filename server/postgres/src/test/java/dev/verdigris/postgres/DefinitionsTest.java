@@ -140,6 +140,29 @@ class DefinitionsTest {
   }
 
   @Test
+  void generatedIntegerKeepsItsRangeForAllClients() throws SQLException {
+    db.run(
+        "CREATE TABLE t (id int PRIMARY KEY, n int, g int GENERATED ALWAYS AS (n * 2) STORED)",
+        "INSERT INTO t (id, n) VALUES (1, -1073741824)");
+    String overflow = "INSERT INTO t (id, n) VALUES (2, 1073741824)";
+    try (var sqlite = JdbcSession.open(node, "sqlite")) {
+      assertThat(sqlite.state(overflow)).isEqualTo("22003");
+      assertThat(db.state(overflow)).isEqualTo("22003");
+      assertThat(db.state("ALTER TABLE t ADD s smallint GENERATED ALWAYS AS (n) STORED"))
+          .isEqualTo("23000");
+      assertThat(db.run("SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adnum = 3"))
+          .singleElement()
+          .asString()
+          .contains("n * 2")
+          .doesNotContain("CASE");
+
+      db.run("ALTER TABLE t RENAME n TO m", "ALTER TABLE t ALTER g TYPE bigint");
+      sqlite.run("INSERT INTO t (id, m) VALUES (2, 1073741824)");
+    }
+    assertThat(db.run("SELECT g FROM t ORDER BY id")).containsExactly("-2147483648", "2147483648");
+  }
+
+  @Test
   void typeChangeConvertsValues() throws SQLException {
     db.run(
         "CREATE TABLE t (id int PRIMARY KEY, a text, b text, c boolean)",

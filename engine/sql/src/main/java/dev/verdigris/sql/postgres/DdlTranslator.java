@@ -11,6 +11,7 @@ import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
@@ -252,13 +253,14 @@ final class DdlTranslator {
       constraints.add(GeneratedDefault.of(table));
       constraints.sort(Comparator.comparing(GeneratedDefault::isMarker)); // markers must come last
     }
-    return new ColumnDefinition(
-        column.name(),
-        !isSerial
-            ? declaration(column.type())
-            : type.startsWith("big") || type.endsWith("8") ? "bigint" : "integer",
-        constraints,
-        column.span());
+    return RangeGuard.applyTo(
+        new ColumnDefinition(
+            column.name(),
+            !isSerial
+                ? declaration(column.type())
+                : type.startsWith("big") || type.endsWith("8") ? "bigint" : "integer",
+            constraints,
+            column.span()));
   }
 
   /// Returns the declared type for a column, which differs from the written one for an enum.

@@ -12,6 +12,7 @@ import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
@@ -73,7 +74,7 @@ final class DefinitionChecks {
     for (ColumnDefinition column : table.columns()) {
       for (Constraint constraint : column.constraints()) {
         if (constraint instanceof Constraint.Generated generated && reads(generated, isWritten)) {
-          checks.addAll(ofGenerated(column, generated.value()));
+          checks.addAll(ofGenerated(column, RangeGuard.removeFrom(generated).value()));
           checks.addAll(ranges.of(generated));
           addJsonColumns(generated, jsonColumns);
         }
@@ -114,7 +115,7 @@ final class DefinitionChecks {
             checks.addAll(ofCheck(check.expression().sql(), check));
           } else if (node instanceof Constraint.Generated generated
               && added instanceof ColumnDefinition column) {
-            checks.addAll(ofGenerated(column, generated.value()));
+            checks.addAll(ofGenerated(column, RangeGuard.removeFrom(generated).value()));
           }
           return true;
         });

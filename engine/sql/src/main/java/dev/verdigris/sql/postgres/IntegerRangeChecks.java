@@ -1,6 +1,7 @@
 package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Binary;
@@ -8,6 +9,7 @@ import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Node;
+import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.ArrayList;
@@ -31,6 +33,10 @@ final class IntegerRangeChecks {
     var checks = new ArrayList<Expression>();
     definition.walk(
         node -> {
+          if (node instanceof Constraint.Generated generated) {
+            checks.addAll(of(RangeGuard.removeFrom(generated).value()));
+            return false;
+          }
           if (node instanceof Binary operation
               && mayOverflow(operation)
               && bits(operation) < WIDE) {

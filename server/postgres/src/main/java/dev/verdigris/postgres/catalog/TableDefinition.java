@@ -9,6 +9,7 @@ import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
+import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.store.SqlNames;
 import java.util.ArrayList;
@@ -103,7 +104,7 @@ final class TableDefinition {
         case Constraint.Check check ->
             checks.add(new Check(name, columnsIn(check.expression()), check.expression()));
         case Constraint.Generated computed when column != null ->
-            generated.put(column, computed.value());
+            generated.put(column, RangeGuard.removeFrom(computed).value());
         case Constraint.Default value when column != null -> defaults.put(column, value.value());
         case Constraint.ForeignKey reference -> {
           childColumns =
