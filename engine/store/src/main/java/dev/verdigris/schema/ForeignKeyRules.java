@@ -168,7 +168,7 @@ final class ForeignKeyRules {
             + "' of table '"
             + parent.name()
             + "', which has a different type; declare the column as "
-            + (key.type().isEmpty() ? "BLOB" : key.type());
+            + (key.type().isEmpty() ? "BLOB" : key.type().replaceFirst("^pg_(?=int|float)", ""));
       }
     }
     return null;

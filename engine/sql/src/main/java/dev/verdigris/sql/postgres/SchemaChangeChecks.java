@@ -194,13 +194,23 @@ final class SchemaChangeChecks {
         CreateTable table = schema.definition(alter.table().text());
         if (table != null) {
           alter.changes().forEach(change -> requireSupported(change, alter, table));
+        } else if (!alter.ifExists()
+            && alter.changes().stream().anyMatch(AlterTable.AddConstraint.class::isInstance)) {
+          requireRelation(alter.table());
         }
       }
       default -> {}
     }
   }
 
+  private void requireRelation(Name name) {
+    if (context.schema() != null && !schema.hasObject(name.text())) {
+      throw new UnsupportedSqlException("42P01", "relation \"" + name.text() + "\" does not exist");
+    }
+  }
+
   private void requireSupported(AlterTable.Change change, AlterTable alter, CreateTable table) {
+    foreignKeys(change).forEach(key -> requireRelation(key.table()));
     switch (change) {
       case AlterTable.AddConstraint add ->
           requireNoIntervals(

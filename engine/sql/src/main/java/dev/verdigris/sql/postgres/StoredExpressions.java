@@ -87,6 +87,9 @@ final class StoredExpressions extends Rewriter {
     }
     if (operand != null && !StoredValues.isConstant(operand)) {
       requireExactCast(typeOf(operand), typeOf(node));
+      if (node instanceof Call && isWidening(typeOf(operand), typeOf(node))) {
+        return new Expression.Cast(expression(operand), castType(node), Span.SYNTHETIC);
+      }
     }
     return switch (node) {
       case Expression.Column column ->
@@ -111,6 +114,12 @@ final class StoredExpressions extends Rewriter {
       case Call call when operand == null -> call(call);
       default -> super.expression(node);
     };
+  }
+
+  /// Returns whether a cast between numbers cannot overflow, so that SQLite's `CAST` is equivalent.
+  private static boolean isWidening(SqlType from, SqlType to) {
+    return from.isNumber() && (to.is(Kind.FLOAT8) || to.equals(SqlType.NUMERIC))
+        || from.isInteger() && (to.is(Kind.INT8) || to.is(Kind.INT4) && !from.is(Kind.INT8));
   }
 
   private static void requireExactCast(SqlType from, SqlType to) {
