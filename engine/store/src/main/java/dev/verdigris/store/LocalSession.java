@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import java.util.List;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,9 @@ public interface LocalSession {
 
   /// Like [#generatedKey], but includes the table and column.
   @Nullable GeneratedKey generatedKeyWithTable();
+
+  /// Returns the values that the last statement generated, with the most recently used table last.
+  List<GeneratedValues> generatedValues();
 
   /// Returns and clears the notice for the last successful statement, for example that a new table
   /// is not replicated. Returns null if there is none.

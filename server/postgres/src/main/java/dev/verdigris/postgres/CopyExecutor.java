@@ -198,6 +198,7 @@ final class CopyExecutor {
       CopyIn copy, CopyOptions options, List<CopyColumn> columns, String insert, CopyData data) {
     var conversions =
         new CopyConversions(columns, tables.writable(copy.table()), tables, variables, options);
+    executor.clearInsertedKeys(copy.table());
     var batch = new CopyRows.Builder();
     var inserted = new long[1];
     var readers = new ArrayList<CopyReader>(1);

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.functions.TimeZones;
@@ -27,6 +29,9 @@ final class Executor {
 
   /// The command tags of statements that change rows. All remaining statements change the schema.
   private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE");
+
+  /// The command tags of statements that can drop sequences.
+  private static final Set<String> DROPS_SEQUENCES = Set.of("DROP TABLE", "DROP SEQUENCE", "DROP SCHEMA");
 
   private final SessionState session;
   private final ClientReader reader;
@@ -165,6 +170,11 @@ final class Executor {
     catalogs.setKeys(InsertedKeys.NONE);
   }
 
+  /// Makes `lastval()`, and `currval` of a table's sequences, undefined.
+  void clearInsertedKeys(String table) {
+    catalogs.setKeys(catalogs.keys().withoutTable(table));
+  }
+
   void releaseAdvisoryLocks() {
     catalogs.locks().unlockAll();
   }
@@ -247,6 +257,7 @@ final class Executor {
     if (!reads) {
       requirePermission(run.tag());
     }
+    var keysAfterFailure = new AtomicReference<>(catalogs.keys());
     var step =
         new WriterStep(
             run,
@@ -255,11 +266,17 @@ final class Executor {
             portal.described(),
             tables,
             catalogs.keys(),
+            keysAfterFailure::set,
             transactionStart(),
             session::availableBytes);
-    WriterStep.Result result =
-        reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
-    catalogs.setKeys(result.keys());
+    WriterStep.Result result;
+    try {
+      result = reads ? query(step, isOnlyStatement) : locks.write(step, isOnlyStatement);
+    } catch (RuntimeException failure) {
+      catalogs.setKeys(Objects.requireNonNull(keysAfterFailure.get()));
+      throw failure;
+    }
+    catalogs.setKeys(DROPS_SEQUENCES.contains(run.tag()) ? InsertedKeys.NONE : result.keys());
     if (changesSchema(run)) {
       transaction.recordSchemaChange();
     }

@@ -1,5 +1,9 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.store.GeneratedValues;
+import java.util.function.Predicate;
+import java.util.List;
+import java.util.HashSet;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.postgres.Sequences;
 import dev.verdigris.sqlite.Arguments;
@@ -33,6 +37,9 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
   static final class Scope {
     private InsertedKeys keys;
 
+    /// The sequences whose values the statement has recorded, in lowercase.
+    private final Set<String> recorded = new HashSet<>();
+
     Scope(InsertedKeys before) {
       keys = before;
     }
@@ -42,8 +49,45 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
       return ScopedValue.where(WRITER_SCOPE, this).call(statement::get);
     }
 
-    InsertedKeys keys() {
-      return keys;
+    /// Returns the keys after the statement. A sequence that it may have used without a known value
+    /// becomes undefined.
+    ///
+    /// @param key the generated key of the last inserted row; null if there is none
+    /// @param changes the number of rows that the statement changed
+    InsertedKeys keysAfter(
+        List<GeneratedValues> generated, @Nullable GeneratedKey key, long changes) {
+      InsertedKeys after = keys;
+      for (GeneratedValues values : generated) {
+        if (!Sequences.isSequenceTable(values.table())) {
+          boolean isTarget = key != null && key.table().equals(values.table());
+          after = apply(after, values, isTarget ? key : null, changes);
+        }
+      }
+      return after;
+    }
+
+    private InsertedKeys apply(
+        InsertedKeys before, GeneratedValues values, @Nullable GeneratedKey key, long changes) {
+      List<String> columns =
+          key != null && values.count() == changes ? List.of(key.column()) : values.columns();
+      boolean storedAll = values.count() == changes * columns.size();
+      InsertedKeys after = before;
+      for (String column : columns) {
+        if (column.equals(HiddenKey.COLUMN)) {
+          continue;
+        }
+        String sequence = Sequences.nameOf(values.table(), column).toLowerCase(Locale.ROOT);
+        Long value = recorded.contains(sequence) ? keys.bySequence.get(sequence) : null;
+        if (columns.size() == 1) {
+          after = after.with(sequence, values.last(), true);
+        } else if (key != null && key.column().equals(column) && storedAll) {
+          after = after.with(sequence, key.value(), true);
+        } else {
+          after =
+              value == null ? after.without(sequence::equals) : after.with(sequence, value, true);
+        }
+      }
+      return after;
     }
   }
 
@@ -51,11 +95,18 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
     bySequence = Map.copyOf(bySequence);
   }
 
-  /// @param key the key generated for the last row of a statement; null if there is none
-  InsertedKeys with(@Nullable GeneratedKey key) {
-    return key == null || key.column().equals(HiddenKey.COLUMN)
-        ? this
-        : with(Sequences.nameOf(key.table(), key.column()), key.value(), true);
+  /// Returns the keys without `lastval` and the sequences that may belong to a table.
+  InsertedKeys withoutTable(String table) {
+    // A long column name shortens the table's part of a sequence name as far as possible.
+    String shortest = Sequences.nameOf(table, "?".repeat(table.length() + 1));
+    String prefix = shortest.substring(0, shortest.lastIndexOf("_?")).toLowerCase(Locale.ROOT);
+    return without(sequence -> sequence.startsWith(prefix));
+  }
+
+  private InsertedKeys without(Predicate<String> isUnknown) {
+    var sequences = new HashMap<>(bySequence);
+    sequences.keySet().removeIf(isUnknown);
+    return new InsertedKeys(null, sequences);
   }
 
   private InsertedKeys with(String sequence, long value, boolean isNext) {
@@ -97,6 +148,7 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
       if (scope.keys.bySequence.size() >= SEQUENCES_MAX) {
         scope.keys = new InsertedKeys(scope.keys.last, Map.of());
       }
+      scope.recorded.add(sequence.toLowerCase(Locale.ROOT));
       scope.keys = scope.keys.with(sequence, value, arguments.longAt(2) != 0);
     }
     result.setLong(value);
@@ -115,7 +167,7 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
 
   private static void setResult(FunctionResult result, @Nullable Long key, String description) {
     if (key == null) {
-      result.setError(description + " is not yet defined in this session");
+      result.setError(description + " is not yet defined in this session, or its value is unknown; read generated values with RETURNING");
     } else {
       result.setLong(key);
     }

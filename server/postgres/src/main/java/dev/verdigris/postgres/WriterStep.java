@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import java.util.function.Consumer;
 import dev.verdigris.postgres.functions.RowCheckFunctions;
 import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param described the columns already described to the client; null if none were described
 /// @param keys the keys generated earlier in the session
+/// @param onFailure receives the keys after a failed run, on the writer thread
 /// @param availableBytes the size of the result that the memory budget allows
 record WriterStep(
     Run run,
@@ -29,6 +31,7 @@ record WriterStep(
     @Nullable List<Column> described,
     TableColumnCache tables,
     InsertedKeys keys,
+    Consumer<InsertedKeys> onFailure,
     Instant transactionStart,
     LongSupplier availableBytes)
     implements InteractiveTransaction.Step<WriterStep.Result> {
@@ -70,8 +73,9 @@ record WriterStep(
           buffer.bytes(),
           session.changes(),
           session.takeNotice(),
-          scope.keys().with(session.generatedKeyWithTable()));
+          scope.keysAfter(session.generatedValues(), session.generatedKeyWithTable(), session.changes()));
     } catch (SqliteException failure) {
+      onFailure.accept(scope.keysAfter(session.generatedValues(), null, 0));
       throw ConstraintErrors.describe(
           SqlStates.of(failure, session.denialReason(), run), session, run.sql(), parameters);
     } catch (IOException impossible) {

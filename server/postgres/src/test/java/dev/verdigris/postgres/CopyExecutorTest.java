@@ -49,6 +49,15 @@ class CopyExecutorTest {
   }
 
   @Test
+  void lastvalIsUndefinedAfterCopyFrom() {
+    client.query("INSERT INTO t (id) VALUES (1); SELECT nextval('t_id_seq')");
+    assertThat(client.query("SELECT lastval()")).contains("C SELECT 1");
+    copy("COPY t FROM STDIN", "2\ttwo\n");
+    assertThat(client.query("SELECT lastval()")).contains("E 55000");
+    assertThat(client.query("SELECT currval('t_id_seq')")).contains("E 55000");
+  }
+
+  @Test
   void copyFromSpillsLargeDataToFile() {
     var data = new StringBuilder();
     for (int i = 0; i < 40_000; i++) {

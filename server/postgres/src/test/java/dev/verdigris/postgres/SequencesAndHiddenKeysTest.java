@@ -1,6 +1,7 @@
 package dev.verdigris.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.Deadline;
@@ -210,6 +211,81 @@ class SequencesAndHiddenKeysTest {
     db.run("INSERT INTO event VALUES ('c', DEFAULT)", "INSERT INTO event VALUES ('d', 1)");
     assertThat(db.run("SELECT name FROM event WHERE position = currval('event_position_seq')"))
         .containsExactly("c");
+  }
+
+  @Test
+  void lastvalReportsValuesThatAreNotTheLastStoredKey() throws SQLException {
+    db.run(
+        "CREATE TABLE memo (id serial PRIMARY KEY, t text UNIQUE)",
+        "INSERT INTO memo (t) VALUES ('a')",
+        "INSERT INTO memo VALUES (DEFAULT, 'c'), (600, 'd')");
+    assertThat(db.run("SELECT t FROM memo WHERE id = lastval() AND id = currval('memo_id_seq')"))
+        .containsExactly("c");
+
+    db.run("INSERT INTO memo (t) VALUES ('e'), ('a') ON CONFLICT DO NOTHING");
+    assertThat(db.run("SELECT lastval() > max(id) FROM memo")).containsExactly("t");
+
+    List<String> before = db.run("SELECT lastval()");
+    assertThat(stateOf("INSERT INTO memo (t) VALUES ('a')")).isEqualTo("23505");
+    assertThat(db.run("SELECT lastval()")).isNotEqualTo(before);
+    assertThat(stateOf("INSERT INTO memo (t) VALUES ('b') RETURNING lastval()")).isEqualTo("0A000");
+  }
+
+  @Test
+  void lastvalFollowsUpdateAndIsUndefinedAfterDrop() throws SQLException {
+    db.run(
+        "CREATE TABLE draft (id serial, t text)",
+        "INSERT INTO draft (t) VALUES ('a')",
+        "UPDATE draft SET id = DEFAULT",
+        "INSERT INTO draft VALUES (5, 'b')");
+    assertThat(db.run("SELECT t FROM draft WHERE id = lastval() AND id = currval('draft_id_seq')"))
+        .containsExactly("a");
+
+    db.run("DROP TABLE draft", "CREATE TABLE draft (id serial, t text)");
+    assertThat(stateOf("SELECT lastval()")).isEqualTo("55000");
+    assertThat(stateOf("SELECT currval('draft_id_seq')")).isEqualTo("55000");
+  }
+
+  @Test
+  void constraintsRequireExistingTablesAndMatchingTypes() throws SQLException {
+    db.run("CREATE TABLE leaf (x int, y text)", "CREATE TABLE root (i int PRIMARY KEY)");
+    assertThat(stateOf("ALTER TABLE leaf ADD FOREIGN KEY (x) REFERENCES nope (i)"))
+        .isEqualTo("42P01");
+    assertThat(stateOf("ALTER TABLE missing ADD PRIMARY KEY (b)")).isEqualTo("42P01");
+    assertThatThrownBy(() -> db.run("ALTER TABLE leaf ADD FOREIGN KEY (y) REFERENCES root (i)"))
+        .hasMessageContaining("declare the column as int4");
+
+    db.run(
+        "BEGIN",
+        "CREATE SCHEMA garden",
+        "CREATE TABLE garden.bed (i int PRIMARY KEY)",
+        "CREATE TABLE garden.plant (i int PRIMARY KEY, x int, y int, z int)",
+        "ALTER TABLE garden.plant ADD FOREIGN KEY (x) REFERENCES garden.bed (i)",
+        "SET search_path = garden, public",
+        "ALTER TABLE plant ADD FOREIGN KEY (y) REFERENCES bed (i)",
+        "ALTER TABLE plant ADD FOREIGN KEY (z) REFERENCES public.root (i)",
+        "COMMIT");
+    assertThat(stateOf("INSERT INTO plant (i, y) VALUES (1, 1)")).isEqualTo("23503");
+  }
+
+  @Test
+  void storedExpressionsAcceptWideningCasts() throws SQLException {
+    db.run(
+        "CREATE TABLE widened (i int CHECK (i::bigint > 0),"
+            + " b bigint GENERATED ALWAYS AS (i::bigint * 2) STORED,"
+            + " f float8 GENERATED ALWAYS AS (i::float8 / 8) STORED)");
+    assertThat(db.run("INSERT INTO widened VALUES (2000000001) RETURNING b || ' ' || f"))
+        .containsExactly("4000000002 250000000.125");
+    assertThat(stateOf("INSERT INTO widened VALUES (0)")).isEqualTo("23514");
+  }
+
+  private String stateOf(String sql) {
+    try {
+      db.run(sql);
+      return "00000";
+    } catch (SQLException failure) {
+      return String.valueOf(failure.getSQLState());
+    }
   }
 
   @Test

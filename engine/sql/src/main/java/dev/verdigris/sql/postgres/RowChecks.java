@@ -65,7 +65,9 @@ public final class RowChecks {
     boolean resolvesConflicts = !insert.upserts().isEmpty() || insert.conflict() != null;
     var checks =
         new ArrayList<>(new DefinitionChecks(table, context).ofWrite(_ -> true, resolvesConflicts));
-    checks.addAll(sequenceValues(insert, table));
+    if (!resolvesConflicts) { // otherwise, the stored values may not be the generated ones
+      checks.addAll(sequenceValues(insert, table));
+    }
     List<Insert.Upsert> upserts = insert.upserts();
     if (mayUpdateOwnRows(insert)) {
       checks.add(withKey(WRITTEN, table, null));

@@ -44,10 +44,35 @@ final class SequenceCalls extends StatementRewriter {
       return new Rewritten(command, false);
     }
     var calls = new SequenceCalls(context.schema(), context.dialect());
+    if (context.dialect() == Dialect.POSTGRES) {
+      requireNoCurrentValues(command);
+    }
     command.walk(calls::inspect);
     return new Rewritten(
         calls.readsState || calls.generatesValues ? calls.command(command) : command,
         calls.generatesValues);
+  }
+
+  /// The session learns the values that a statement generates only when the statement ends.
+  private static void requireNoCurrentValues(Command command) {
+    List<ResultColumn> returning =
+        switch (command) {
+          case Insert insert -> insert.returning();
+          case Update update when update.assignments().stream().anyMatch(set -> set.value() instanceof Call call && call.function().is("default")) -> update.returning();
+          default -> List.of();
+        };
+    for (ResultColumn column : returning) {
+      column.walk(
+          node -> {
+            if (node instanceof Call call
+                && (call.function().is("lastval") || call.function().is("currval"))) {
+              throw new UnsupportedSqlException(
+                  call.function().folded()
+                      + " is not supported in RETURNING; return the generated column instead");
+            }
+            return true;
+          });
+    }
   }
 
   /// @param generatesValues whether the statement must run on the writer, which generates keys

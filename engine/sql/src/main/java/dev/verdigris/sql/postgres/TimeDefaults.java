@@ -102,7 +102,7 @@ final class TimeDefaults {
       return command;
     }
     var defaults = new TimeDefaults(table);
-    if (command instanceof Insert insert && hasOnlyValues(insert.rows())) {
+    if (!(command instanceof Insert insert) || hasOnlyValues(insert.rows())) {
       defaults.addSequences();
     }
     if (defaults.values.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.keys;
 
+import java.util.LinkedHashMap;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
@@ -77,6 +78,17 @@ public final class KeyGenerator {
 
   private long lastOfStatement = NO_KEY;
   private @Nullable ReplicatedTable lastTable;
+  /// The keys of the current or most recent statement by table ID, in the order of their last use.
+  private final Map<Integer, Use> uses = new LinkedHashMap<>();
+
+  /// The results of [#readGeneratedColumns] by table ID.
+  private final Map<Integer, List<String>> generatedColumns = new HashMap<>();
+
+  /// The keys that a statement generated for one table.
+  ///
+  /// @param columns the columns that can have received them
+  public record Use(String table, List<String> columns, long count, long last) {}
+
   private final Int32KeyGenerator int32Keys;
 
   public KeyGenerator(EngineSql sql, Tables tables, ActorId self) {
@@ -193,6 +205,36 @@ public final class KeyGenerator {
   public void beginStatement() {
     firstOfStatement = NO_KEY;
     lastOfStatement = NO_KEY;
+    uses.clear();
+  }
+
+  /// Returns the keys that the client's last statement generated, with the most recent table last.
+  public List<Use> usesOfStatement() {
+    return List.copyOf(uses.values());
+  }
+
+  private void recordUse(ReplicatedTable table, long key) {
+    Use before = uses.remove(table.id());
+    List<String> columns =
+        generatedColumns.computeIfAbsent(table.id(), _ -> readGeneratedColumns(table));
+    uses.put(
+        table.id(), new Use(table.name(), columns, before == null ? 1 : before.count() + 1, key));
+  }
+
+  /// Returns the columns whose values are generated under the table's name.
+  private List<String> readGeneratedColumns(ReplicatedTable table) {
+    boolean generatesKey = target(table) != null && !reservesKeys(table);
+    Statement rows =
+        sql.get(
+            "SELECT name FROM pragma_table_xinfo(?1, 'main')"
+                + " WHERE (pk AND ?2) OR instr(dflt_value, ?3) ORDER BY cid");
+    rows.bindText(1, table.name()).bindLong(2, generatesKey ? 1 : 0).bindText(3, FUNCTION + "(");
+    var names = new ArrayList<String>();
+    while (rows.step()) {
+      names.add(Objects.requireNonNull(rows.columnText(0)));
+    }
+    rows.reset();
+    return List.copyOf(names);
   }
 
   /// Returns the key of the last row that the client's last statement inserted, or null if there is
@@ -243,6 +285,7 @@ public final class KeyGenerator {
   /// Must be called after a schema change.
   public void clearTableCache() {
     targets.clear();
+    generatedColumns.clear();
     int32Keys.clearTableCache();
   }
 
@@ -335,6 +378,9 @@ public final class KeyGenerator {
     firstOfStatement = firstOfStatement == NO_KEY ? key : Math.min(firstOfStatement, key);
     lastOfStatement = Math.max(lastOfStatement, key);
     lastTable = table;
+    if (table != null) {
+      recordUse(table, key);
+    }
     if (recorded != null) {
       recorded.add(key);
     }

@@ -1,5 +1,6 @@
 package dev.verdigris.store.replica;
 
+import dev.verdigris.store.GeneratedValues;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Position;
@@ -110,6 +111,13 @@ public final class WriteSession implements LocalSession {
     return key == null || table == null
         ? null
         : new GeneratedKey(table.name(), table.keys().getFirst(), key);
+  }
+
+  @Override
+  public List<GeneratedValues> generatedValues() {
+    return privileged.keys().usesOfStatement().stream()
+        .map(use -> new GeneratedValues(use.table(), use.columns(), use.count(), use.last()))
+        .toList();
   }
 
   @Override
