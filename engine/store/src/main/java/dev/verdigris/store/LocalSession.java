@@ -1,8 +1,8 @@
 package dev.verdigris.store;
 
-import java.util.List;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The database as seen by a client transaction. It accepts any SQL except statements that would

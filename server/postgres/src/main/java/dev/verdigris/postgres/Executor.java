@@ -1,7 +1,5 @@
 package dev.verdigris.postgres;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Objects;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.functions.TimeZones;
@@ -18,7 +16,9 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Runs statements in SQLite. Queries run on the session's own read connection until the
@@ -31,7 +31,8 @@ final class Executor {
   private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE");
 
   /// The command tags of statements that can drop sequences.
-  private static final Set<String> DROPS_SEQUENCES = Set.of("DROP TABLE", "DROP SEQUENCE", "DROP SCHEMA");
+  private static final Set<String> DROPS_SEQUENCES =
+      Set.of("DROP TABLE", "DROP SEQUENCE", "DROP SCHEMA");
 
   private final SessionState session;
   private final ClientReader reader;

@@ -1,9 +1,5 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.store.GeneratedValues;
-import java.util.function.Predicate;
-import java.util.List;
-import java.util.HashSet;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.postgres.Sequences;
 import dev.verdigris.sqlite.Arguments;
@@ -11,10 +7,14 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.FunctionResult;
 import dev.verdigris.store.GeneratedKey;
+import dev.verdigris.store.GeneratedValues;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -167,7 +167,10 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
 
   private static void setResult(FunctionResult result, @Nullable Long key, String description) {
     if (key == null) {
-      result.setError(description + " is not yet defined in this session, or its value is unknown; read generated values with RETURNING");
+      result.setError(
+          description
+              + " is not yet defined in this session, or its value is unknown; read generated"
+              + " values with RETURNING");
     } else {
       result.setLong(key);
     }

@@ -1,6 +1,5 @@
 package dev.verdigris.postgres;
 
-import java.util.function.Consumer;
 import dev.verdigris.postgres.functions.RowCheckFunctions;
 import dev.verdigris.postgres.functions.TransactionTime;
 import dev.verdigris.postgres.types.Value;
@@ -14,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +73,8 @@ record WriterStep(
           buffer.bytes(),
           session.changes(),
           session.takeNotice(),
-          scope.keysAfter(session.generatedValues(), session.generatedKeyWithTable(), session.changes()));
+          scope.keysAfter(
+              session.generatedValues(), session.generatedKeyWithTable(), session.changes()));
     } catch (SqliteException failure) {
       onFailure.accept(scope.keysAfter(session.generatedValues(), null, 0));
       throw ConstraintErrors.describe(

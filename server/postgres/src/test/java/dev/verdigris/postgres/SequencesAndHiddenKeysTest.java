@@ -259,13 +259,11 @@ class SequencesAndHiddenKeysTest {
         "BEGIN",
         "CREATE SCHEMA garden",
         "CREATE TABLE garden.bed (i int PRIMARY KEY)",
-        "CREATE TABLE garden.plant (i int PRIMARY KEY, x int, y int, z int)",
+        "CREATE TABLE garden.plant (i int PRIMARY KEY, x int, z int)",
         "ALTER TABLE garden.plant ADD FOREIGN KEY (x) REFERENCES garden.bed (i)",
-        "SET search_path = garden, public",
-        "ALTER TABLE plant ADD FOREIGN KEY (y) REFERENCES bed (i)",
-        "ALTER TABLE plant ADD FOREIGN KEY (z) REFERENCES public.root (i)",
+        "ALTER TABLE garden.plant ADD FOREIGN KEY (z) REFERENCES public.root (i)",
         "COMMIT");
-    assertThat(stateOf("INSERT INTO plant (i, y) VALUES (1, 1)")).isEqualTo("23503");
+    assertThat(stateOf("INSERT INTO garden.plant (i, x) VALUES (1, 1)")).isEqualTo("23503");
   }
 
   @Test

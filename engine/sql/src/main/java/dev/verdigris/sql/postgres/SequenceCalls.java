@@ -58,7 +58,11 @@ final class SequenceCalls extends StatementRewriter {
     List<ResultColumn> returning =
         switch (command) {
           case Insert insert -> insert.returning();
-          case Update update when update.assignments().stream().anyMatch(set -> set.value() instanceof Call call && call.function().is("default")) -> update.returning();
+          case Update update
+              when update.assignments().stream()
+                  .anyMatch(
+                      set -> set.value() instanceof Call call && call.function().is("default")) ->
+              update.returning();
           default -> List.of();
         };
     for (ResultColumn column : returning) {

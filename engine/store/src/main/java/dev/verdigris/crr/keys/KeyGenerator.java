@@ -1,6 +1,5 @@
 package dev.verdigris.crr.keys;
 
-import java.util.LinkedHashMap;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
@@ -23,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,6 +78,7 @@ public final class KeyGenerator {
 
   private long lastOfStatement = NO_KEY;
   private @Nullable ReplicatedTable lastTable;
+
   /// The keys of the current or most recent statement by table ID, in the order of their last use.
   private final Map<Integer, Use> uses = new LinkedHashMap<>();
 

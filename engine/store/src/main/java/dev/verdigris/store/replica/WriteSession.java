@@ -1,6 +1,5 @@
 package dev.verdigris.store.replica;
 
-import dev.verdigris.store.GeneratedValues;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Position;
@@ -9,6 +8,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.GeneratedKey;
+import dev.verdigris.store.GeneratedValues;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.TransactionRolledBackException;
