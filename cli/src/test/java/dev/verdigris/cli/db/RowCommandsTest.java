@@ -119,10 +119,18 @@ class RowCommandsTest {
   }
 
   @Test
+  void blameOfMissingRowNamesTheHiddenKey() {
+    exec("CREATE TABLE keyless (i INT, vg_row_id INTEGER PRIMARY KEY)");
+    assertThat(fail("db", "blame", "keyless", "1")).contains("specify the row's vg_row_id");
+  }
+
+  @Test
   void blameAcceptsBlobKeysAndExplainsWrongArguments() {
     exec("CREATE TABLE token (id BLOB PRIMARY KEY)", "INSERT INTO token VALUES (x'0a1b')");
     assertThat(succeed("db", "blame", "token", "x'0A1B'")).contains("x'0a1b'", "this node");
-    assertThat(fail("db", "blame", "token", "1")).contains("has no row with key 1");
+    assertThat(fail("db", "blame", "token", "1"))
+        .contains("has no row with key 1")
+        .doesNotContain("vg_row_id");
     assertThat(fail("db", "blame", "token", "1", "2"))
         .contains("the primary key of table 'token' is (id)");
     assertThat(fail("db", "blame", "tokens", "1")).contains("no replicated table 'tokens'");

@@ -16,6 +16,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.RowBlame;
 import dev.verdigris.store.types.SqlValues;
@@ -48,6 +49,18 @@ final class BlameReader {
       tables.refresh();
       ReplicatedTable table = requireTable(tables, tableName);
       return new BlameReader(sql).read(table, parseKey(sql, table, key));
+    } finally {
+      sql.control("COMMIT");
+    }
+  }
+
+  /// See [Store#hasHiddenKey].
+  static boolean hasHiddenKey(EngineSql sql, String tableName) {
+    sql.control("BEGIN");
+    try {
+      var tables = new Tables(sql);
+      tables.refresh();
+      return requireTable(tables, tableName).keys().equals(List.of(HiddenKey.COLUMN));
     } finally {
       sql.control("COMMIT");
     }

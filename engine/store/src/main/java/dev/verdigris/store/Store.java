@@ -544,6 +544,11 @@ public final class Store
     return reads.readInternal(reader -> BlameReader.read(reader.sql(), table, key));
   }
 
+  /// Returns whether the rows of a replicated table are identified by the hidden key `vg_row_id`.
+  public boolean hasHiddenKey(String table) {
+    return reads.readInternal(reader -> BlameReader.hasHiddenKey(reader.sql(), table));
+  }
+
   /// Runs `work` on the writer thread, queued with remote changes. For tests.
   <T> T onWriter(Function<ReplicaCore, T> work) {
     return writer.call(work);

@@ -43,9 +43,14 @@ final class RowOperations {
   void blame(BlameRow request, Replies replies) throws IOException {
     RowBlame row = store.blame(request.table(), request.key());
     if (row == null) {
+      String hint =
+          store.hasHiddenKey(request.table())
+              ? ". For this table, specify the row's vg_row_id, even if a primary key was added"
+                    + " later"
+              : "";
       throw new IllegalArgumentException(
-          "table '%s' has no row with key %s on this node: it never existed, has not arrived yet, or was deleted so long ago that its tombstone was collected"
-              .formatted(request.table(), String.join(", ", request.key())));
+          "table '%s' has no row with key %s on this node: it never existed, has not arrived yet, or was deleted so long ago that its tombstone was collected%s"
+              .formatted(request.table(), String.join(", ", request.key()), hint));
     }
     var key = new ArrayList<@Nullable Object>();
     row.key().forEach(value -> key.add(json(value)));
