@@ -23,10 +23,10 @@ class CrowdedPlaceholdersTest {
   private static final String CONFLICTS =
       "SELECT kind, key, columns, value, other_key, since FROM verdigris_conflicts";
 
-  /// Takes every placeholder, except for those that a condition excludes.
+  /// Takes all placeholders except for every 150th.
   private static final String FILL =
       "INSERT INTO t(id, n) WITH RECURSIVE s(i) AS (SELECT -1 UNION ALL SELECT i - 1 FROM s"
-          + " WHERE i > -32768) SELECT i, i FROM s WHERE ";
+          + " WHERE i > -32768) SELECT i, i FROM s WHERE i % 150 <> 0";
 
   private final ReplicaGroup group = new ReplicaGroup();
 
@@ -57,9 +57,15 @@ class CrowdedPlaceholdersTest {
   void hiddenLoserReturnsOncePlaceholderIsFree() {
     Replica a = group.open(TABLE);
     Replica b = group.open(TABLE);
-    run(a, FILL + "true", "INSERT INTO t(id, n) VALUES (1, 1)");
+    run(a, "INSERT INTO t(id, n) VALUES (1, 1)");
     a.apply(run(b, "INSERT INTO t(id, n) VALUES (2, 1)"));
+    String shown = "SELECT n FROM t WHERE id = 2";
+    for (int id = -1; id >= -100 && !text(a, shown).isEmpty(); id--) {
+      a.apply(run(b, "INSERT INTO t(id, n) VALUES (%d, %s)".formatted(id, text(a, shown))));
+    }
     assertThat(text(a, ROWS)).isEqualTo("1,1,null");
+    String taken = "SELECT * FROM t WHERE id < 0 ORDER BY id";
+    assertThat(text(a, taken)).isEqualTo(text(b, taken));
 
     run(a, "DELETE FROM t WHERE id < 0 AND id % 4 = 0");
 
@@ -68,10 +74,10 @@ class CrowdedPlaceholdersTest {
 
   @Test
   void everyOrderHidesTheSameRows() {
-    List<Changeset> fill = run(group.open(TABLE), FILL + "i % 150 <> 0");
     for (int seed = 0; seed < Integer.getInteger("verdigris.order.seeds", 1); seed++) {
       var random = new Random(seed);
-      var versions = new ArrayList<>(List.of(fill));
+      Replica a = group.open(TABLE);
+      var versions = new ArrayList<>(List.of(run(a, FILL)));
       for (int node = 0; node < 3; node++) {
         Replica writer = group.open(TABLE);
         for (int step = 0; step < 15; step++) {
@@ -82,7 +88,6 @@ class CrowdedPlaceholdersTest {
           }
         }
       }
-      Replica a = group.open(TABLE);
       Replica b = group.open(TABLE);
       Collections.shuffle(versions, random);
       versions.forEach(a::apply);

@@ -407,7 +407,7 @@ public final class Uniqueness implements MergedConstraint {
       scheduleDeletion(conflict.row(), unique, claim);
       return;
     }
-    if (!rows.setPlaceholder(unique, owner, isPlaceholder ? 1 : 0)) {
+    if (!rows.setPlaceholder(unique, owner, isPlaceholder ? nextAttempt(rows, unique, owner) : 0)) {
       leaveUndecided(conflict, claim);
       return;
     }
@@ -422,6 +422,16 @@ public final class Uniqueness implements MergedConstraint {
       scheduleDeletion(other, unique, owner);
     }
     restoreValue(rows, unique, claim, conflict);
+  }
+
+  /// Returns the number of the placeholder that follows the one that a row shows.
+  private static int nextAttempt(UniqueRows rows, UniqueKey unique, Claim claim) {
+    for (int attempt = PlaceholderRowWriter.ATTEMPTS_MAX - 1; attempt > 0; attempt--) {
+      if (claim.row().equals(rows.findPlaceholderOwner(unique, claim, attempt))) {
+        return attempt + 1;
+      }
+    }
+    return 1;
   }
 
   /// Schedules a losing row for deletion if the schema requires it.
