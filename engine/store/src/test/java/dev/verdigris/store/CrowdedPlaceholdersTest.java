@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests `UNIQUE` conflicts in a `smallint` column in which other rows have the placeholders.
 ///
@@ -27,6 +29,9 @@ class CrowdedPlaceholdersTest {
   private static final String FILL =
       "INSERT INTO t(id, n) WITH RECURSIVE s(i) AS (SELECT -1 UNION ALL SELECT i - 1 FROM s"
           + " WHERE i > -32768) SELECT i, i FROM s WHERE i % 150 <> 0";
+
+  /// With this seed, losers compete for placeholders on some of which the generated column fails.
+  private static final int FIRST_SEED = 2;
 
   private final ReplicaGroup group = new ReplicaGroup();
 
@@ -73,22 +78,46 @@ class CrowdedPlaceholdersTest {
   }
 
   @Test
-  void everyOrderHidesTheSameRows() {
-    for (int seed = 0; seed < Integer.getInteger("verdigris.order.seeds", 1); seed++) {
+  void tableWithExpressionHidesLoserWhileItsOnlyPlaceholderIsTaken() {
+    String table =
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, n pg_int2 NOT NULL UNIQUE,"
+            + " g AS (iif(n < -32768, NULL, 0)) NOT NULL)";
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    run(a, "INSERT INTO t VALUES (1, 1)");
+    List<Changeset> loser = run(b, "INSERT INTO t VALUES (2, 1)");
+    Peers.sendMissing(a, b);
+    String withLoser = text(b, ROWS);
+    b.apply(run(a, "INSERT INTO t VALUES (-1, " + text(b, "SELECT n FROM t WHERE id = 2") + ")"));
+    a.apply(loser);
+    assertThat(text(a, ROWS)).isEqualTo("1,1,0").isEqualTo(text(b, ROWS));
+
+    b.apply(run(a, "DELETE FROM t WHERE id = -1"));
+
+    assertThat(text(a, ROWS)).isEqualTo(withLoser).isEqualTo(text(b, ROWS));
+  }
+
+  /// @param generated nothing, or a column that fails on a third of the free placeholders
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", g AS (iif(n % 450 = 0, NULL, 0)) NOT NULL"})
+  void everyOrderHidesTheSameRows(String generated) {
+    String table = TABLE.replace("INT UNIQUE)", "INT UNIQUE" + generated + ")");
+    for (int run = 0; run < Integer.getInteger("verdigris.order.seeds", 1); run++) {
+      int seed = FIRST_SEED + run;
       var random = new Random(seed);
-      Replica a = group.open(TABLE);
+      Replica a = group.open(table);
       var versions = new ArrayList<>(List.of(run(a, FILL)));
       for (int node = 0; node < 3; node++) {
-        Replica writer = group.open(TABLE);
+        Replica writer = group.open(table);
         for (int step = 0; step < 15; step++) {
           try {
             versions.add(run(writer, randomWrite(random)));
           } catch (SqliteException rejected) {
-            assertThat(rejected.isUniqueViolation()).as("%s", rejected).isTrue();
+            assertThat(rejected.isConstraint()).as("%s", rejected).isTrue();
           }
         }
       }
-      Replica b = group.open(TABLE);
+      Replica b = group.open(table);
       Collections.shuffle(versions, random);
       versions.forEach(a::apply);
       versions.reversed().forEach(b::apply);

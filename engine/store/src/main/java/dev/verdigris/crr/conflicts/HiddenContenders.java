@@ -41,7 +41,7 @@ final class HiddenContenders {
   private final Function<String, RowPlacement> placements;
   private final Map<String, ContenderIndex> indexes = new HashMap<>();
 
-  /// The indexed tables in which a row is hidden because all its placeholders are taken. A change to
+  /// The indexed tables in which a row may be hidden because its placeholders are taken. A change to
   /// any row may free one.
   private final Set<String> exhausted = new HashSet<>();
 
@@ -102,7 +102,7 @@ final class HiddenContenders {
     RowPlacement placement = placements.apply(table);
     Visibility.Decision decision = decide(table, placement, contenders);
     List<RowKey> changed = apply(table, placement, contenders, decision.visible());
-    if (decision.lacksPlaceholders()) {
+    if (decision.lacksPlaceholders() || mayDependOnOtherRows(table, contenders, decision)) {
       exhausted.add(table);
     }
     if (contenders.stream().anyMatch(row -> isHidden(new RowKey(table, row.key())))) {
@@ -112,6 +112,22 @@ final class HiddenContenders {
       Layout.flagUniqueKeyDependents(sql);
     }
     return changed;
+  }
+
+  /// Returns whether a row may have been hidden on account of a placeholder that an unrelated row can
+  /// take or free. With several keys, even the step at which a row is hidden affects the others.
+  private boolean mayDependOnOtherRows(
+      String table, List<Contender> contenders, Visibility.Decision decision) {
+    UniqueRows rows = rows(table);
+    return contenders.stream()
+        .filter(row -> !decision.visible().containsKey(row.key()))
+        .flatMap(row -> row.claims().entrySet().stream())
+        .filter(claim -> claim.getKey().unique().hasOnePlaceholder())
+        .anyMatch(
+            claim ->
+                rows.uniques().size() > 1
+                    || rows.findPlaceholderOwner(claim.getKey().unique(), claim.getValue(), 0)
+                        != null);
   }
 
   /// Returns whether a hidden row shares a unique value with another row.

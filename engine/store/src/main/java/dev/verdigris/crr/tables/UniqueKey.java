@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param resolution how the schema resolves duplicates
 /// @param condition selects the rows of a partial index, and reads no placeholder column; null if
 ///     the key applies to all rows
+/// @param mayBeRejected whether the table has expressions that could fail on a placeholder
 public record UniqueKey(
     List<String> columns,
     List<String> collations,
@@ -31,7 +32,8 @@ public record UniqueKey(
     Affinity affinity,
     String type,
     Resolution resolution,
-    @Nullable String condition) {
+    @Nullable String condition,
+    boolean mayBeRejected) {
   /// Determines which of several rows with the same values wins, and what happens to the others.
   public enum Resolution {
     /// The first row wins, and the others are listed as conflicts until a client resolves them.
@@ -97,6 +99,17 @@ public record UniqueKey(
   /// @param written the original value
   /// @param attempt 0, or a higher number if the previous placeholder is already in use
   public SqlValue placeholder(PackedKey row, SqlValue written, int attempt) {
+    boolean isFinal = attempt < PlaceholderRowWriter.ATTEMPTS_MAX;
+    return nthPlaceholder(row, written, isFinal && hasOnePlaceholder() ? 0 : attempt);
+  }
+
+  /// Returns whether a row whose first placeholder is taken has no other. Otherwise the order in
+  /// which placeholders are taken would decide which of them an expression gets to reject.
+  public boolean hasOnePlaceholder() {
+    return mayBeRejected && placeholdersMayCollide();
+  }
+
+  private SqlValue nthPlaceholder(PackedKey row, SqlValue written, int attempt) {
     if (mayBeNull) {
       return SqlValue.NULL;
     }

@@ -189,7 +189,8 @@ public final class UniqueKeys {
         column.affinity,
         column.type,
         resolution,
-        index.conditions.stream().reduce(Expression::and).map(Expression::sql).orElse(null));
+        index.conditions.stream().reduce(Expression::and).map(Expression::sql).orElse(null),
+        RowExpressions.of(sql, table).canFail());
   }
 
   /// Returns the resolutions declared with `ON CONFLICT`, keyed by the constraint's columns.
