@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the successive matches of a regular expression, each with the [MatchLength] that
 /// PostgreSQL selects.
 final class Matches {
+  private static final int FAILED_ENDS_MAX = 32;
+
   private final String text;
   private final Matcher matcher;
   private final MatchLength length;
@@ -15,11 +17,7 @@ final class Matches {
   Matches(Pattern pattern, MatchLength length, String text) {
     this.text = text;
     this.length = length;
-    this.matcher =
-        pattern
-            .matcher(new BudgetedCharSequence(text))
-            .useTransparentBounds(true)
-            .useAnchoringBounds(false);
+    this.matcher = matcher(pattern, text);
   }
 
   /// Returns whether there is any match, which is quicker than selecting one.
@@ -43,6 +41,9 @@ final class Matches {
     return length == MatchLength.FIRST || matches(start, end) ? matcher : null;
   }
 
+  /// Java selects the first alternative that matches, so this tries the following ends one by one.
+  /// Each try reads the whole match, so after a few failures one search covers all the rest.
+  @SuppressWarnings("JdkObsolete") // nothing else tells whether more text could match
   private int longest(int start, int found) {
     int longest = found;
     for (int end = after(found); end <= text.length(); end = after(end)) {
@@ -50,9 +51,32 @@ final class Matches {
         longest = end;
       } else if (!matcher.hitEnd()) { // more text cannot help
         break;
+      } else if (end - longest >= FAILED_ENDS_MAX) {
+        end = findEndAfter(start, end);
+        if (end < 0) {
+          break;
+        }
+        longest = end;
       }
     }
     return longest;
+  }
+
+  /// Returns the end of some match that begins at `start` and ends after `index`, or -1.
+  private int findEndAfter(int start, int index) {
+    Pattern pattern = matcher.pattern();
+    String close = (pattern.flags() & Pattern.COMMENTS) == 0 ? ")" : "\n)";
+    String leavesLess = "(?!(?s:.){" + text.codePointCount(index, text.length()) + "})";
+    Matcher longer =
+        matcher(Pattern.compile("(?:" + pattern + close + leavesLess, pattern.flags()), text);
+    return longer.region(start, text.length()).lookingAt() ? longer.end() : -1;
+  }
+
+  private static Matcher matcher(Pattern pattern, String text) {
+    return pattern
+        .matcher(new BudgetedCharSequence(text))
+        .useTransparentBounds(true)
+        .useAnchoringBounds(false);
   }
 
   private int shortest(int start, int found) {

@@ -118,6 +118,15 @@ class FunctionsTest {
   }
 
   @Test
+  void longestMatchInLongTextStaysWithinTheBudget() {
+    String tail = "repeat('-', 100000)";
+    assertThat(client.rows("SELECT length(regexp_replace('ax' || " + tail + ", '(a|b).*x', ''))"))
+        .containsExactly("100000");
+    assertThat(client.rows("SELECT regexp_replace('a' || " + tail + " || 'xy', 'a|a.*x', '')"))
+        .containsExactly("y");
+  }
+
+  @Test
   void stopsRegexWithCatastrophicBacktracking() {
     Assertions.assertTimeout(
         Duration.ofMinutes(1),
