@@ -249,18 +249,20 @@ final class ForeignKeyRules {
       List<Constraint> constraints, TableLookup parents) {
     var listed = new ArrayList<>(constraints);
     listed.replaceAll(
-        constraint ->
-            constraint instanceof Constraint.ForeignKey reference
-                    && reference.keys().isEmpty()
-                    && parents.find(reference.table()) instanceof ParsedSchema.Table parent
-                    && DeclaredKeys.hasHiddenKey(parent)
-                ? new Constraint.ForeignKey(
-                    reference.columns(),
-                    reference.table(),
-                    DeclaredKeys.of(parent),
-                    reference.rules(),
-                    reference.span())
-                : constraint);
+        constraint -> {
+          if (constraint instanceof Constraint.ForeignKey reference && reference.keys().isEmpty()) {
+            ParsedSchema.Table parent = parents.find(reference.table());
+            if (parent != null && DeclaredKeys.hasHiddenKey(parent)) {
+              return new Constraint.ForeignKey(
+                  reference.columns(),
+                  reference.table(),
+                  DeclaredKeys.of(parent),
+                  reference.rules(),
+                  reference.span());
+            }
+          }
+          return constraint;
+        });
     return listed;
   }
 

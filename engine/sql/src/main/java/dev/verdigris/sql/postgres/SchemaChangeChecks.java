@@ -327,12 +327,17 @@ final class SchemaChangeChecks {
   /// @param stored the statement as it is passed to SQLite
   private List<PostgresCommand> forExistingRows(Command stored) {
     var steps = new ArrayList<PostgresCommand>();
-    if (stored instanceof Command.CreateIndex index
-        && !schema.hasObject(index.name().text())
-        && schema.definition(index.table().text()) instanceof CreateTable table) {
+    CreateTable table =
+        switch (stored) {
+          case Command.CreateIndex index -> schema.definition(index.table().text());
+          case AlterTable alter -> schema.definition(alter.table().text());
+          default -> null;
+        };
+    if (table != null
+        && stored instanceof Command.CreateIndex index
+        && !schema.hasObject(index.name().text())) {
       steps.addAll(new DefinitionChecks(table, context).ofExistingRows(index));
-    } else if (stored instanceof AlterTable alter
-        && schema.definition(alter.table().text()) instanceof CreateTable table) {
+    } else if (table != null && stored instanceof AlterTable alter) {
       var checks = new DefinitionChecks(table, context);
       for (AlterTable.Change change : alter.changes()) {
         if (change instanceof AlterTable.AddConstraint) {

@@ -172,9 +172,13 @@ final class HiddenContenders {
     UniqueRows rows = rows(table);
     return touched.stream()
         .filter(
-            key ->
-                index.contains(key)
-                    || rows.contender(key) instanceof Contender row && index.competesWith(row))
+            key -> {
+              if (index.contains(key)) {
+                return true;
+              }
+              Contender row = rows.contender(key);
+              return row != null && index.competesWith(row);
+            })
         .toList();
   }
 
@@ -194,13 +198,15 @@ final class HiddenContenders {
       conflicts
           .conflictingWith(Kind.UNIQUE, new RowKey(table, key))
           .forEach(loser -> pending.add(loser.row().key()));
-      if (rows.contender(key) instanceof Contender row) {
+      Contender row = rows.contender(key);
+      if (row != null) {
         found.add(row);
         row.claims()
             .forEach(
                 (entry, claim) -> {
                   pending.addAll(index.takeRows(entry));
-                  if (rows.findOwner(entry.unique(), claim.values()) instanceof PackedKey owner) {
+                  PackedKey owner = rows.findOwner(entry.unique(), claim.values());
+                  if (owner != null) {
                     pending.add(owner);
                   }
                 });

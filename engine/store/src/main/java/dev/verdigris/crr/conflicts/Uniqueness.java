@@ -115,9 +115,10 @@ public final class Uniqueness implements MergedConstraint {
             .map(RowKey::table)
             .distinct()
             .filter(
-                name ->
-                    tables.find(name) instanceof ReplicatedTable table
-                        && crowded().contains(table.id()))
+                name -> {
+                  ReplicatedTable table = tables.find(name);
+                  return table != null && crowded().contains(table.id());
+                })
             .toList();
   }
 

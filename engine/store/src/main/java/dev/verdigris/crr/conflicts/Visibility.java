@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
@@ -117,7 +118,7 @@ final class Visibility {
         .forEach(
             (entry, claim) -> {
               boolean wasWinner = isWinner(row, entry);
-              TreeSet<Claim> remaining = claimsTo(entry);
+              SortedSet<Claim> remaining = claimsTo(entry);
               remaining.remove(claim);
               if (wasWinner && !remaining.isEmpty()) {
                 newWinners.add(Objects.requireNonNull(rows.get(remaining.first().row())));
@@ -129,7 +130,7 @@ final class Visibility {
     return claimsTo(entry).first().row().equals(row.key());
   }
 
-  private TreeSet<Claim> claimsTo(Entry entry) {
+  private SortedSet<Claim> claimsTo(Entry entry) {
     return claims.computeIfAbsent(entry, _ -> new TreeSet<>(Claim.winnerFirst(entry.unique())));
   }
 }

@@ -170,6 +170,7 @@ public final class WriteTrace {
     return items.stream().mapToLong(nanos).sorted().toArray()[items.size() / 2] / 1e3;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation is not a dependency
   private static void row(StringBuilder table, String format, Object... values) {
     table.append(String.format(Locale.ROOT, format, values)).append(System.lineSeparator());
   }

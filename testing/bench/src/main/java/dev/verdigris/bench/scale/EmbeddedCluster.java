@@ -51,8 +51,6 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private static final String SCHEMA =
       "CREATE TABLE service (id INTEGER NOT NULL PRIMARY KEY, note TEXT);";
 
-  private static final String INSERT = "INSERT INTO service VALUES (%d, hex(randomblob(32)))";
-
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
@@ -163,7 +161,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   @Override
   public void write(int node) {
     NodeContext actor = actor(node);
-    String sql = INSERT.formatted(++rows);
+    String sql = "INSERT INTO service VALUES (%d, hex(randomblob(32)))".formatted(++rows);
     tasks.add(
         background.submit(
             () ->
@@ -254,9 +252,10 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
       results.add(
           phase,
           "protocol timers over 200 ms late",
-          pauses().entrySet().stream()
-              .mapToLong(each -> each.getValue() - pausesBefore.getOrDefault(each.getKey(), 0L))
-              .sum());
+          (double)
+              pauses().entrySet().stream()
+                  .mapToLong(each -> each.getValue() - pausesBefore.getOrDefault(each.getKey(), 0L))
+                  .sum());
       if (phase == Phase.IDLE || phase == Phase.WRITES) {
         results.add(
             phase,

@@ -236,10 +236,11 @@ final class Experiment {
     results.add(
         phase,
         "majority members marked down by the majority",
-        downs.stream()
-            .filter(down -> running.contains(down.observer()))
-            .filter(down -> !group.contains(down.observer()) && !group.contains(down.member()))
-            .count());
+        (double)
+            downs.stream()
+                .filter(down -> running.contains(down.observer()))
+                .filter(down -> !group.contains(down.observer()) && !group.contains(down.member()))
+                .count());
   }
 
   private void requireEqualReplicas() {
