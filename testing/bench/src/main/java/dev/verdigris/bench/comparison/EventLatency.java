@@ -23,7 +23,7 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
 
   @Override
   public List<Metric> metrics() {
-    String at = ", " + perSecond + " writes a second";
+    String at = ", " + perSecond + " writes/s";
     return List.of(
         Metric.lowerIsBetter("write to event at another node, p50" + at, "ms"),
         Metric.lowerIsBetter("write to event at another node, p99" + at, "ms"),

@@ -117,7 +117,7 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
   private static Throughput writes(int callers, Duration duration) {
     return new Throughput(
         "writes-" + callers,
-        "rows written one by one, " + callers + (callers == 1 ? " client" : " clients"),
+        "single-row writes, " + callers + (callers == 1 ? " client" : " clients"),
         Throughput.Kind.WRITE,
         callers,
         duration);
