@@ -1,7 +1,6 @@
 package dev.verdigris.sql;
 
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.parser.Sql;
 import java.util.List;
 import java.util.Locale;
 
@@ -10,7 +9,8 @@ import java.util.Locale;
 /// applies to all clients and to merges.
 public final class RangeGuard {
   /// Fails with "integer overflow". SQLite allows `RAISE` only in triggers.
-  private static final Expression OVERFLOW = Sql.parseExpression("abs(-9223372036854775808)");
+  private static final Expression OVERFLOW =
+      new Expression.Call(Name.of("abs"), List.of(Literal.integer(Long.MIN_VALUE)));
 
   private RangeGuard() {}
 
