@@ -46,7 +46,7 @@ final class RowOperations {
       String hint =
           store.hasHiddenKey(request.table())
               ? ". For this table, specify the row's vg_row_id, even if a primary key was added"
-                    + " later"
+                  + " later"
               : "";
       throw new IllegalArgumentException(
           "table '%s' has no row with key %s on this node: it never existed, has not arrived yet, or was deleted so long ago that its tombstone was collected%s"
