@@ -21,6 +21,12 @@ final class MemberPersistence {
     out.accept(new Effect.StartTimer(new TimerKey.SaveMembers(), PERIOD));
   }
 
+  /// Returns whether no member is persisted. The first one must not wait for the timer: a copy of a
+  /// database without members continues the original's 32-bit keys.
+  boolean isEmpty() {
+    return saved.isEmpty();
+  }
+
   void saveIfChanged(List<PersistedMember> members, Consumer<? super Effect> out) {
     if (!members.equals(saved)) {
       saved = List.copyOf(members);

@@ -496,6 +496,9 @@ public final class NodeStateMachine {
       wasIsolated = !wasIsolated;
       catchUp.tick();
     }
+    if (!wasIsolated && memberPersistence.isEmpty()) {
+      memberPersistence.saveIfChanged(swim.membersToPersist(), out);
+    }
     catchUp.flush(swim::peers, now, out);
     syncClient.flush(
         swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
