@@ -3,12 +3,15 @@ package dev.verdigris.schema;
 import dev.verdigris.crr.AlterationException;
 import dev.verdigris.crr.Alterations;
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.merge.UnstorableRowException;
+import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.crr.tables.UnwrittenCells;
 import dev.verdigris.schema.SchemaException.Code;
+import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
@@ -368,7 +371,7 @@ public final class SchemaChange {
     var added = new ArrayList<String>();
     for (Map.Entry<String, ParsedSchema.Column> column : table.columns().entrySet()) {
       if (!present.columns().containsKey(column.getKey())) {
-        added.add(column.getValue().definition());
+        added.add(column.getKey());
         needsRebuild |= column.getValue().needsRebuild();
       }
     }
@@ -379,7 +382,7 @@ public final class SchemaChange {
             || present.columns().entrySet().stream()
                 .anyMatch(
                     column -> !column.getValue().equals(table.columns().get(column.getKey())));
-    if (isDestructive || changes || needsRebuild) {
+    if (isDestructive || changes || needsRebuild || !rowsFitGeneratedColumns(table, added)) {
       if (!isFromCluster) {
         add(table.name(), () -> requireValues(present, table));
       }
@@ -391,13 +394,52 @@ public final class SchemaChange {
     add(
         table.name(),
         () -> {
-          for (String definition : added) {
-            connection.exec(
-                "ALTER TABLE " + Names.quoted(table.name()) + " ADD COLUMN " + definition);
-          }
+          addColumns(table, added);
           alterations.registerAddedColumns(replicated);
         });
     return true;
+  }
+
+  private void addColumns(ParsedSchema.Table table, List<String> columns) {
+    for (String column : columns) {
+      String definition = Objects.requireNonNull(table.columns().get(column)).definition();
+      connection.exec("ALTER TABLE " + Names.quoted(table.name()) + " ADD COLUMN " + definition);
+    }
+  }
+
+  /// Returns whether the new virtual columns can be computed for all rows. Otherwise SQLite would
+  /// reject them or leave rows unreadable, whereas a rebuild gives those rows placeholders.
+  private boolean rowsFitGeneratedColumns(ParsedSchema.Table table, List<String> added) {
+    List<String> counts =
+        ((CreateTable) Sql.parse(table.sql()))
+            .columns().stream()
+                .filter(column -> added.contains(column.name().text()))
+                .filter(
+                    column ->
+                        column.constraints().stream()
+                            .anyMatch(Constraint.Generated.class::isInstance))
+                .map(column -> "count(" + Names.quoted(column.name().text()) + ")")
+                .toList();
+    if (counts.isEmpty()) {
+      return true;
+    }
+    if (!engine.conflicts().ofTable(Conflict.Kind.UNIQUE, table.name()).isEmpty()) {
+      return false; // placeholders depend on the expressions that read them
+    }
+    boolean fit = true;
+    connection.exec("SAVEPOINT vg_new_columns");
+    try {
+      engine.sql().withoutChecks(() -> addColumns(table, added));
+      connection.exec(
+          "SELECT " + String.join(", ", counts) + " FROM " + Names.quoted(table.name()));
+    } catch (SqliteException e) {
+      if (!ForcedWrite.isRetryable(engine.sql(), e)) {
+        throw e;
+      }
+      fit = false;
+    }
+    connection.exec("ROLLBACK TO vg_new_columns; RELEASE vg_new_columns");
+    return fit;
   }
 
   private void fillAddedColumns(ParsedSchema.Table before, ParsedSchema.Table after) {

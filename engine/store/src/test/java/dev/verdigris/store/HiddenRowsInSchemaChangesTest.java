@@ -63,6 +63,50 @@ class HiddenRowsInSchemaChangesTest {
     assertThat(late.digest()).isEqualTo(early.digest());
   }
 
+  /// One node has the virtual column before the rows arrive, and the other adds it afterwards.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ALTER TABLE t ADD r AS (sqrt(n)) NOT NULL",
+        "ALTER TABLE t ADD r AS (doc ->> 'a')",
+        "ALTER TABLE t ADD r AS (sqrt(id)) NOT NULL",
+        "ALTER TABLE t ADD k INT DEFAULT 1; ALTER TABLE t ADD r AS (sqrt(n * k)) NOT NULL"
+      })
+  void virtualColumnGivesTheSameRowsBeforeAndAfterTheyArrive(String statements) {
+    Replica early = group.open();
+    Replica late = group.open();
+    run(early, "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT, doc TEXT)");
+    sync(early, late);
+    run(early, statements.split("; "));
+    run(late, "INSERT INTO t VALUES (1, 4, '{}'), (-2, -9, 'not JSON')");
+    assertThatThrownBy(() -> run(late, statements.split("; ")))
+        .hasMessageContaining("fails in the row with key [-2]");
+    sync(early, late);
+
+    assertThat(text(late, ROWS)).isEqualTo(text(early, ROWS));
+    assertThat(text(late, CONFLICTS)).contains("expression").isEqualTo(text(early, CONFLICTS));
+  }
+
+  /// SQLite adds a virtual column without reexamining the placeholders that it reads.
+  @ParameterizedTest
+  @ValueSource(strings = {"AS (sqrt(n)) NOT NULL", "AS (ifnull(n, 0)) NOT NULL", "AS (n + 1)"})
+  void virtualColumnGivesTheSamePlaceholdersBeforeAndAfterAConflict(String definition) {
+    Replica early = group.open();
+    Replica late = group.open();
+    Replica other = group.open();
+    run(early, "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT UNIQUE)");
+    sync(early, late);
+    sync(early, other);
+    run(early, "ALTER TABLE t ADD r " + definition);
+    run(late, "INSERT INTO t VALUES (1, 4)");
+    run(other, "INSERT INTO t VALUES (2, 4)");
+    sync(late, other);
+    sync(early, late);
+
+    assertThat(text(late, ROWS)).isEqualTo(text(early, ROWS));
+    assertThat(text(late, CONFLICTS)).isNotEmpty().isEqualTo(text(early, CONFLICTS));
+  }
+
   @Test
   void newKeyKeepsHiddenRowOrIsRejected() {
     String columns = "CREATE TABLE t(id INT NOT NULL, k INT NOT NULL, n INT%s, s DEFAULT 'x', %s)";
