@@ -133,7 +133,7 @@ public final class Store
             new OrphanResolver(actor, replica.orphans()::mayHaveOrphans, writer, commits::publish),
             writer,
             disk);
-    transactions.includeChangesInCommits(listener.wantsChanges());
+    transactions.includeChangesInCommits(listener::wantsChanges);
     replica.storage().disableAutoCheckpoints(maintenance::afterCommit, wal.restartBytes());
     this.writer.start();
     this.maintenance.start();

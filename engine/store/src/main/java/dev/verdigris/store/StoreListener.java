@@ -11,7 +11,7 @@ public interface StoreListener {
 
   /// Returns whether [#committed] should receive the [changes][Commit#changes] of small versions.
   /// The writer reads them while their pages are cached, at a fraction of the cost of reading them
-  /// later. Called once.
+  /// later. Called before each commit.
   default boolean wantsChanges() {
     return false;
   }

@@ -57,7 +57,7 @@ class ConvergenceTest {
         Replica replica =
             Replica.open(ReplicaConfig.memory(new ActorId(random.nextLong(), i)), clock);
         replicas.add(replica);
-        replica.core().transactions().includeChangesInCommits(true);
+        replica.core().transactions().includeChangesInCommits(() -> true);
         replica.applySchema(List.of(FIRST_SCHEMA, KEYS_ONLY, NO_CASE, TRIMMED));
       }
       int steps = 20 + random.nextInt(120);

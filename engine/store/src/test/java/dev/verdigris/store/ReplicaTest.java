@@ -138,7 +138,7 @@ class ReplicaTest {
 
   @Test
   void onlySmallCommitIncludesItsChanges() {
-    one.core().transactions().includeChangesInCommits(true);
+    one.core().transactions().includeChangesInCommits(() -> true);
     var random = new SplittableRandom(1);
     int withChanges = 0;
     for (int i = 0; i < 300; i++) {

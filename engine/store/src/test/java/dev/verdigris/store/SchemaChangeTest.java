@@ -160,7 +160,7 @@ class SchemaChangeTest {
 
   @Test
   void commitIncludesChangeToAddedColumn() {
-    one.core().transactions().includeChangesInCommits(true);
+    one.core().transactions().includeChangesInCommits(() -> true);
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     one.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
     Commit commit =
@@ -178,7 +178,7 @@ class SchemaChangeTest {
 
   @Test
   void commitIncludesChangeToRowWithUnknownColumn() {
-    one.core().transactions().includeChangesInCommits(true);
+    one.core().transactions().includeChangesInCommits(() -> true);
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     two.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
     sendAll(one, two);

@@ -59,7 +59,7 @@ class UniqueConvergenceTest {
             Replica.open(
                 ReplicaConfig.memory(new ActorId(random.nextLong(), i)),
                 new HybridClock(() -> now)));
-        replicas.getLast().core().transactions().includeChangesInCommits(true);
+        replicas.getLast().core().transactions().includeChangesInCommits(() -> true);
         replicas.getLast().applySchema(SCHEMA);
       }
       for (int steps = 10 + random.nextInt(100); steps > 0; steps--) {

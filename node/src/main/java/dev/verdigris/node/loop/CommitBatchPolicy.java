@@ -78,6 +78,12 @@ final class CommitBatchPolicy {
     fastUntil = now.plus(LONG_DELAY);
   }
 
+  /// Like [#recordCommits], on a node that has not had a peer. No broadcast is delayed there, so commits in
+  /// quick succession are always batched.
+  void recordCommitsWithoutPeers(Moment now) {
+    batchUntil = batchUntil.plus(SHORT_DELAY).isAfter(now) ? now.plus(LONG_DELAY) : now;
+  }
+
   private Duration batchDelay(Moment now) {
     int commits = Math.max(windowCommits, previousWindowCommits);
     if (commits >= FULL_FLOOD_COMMITS && wasLateWithin(FULL_FLOOD_WINDOW, now)) {

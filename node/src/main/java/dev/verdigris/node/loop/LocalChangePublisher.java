@@ -50,6 +50,11 @@ public final class LocalChangePublisher {
     hasHadPeer = true;
   }
 
+  /// Returns whether a peer has been up. Until then, commits need not include their changes.
+  public boolean hasHadPeer() {
+    return hasHadPeer;
+  }
+
   /// Receives a commit on the writer thread, in commit order. Blocks if the event loop is far
   /// behind, which applies backpressure to writers.
   public void committed(Commit commit) {

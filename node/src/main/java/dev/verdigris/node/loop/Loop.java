@@ -1,5 +1,6 @@
 package dev.verdigris.node.loop;
 
+import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.TimerKey;
@@ -51,6 +52,8 @@ public final class Loop {
 
   /// The number of inbox items processed since a timer expired.
   private int itemsBeforeTimer;
+
+  private boolean hasHadPeer;
 
   private record Alarm(Moment due, Future<?> task) {}
 
@@ -127,7 +130,11 @@ public final class Loop {
     switch (inbox.take(wakeCallback, pollAt != null, node.awaitsApplied())) {
       case Inbox.Item.ForNode(var input) -> {
         if (input instanceof Input.Committed committed) {
-          batchPolicy.recordCommits(committed.changes().size(), now);
+          if (hasHadPeer) {
+            batchPolicy.recordCommits(committed.changes().size(), now);
+          } else {
+            batchPolicy.recordCommitsWithoutPeers(now);
+          }
         }
         node.handle(input, now, effectSink);
       }
@@ -207,7 +214,10 @@ public final class Loop {
       case Effect.StartTimer(var key, var after) -> timers.start(key, after, clock.get());
       case Effect.StopTimer(var key) -> timers.stop(key);
       case Effect.Apply apply -> pendingApply = apply;
-      default -> driver.accept(effect);
+      default -> {
+        hasHadPeer |= effect instanceof Effect.EmitEvent(Event.MemberUp _);
+        driver.accept(effect);
+      }
     }
   }
 

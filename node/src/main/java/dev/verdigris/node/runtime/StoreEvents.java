@@ -25,7 +25,7 @@ record StoreEvents(LocalChangePublisher publisher, Inbox inbox, ActorResetHandle
 
   @Override
   public boolean wantsChanges() {
-    return true;
+    return publisher.hasHadPeer();
   }
 
   @Override

@@ -63,6 +63,21 @@ class CommitBatchPolicyTest {
     assertThat(policy.nextPoll(now)).isNull();
   }
 
+  @Test
+  void nodeWithoutPeersBatchesCommitsWhileTheyArriveInQuickSuccession() {
+    assertThat(delayWithoutPeersAfter(CommitBatchPolicy.WINDOW)).isZero();
+    assertThat(delayWithoutPeersAfter(FAST)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
+    assertThat(delayWithoutPeersAfter(CommitBatchPolicy.LONG_DELAY))
+        .isEqualTo(CommitBatchPolicy.LONG_DELAY);
+    assertThat(delayWithoutPeersAfter(CommitBatchPolicy.WINDOW)).isZero();
+  }
+
+  private Duration delayWithoutPeersAfter(Duration interval) {
+    now = now.plus(interval);
+    policy.recordCommitsWithoutPeers(now);
+    return delay();
+  }
+
   /// Returns the batching delay after 500 commits at the given interval, with one in `lateOneIn`
   /// wake-ups late.
   private Duration delayAfter(Duration interval, int lateOneIn) {
@@ -73,6 +88,10 @@ class CommitBatchPolicyTest {
           now);
       policy.recordCommits(1, now);
     }
+    return delay();
+  }
+
+  private Duration delay() {
     Moment pollAt = policy.nextPoll(now);
     return pollAt == null ? Duration.ZERO : pollAt.since(now);
   }

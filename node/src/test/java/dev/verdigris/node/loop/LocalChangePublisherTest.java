@@ -1,5 +1,6 @@
 package dev.verdigris.node.loop;
 
+import dev.verdigris.store.StoreListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -79,6 +80,33 @@ class LocalChangePublisherTest {
       assertThat(input()).isInstanceOf(Input.Committed.class);
       assertThat(((Input.LocalChunkRead) input()).chunk().version()).isEqualTo(second.version());
       publisher.close();
+    }
+  }
+
+  @Test
+  void commitsIncludeTheirChangesOnceFirstPeerIsUp() throws Exception {
+    var publisher = new LocalChangePublisher(new AtomicReference<>(), inbox);
+    var listener =
+        new StoreListener() {
+          @Override
+          public void committed(Commit commit) {
+            commits.add(commit);
+          }
+
+          @Override
+          public boolean wantsChanges() {
+            return publisher.hasHadPeer();
+          }
+        };
+    var config = StorageSettings.of(directory.resolve("db.sqlite"));
+    try (Store store = Stores.open(config, ReaperConfig.OFF, new HybridClock(() -> 1), listener)) {
+      store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
+      store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
+      assertThat(commits.take().changes()).isNull();
+
+      publisher.onPeerUp();
+      store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2)"));
+      assertThat(commits.take().changes()).isNotNull();
     }
   }
 

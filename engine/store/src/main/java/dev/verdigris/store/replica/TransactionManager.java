@@ -1,5 +1,6 @@
 package dev.verdigris.store.replica;
 
+import java.util.function.BooleanSupplier;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
@@ -41,7 +42,7 @@ public final class TransactionManager {
   private final AtomicLong schemaGeneration = new AtomicLong();
   private Runnable beforeCommit = () -> {};
   private @Nullable FeedQueue feed;
-  private boolean includesChanges;
+  private BooleanSupplier includesChanges = () -> false;
   private boolean hasUncommittedSchemaChange;
   private Runnable protectedListener = () -> {};
 
@@ -85,9 +86,9 @@ public final class TransactionManager {
     return schemaGeneration.get();
   }
 
-  /// Sets whether commits include the [changes][Commit#changes] of small versions.
-  public void includeChangesInCommits(boolean include) {
-    includesChanges = include;
+  /// Sets the condition under which commits include the [changes][Commit#changes] of small versions.
+  public void includeChangesInCommits(BooleanSupplier condition) {
+    includesChanges = condition;
   }
 
   /// Registers a hook that runs after a transaction's last write and before its `COMMIT`. An
@@ -205,7 +206,7 @@ public final class TransactionManager {
         version,
         lastSeq,
         timestamp,
-        includesChanges ? engine.readFresh(version, timestamp) : null,
+        includesChanges.getAsBoolean() ? engine.readFresh(version, timestamp) : null,
         renewedEpoch,
         engine.localEpoch().current().id());
   }
