@@ -1,5 +1,6 @@
 package dev.verdigris.postgres;
 
+import java.util.LinkedHashMap;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
@@ -29,7 +30,7 @@ final class Commands {
   private final Transaction transaction;
   private final Variables variables;
   private final Map<String, Prepared> prepared = new HashMap<>();
-  private final Map<String, Portal> portals = new HashMap<>();
+  private final Map<String, Portal> portals = new LinkedHashMap<>(); // cheap to iterate after each message
 
   Commands(
       SessionState session,

@@ -164,25 +164,33 @@ final class Listener implements AutoCloseable {
         .daemon()
         .start(
             () -> {
-              try {
-                serve(socket);
+ Thread loginTimer = Thread.startVirtualThread(() -> closeAfterLoginTimeout(socket));
+ try { serve(socket, loginTimer);
               } catch (IOException
                   | ProtocolViolationException
                   | ClientDisconnectedException disconnected) {
                 LOG.log(Level.DEBUG, "PostgreSQL client disconnected", disconnected);
-              } finally {
-                releaseConnection(socket);
-              }
+              } finally { loginTimer.interrupt(); releaseConnection(socket); }
             });
   }
 
-  private void serve(Socket socket) throws IOException {
+  /// Closes the socket unless this thread is interrupted first. A read timeout would leave the
+  /// socket in non-blocking mode, in which every later message costs two more system calls.
+  private static void closeAfterLoginTimeout(Socket socket) {
+    try {
+      Thread.sleep(LOGIN_TIMEOUT);
+      close(socket);
+    } catch (InterruptedException _) {
+      // The client has authenticated or disconnected.
+    }
+  }
+
+  private void serve(Socket socket, Thread loginTimer) throws IOException {
     socket.setTcpNoDelay(true);
     socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
     socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEP_ALIVE_SECONDS);
     socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEP_ALIVE_PROBES);
-    socket.setSoTimeout(Math.toIntExact(LOGIN_TIMEOUT.toMillis()));
     ListenerConfig settings = config;
     switch (StartupHandshake.perform(socket, settings.tls())) {
       case StartupHandshake.Disconnected _ -> {}
@@ -192,13 +200,13 @@ final class Listener implements AutoCloseable {
       }
       case StartupRequest client -> {
         try (Socket _ = client.wire().socket()) { // closes TLS cleanly, if it is used
-          serve(client, settings, socket);
+          serve(client, settings, socket, loginTimer);
         }
       }
     }
   }
 
-  private void serve(StartupRequest client, ListenerConfig settings, Socket socket)
+  private void serve(StartupRequest client, ListenerConfig settings, Socket socket, Thread loginTimer)
       throws IOException {
     MessageWriter out = client.wire().out();
     try {
@@ -210,7 +218,7 @@ final class Listener implements AutoCloseable {
       Login login = new Authentication(client, settings, services.identities()).run();
       if (login != null) {
         requireDatabase(client, settings);
-        client.wire().socket().setSoTimeout(0);
+        loginTimer.interrupt();
         runWithinLimit(client, settings, login, socket);
       }
     } catch (ProtocolViolationException violation) {

@@ -17,10 +17,13 @@ public final class MessageWriter {
   /// afterwards.
   private static final int RETAINED_BYTES = 2 * FLUSH_THRESHOLD_BYTES;
 
+  /// Small, because each write statement has a writer for its rows, and most return none.
+  private static final int INITIAL_BYTES = 64;
+
   private static final int NO_MESSAGE = -1;
 
   private final OutputStream out;
-  private byte[] bytes = new byte[8 * 1024];
+  private byte[] bytes = new byte[INITIAL_BYTES];
   private int size;
   private int messageStart = NO_MESSAGE;
   private boolean isAutoFlushSuspended;
