@@ -83,6 +83,19 @@ final class DistinctOn {
               term.nulls(),
               term.span()));
     }
+    return select
+        .withCore(firstRows(plain.withColumns(computed), resultColumns, partition, orderBy))
+        .withOrderBy(orderBy);
+  }
+
+  /// Numbers the rows of each partition, and keeps the first.
+  ///
+  /// @param rows computes all columns that the other arguments read
+  static Select.Core firstRows(
+      Select.Core rows,
+      List<ResultColumn> result,
+      List<Expression> partition,
+      List<OrderTerm> orderBy) {
     var rank =
         new Expression.Call(
             Name.of("row_number"),
@@ -93,23 +106,21 @@ final class DistinctOn {
             null,
             new Over.Window(null, partition, orderBy, null, Span.SYNTHETIC),
             Span.SYNTHETIC);
-    Select ranked =
+    Select.Core ranked =
         selectFrom(
-            plain.withColumns(computed),
+            rows,
             List.of(new ResultColumn.All(Span.SYNTHETIC), new ResultColumn.Single(rank, RANK)),
             null);
     var isFirst =
         new Expression.Binary(
             new Column(null, null, RANK), BinaryOperator.EQUAL, Literal.integer(1));
-    return select
-        .withCore(selectFrom(ranked.core(), resultColumns, isFirst).core())
-        .withOrderBy(orderBy);
+    return selectFrom(ranked, result, isFirst);
   }
 
-  private static Select selectFrom(
+  private static Select.Core selectFrom(
       Select.Core inner, List<ResultColumn> columns, @Nullable Expression where) {
     var source = new Source.Subselect(new Select(inner), null);
-    return new Select(new Select.Plain(columns, new From(source), where));
+    return new Select.Plain(columns, new From(source), where);
   }
 
   /// Adds an expression to the innermost query.

@@ -73,27 +73,6 @@ final class TypedDistinctOn {
                         term.nulls(),
                         term.span()))
             .toList();
-    var number =
-        new Expression.Call(
-            Name.of("row_number"),
-            false,
-            false,
-            List.of(),
-            List.of(),
-            null,
-            new Over.Window(null, partition, order, null, Span.SYNTHETIC),
-            Span.SYNTHETIC);
-    Column rank = new Column(null, null, Name.of("pg_rank"));
-    var ranked =
-        new Select.Plain(
-            List.of(
-                new ResultColumn.All(Span.SYNTHETIC), new ResultColumn.Single(number, rank.name())),
-            new From(new Source.Subselect(new Select(clauses.withColumns(computed)), null)),
-            null);
-    var isFirst = new Expression.Binary(rank, BinaryOperator.EQUAL, Literal.integer(1));
-    return new Select(
-            new Select.Plain(
-                result, new From(new Source.Subselect(new Select(ranked), null)), isFirst))
-        .withOrderBy(order);
+    return new Select(DistinctOn.firstRows(clauses.withColumns(computed), result, partition, order)).withOrderBy(order);
   }
 }
