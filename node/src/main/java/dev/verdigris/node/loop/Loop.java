@@ -1,7 +1,7 @@
 package dev.verdigris.node.loop;
 
-import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.statemachine.NodeStateMachine;

@@ -1,6 +1,5 @@
 package dev.verdigris.node.loop;
 
-import dev.verdigris.store.StoreListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +17,7 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreListener;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Path;

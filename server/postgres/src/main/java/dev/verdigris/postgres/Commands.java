@@ -1,6 +1,5 @@
 package dev.verdigris.postgres;
 
-import java.util.LinkedHashMap;
 import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
@@ -16,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,7 +30,8 @@ final class Commands {
   private final Transaction transaction;
   private final Variables variables;
   private final Map<String, Prepared> prepared = new HashMap<>();
-  private final Map<String, Portal> portals = new LinkedHashMap<>(); // cheap to iterate after each message
+  private final Map<String, Portal> portals =
+      new LinkedHashMap<>(); // cheap to iterate after each message
 
   Commands(
       SessionState session,

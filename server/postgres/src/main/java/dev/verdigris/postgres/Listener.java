@@ -164,13 +164,17 @@ final class Listener implements AutoCloseable {
         .daemon()
         .start(
             () -> {
- Thread loginTimer = Thread.startVirtualThread(() -> closeAfterLoginTimeout(socket));
- try { serve(socket, loginTimer);
+              Thread loginTimer = Thread.startVirtualThread(() -> closeAfterLoginTimeout(socket));
+              try {
+                serve(socket, loginTimer);
               } catch (IOException
                   | ProtocolViolationException
                   | ClientDisconnectedException disconnected) {
                 LOG.log(Level.DEBUG, "PostgreSQL client disconnected", disconnected);
-              } finally { loginTimer.interrupt(); releaseConnection(socket); }
+              } finally {
+                loginTimer.interrupt();
+                releaseConnection(socket);
+              }
             });
   }
 
@@ -206,7 +210,8 @@ final class Listener implements AutoCloseable {
     }
   }
 
-  private void serve(StartupRequest client, ListenerConfig settings, Socket socket, Thread loginTimer)
+  private void serve(
+      StartupRequest client, ListenerConfig settings, Socket socket, Thread loginTimer)
       throws IOException {
     MessageWriter out = client.wire().out();
     try {

@@ -92,6 +92,22 @@ class DialectTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          CHECK (id::int > 0)                       | a narrowing cast to integer is not supported
+          GENERATED ALWAYS AS (id::smallint) STORED | a narrowing cast to smallint is not supported
+          CHECK (unicode(id)::smallint > 0)         | the cast of unicode(id) to smallint is not
+          DEFAULT (random() % 9)::smallint          | the cast of random() % 9 to smallint is not
+          """)
+  void rejectedCastInDefinitionIsNamed(String clause, String message) {
+    assertThat(client.query("CREATE TABLE g (id bigint PRIMARY KEY, a int " + clause + ")"))
+        .contains("E 0A000");
+    assertThat(client.lastError()).contains(message);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "id = 2",

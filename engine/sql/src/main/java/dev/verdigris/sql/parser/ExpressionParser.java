@@ -17,6 +17,7 @@ import dev.verdigris.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -491,6 +492,10 @@ final class ExpressionParser {
     if (!signed && tokens.accept(TokenKind.LEFT_PAREN)) {
       Expression value = expression();
       tokens.expect(TokenKind.RIGHT_PAREN);
+      while (postgres != null && tokens.is(TokenKind.DOUBLE_COLON)) {
+        tokens.addLevel();
+        value = Objects.requireNonNull(postgres.operatorAfter(value, start, Precedence.UNARY));
+      }
       return value;
     }
     if (signed || !tokens.kind().isAlias() && !tokens.is(TokenKind.INDEXED)) {

@@ -304,16 +304,29 @@ final class DdlTranslator {
             case Expression.Binary operation when IntegerRangeChecks.mayOverflow(operation) ->
                 new Expression.Binary(
                     operand(operation.left()), operation.operator(), operand(operation.right()));
-            default -> super.expression(node);
+            default -> cast == null ? super.expression(node) : requirePlainCast(node, cast);
           };
+    }
+
+    private Expression requirePlainCast(Expression cast, Expression operand) {
+      Expression value = super.expression(cast);
+      if (!isPlainSqlite(translator.expression(value))) {
+        throw new UnsupportedSqlException(
+            "the cast of %s to %s is not supported in a default, CHECK constraint, generated column"
+                    .formatted(operand.span().text(), StoredExpressions.castType(cast))
+                + " or index, which SQLite evaluates for all clients; remove the cast, or compute"
+                + " the value in the application");
+      }
+      return value;
     }
 
     /// Writes `1000::bigint` as `+1000`, which [IntegerRangeChecks] does not take for an `integer`.
     private Expression operand(Expression written) {
+      if (written instanceof Expression.Unary signed) {
+        return new Expression.Unary(signed.operator(), operand(signed.operand()), signed.span());
+      }
       Expression value = expression(written);
-      return written.operandOfCast() != null
-              && value instanceof Expression.Literal number
-              && number.kind() == Expression.Literal.Kind.INTEGER
+      return written.operandOfCast() != null && value.sql().matches("-?\\d+")
           ? new Expression.Unary(Expression.UnaryOperator.PLUS, value)
           : value;
     }
@@ -322,14 +335,20 @@ final class DdlTranslator {
   /// @throws UnsupportedSqlException if the tree calls a function that is available only to
   ///     PostgreSQL clients
   private static <T extends Node> T requirePlainSqlite(T translated) {
-    translated.walk(
-        node -> {
-          if (node instanceof Expression.Call call && call.function().folded().startsWith("pg_")) {
-            throw postgresOnlySyntax();
-          }
-          return true;
-        });
+    if (!isPlainSqlite(translated)) {
+      throw postgresOnlySyntax();
+    }
     return translated;
+  }
+
+  private static boolean isPlainSqlite(Node translated) {
+    var found = new boolean[1];
+    translated.walk(
+        node ->
+            !(found[0] |=
+                node instanceof Expression.Call call
+                    && call.function().folded().startsWith("pg_")));
+    return !found[0];
   }
 
   /// Folds a cast of a constant, or else drops it, because the column's affinity converts the value

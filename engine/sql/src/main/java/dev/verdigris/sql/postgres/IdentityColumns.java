@@ -94,7 +94,7 @@ final class IdentityColumns {
                     row -> index < row.values().size() && !isDefault(row.values().get(index))));
   }
 
-  private static int indexOf(ColumnDefinition column, List<Name> names) {
+  static int indexOf(ColumnDefinition column, List<Name> names) {
     for (int index = 0; index < names.size(); index++) {
       if (names.get(index).is(column.name())) {
         return index;
@@ -103,7 +103,7 @@ final class IdentityColumns {
     return -1;
   }
 
-  private static boolean isDefault(Expression value) {
+  static boolean isDefault(Expression value) {
     return value instanceof Expression.Call call && call.function().is("default");
   }
 }

@@ -11,16 +11,14 @@ import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Builds the checks that fail if `smallint` or `integer` arithmetic in a stored definition
-/// overflows. SQLite computes with 64 bits.
+/// Builds the checks that fail if integer arithmetic in a stored definition overflows. SQLite computes with 64 bits, and continues with a float if they do not suffice.
 final class IntegerRangeChecks {
 
-  /// The width of any other value than a `smallint` or an `integer`.
-  private static final int WIDE = Long.SIZE;
+  /// The width of any value that is not known to be an integer.
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final CreateTable table;
 
@@ -39,7 +37,7 @@ final class IntegerRangeChecks {
           }
           if (node instanceof Binary operation
               && mayOverflow(operation)
-              && bits(operation) < WIDE) {
+              && bits(operation) < UNLIMITED) {
             checks.add(check(operation));
           }
           return !isConditional(node);
@@ -67,6 +65,17 @@ final class IntegerRangeChecks {
 
   private Expression check(Binary operation) {
     int bits = bits(operation);
+    if (bits == Long.SIZE) {
+      // Other clients can store a float in an integer column.
+      var hasIntegers =
+          new Binary(
+              hasType(operation.left(), "integer"),
+              BinaryOperator.AND,
+              hasType(operation.right(), "integer"));
+      return RowChecks.when(
+          new Binary(hasType(operation, "real"), BinaryOperator.AND, hasIntegers),
+          RowChecks.fail("22003", "bigint out of range"));
+    }
     long end = 1L << (bits - 1);
     return RowChecks.when(
         new Expression.Between(
@@ -74,10 +83,20 @@ final class IntegerRangeChecks {
         RowChecks.fail("22003", (bits == Short.SIZE ? "smallint" : "integer") + " out of range"));
   }
 
+  private static Expression hasType(Expression value, String type) {
+    return new Binary(Casts.call("typeof", value), BinaryOperator.EQUAL, Literal.text(type));
+  }
+
   private int bits(Expression value) {
     return switch (value) {
       case Literal number when number.text().matches("\\d{1,10}") ->
-          Long.parseLong(number.text()) <= Integer.MAX_VALUE ? Integer.SIZE : WIDE;
+          Long.parseLong(number.text()) <= Integer.MAX_VALUE ? Integer.SIZE : Long.SIZE;
+      case Literal number when number.kind() == Literal.Kind.INTEGER -> Long.SIZE;
+      case Expression.Unary signed when signed.operator() == Expression.UnaryOperator.MINUS ->
+          bits(signed.operand());
+      case Expression.Unary signed when signed.operator() == Expression.UnaryOperator.PLUS ->
+          Math.max(Long.SIZE, bits(signed.operand()));
+      case Expression.Cast cast when ColumnTypes.of(cast.type(), null).isInteger() -> Long.SIZE;
       case Binary operation
           when mayOverflow(operation)
               || operation.operator() == BinaryOperator.DIVIDE
@@ -87,12 +106,19 @@ final class IntegerRangeChecks {
           table.columns().stream()
               .filter(column -> column.name().is(read.name()))
               .map(column -> ColumnTypes.of(ColumnTypes.declaration(column), null))
-              .mapToInt(
-                  type ->
-                      type.is(Kind.INT2) ? Short.SIZE : type.is(Kind.INT4) ? Integer.SIZE : WIDE)
+              .mapToInt(IntegerRangeChecks::bits)
               .findFirst()
-              .orElse(WIDE);
-      default -> WIDE;
+              .orElse(UNLIMITED);
+      default -> UNLIMITED;
+    };
+  }
+
+  private static int bits(SqlType type) {
+    return switch (type.kind()) {
+      case INT2 -> Short.SIZE;
+      case INT4 -> Integer.SIZE;
+      case INT8 -> Long.SIZE;
+      default -> UNLIMITED;
     };
   }
 }

@@ -45,38 +45,12 @@ final class SequenceCalls extends StatementRewriter {
     }
     var calls = new SequenceCalls(context.schema(), context.dialect());
     if (context.dialect() == Dialect.POSTGRES) {
-      requireNoCurrentValues(command);
+      CurrentValueCalls.check(command, context.schema());
     }
     command.walk(calls::inspect);
     return new Rewritten(
         calls.readsState || calls.generatesValues ? calls.command(command) : command,
         calls.generatesValues);
-  }
-
-  /// The session learns the values that a statement generates only when the statement ends.
-  private static void requireNoCurrentValues(Command command) {
-    List<ResultColumn> returning =
-        switch (command) {
-          case Insert insert -> insert.returning();
-          case Update update
-              when update.assignments().stream()
-                  .anyMatch(
-                      set -> set.value() instanceof Call call && call.function().is("default")) ->
-              update.returning();
-          default -> List.of();
-        };
-    for (ResultColumn column : returning) {
-      column.walk(
-          node -> {
-            if (node instanceof Call call
-                && (call.function().is("lastval") || call.function().is("currval"))) {
-              throw new UnsupportedSqlException(
-                  call.function().folded()
-                      + " is not supported in RETURNING; return the generated column instead");
-            }
-            return true;
-          });
-    }
   }
 
   /// @param generatesValues whether the statement must run on the writer, which generates keys
@@ -138,7 +112,7 @@ final class SequenceCalls extends StatementRewriter {
     if (!(expression instanceof Call call) || !isNextval(call) && !isSetval(call)) {
       return super.expression(expression);
     }
-    Sequence sequence = sequence(call.arguments().getFirst());
+    Sequence sequence = sequence(call.arguments().getFirst(), schema);
     Expression value =
         sequence == null
             ? Literal.NULL
@@ -186,7 +160,7 @@ final class SequenceCalls extends StatementRewriter {
   }
 
   /// Returns null if `pg_get_serial_sequence` would, because the column is not generated.
-  private @Nullable Sequence sequence(Expression argument) {
+  static @Nullable Sequence sequence(Expression argument, Schema schema) {
     Expression name = Objects.requireNonNullElse(argument.operandOfCast(), argument);
     if (!(name instanceof Call call && call.function().is("pg_get_serial_sequence"))
         || call.arguments().size() != 2) {
@@ -204,7 +178,7 @@ final class SequenceCalls extends StatementRewriter {
     if (!(Objects.requireNonNullElse(argument.operandOfCast(), argument) instanceof Literal literal)
         || literal.kind() != Literal.Kind.TEXT) {
       throw new UnsupportedSqlException(
-          "nextval and setval support only constant names; write the name of the sequence");
+          "a computed sequence name is not supported here; write the name as a constant");
     }
     String quoted = literal.text();
     return quoted.substring(1, quoted.length() - 1).replace("''", "'");

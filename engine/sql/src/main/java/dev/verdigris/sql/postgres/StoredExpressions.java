@@ -119,10 +119,20 @@ final class StoredExpressions extends Rewriter {
   /// Returns whether a cast between numbers cannot overflow, so that SQLite's `CAST` is equivalent.
   private static boolean isWidening(SqlType from, SqlType to) {
     return from.isNumber() && (to.is(Kind.FLOAT8) || to.equals(SqlType.NUMERIC))
-        || from.isInteger() && (to.is(Kind.INT8) || to.is(Kind.INT4) && !from.is(Kind.INT8));
+        || from.isInteger()
+            && (to.is(Kind.INT8)
+                || to.kind() == from.kind()
+                || to.is(Kind.INT4) && from.is(Kind.INT2));
   }
 
   private static void requireExactCast(SqlType from, SqlType to) {
+    if (from.isInteger() && to.isInteger() && !isWidening(from, to)) {
+      throw new UnsupportedSqlException(
+          "a narrowing cast to "
+              + to.sqlName()
+              + " is not supported in a CHECK constraint, generated column or index, where SQLite"
+              + " would not detect an overflow; remove the cast, or cast to bigint");
+    }
     boolean isExact =
         to.is(Kind.DYNAMIC)
             || from.is(Kind.DYNAMIC)

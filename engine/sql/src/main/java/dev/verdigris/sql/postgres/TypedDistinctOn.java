@@ -1,17 +1,11 @@
 package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
-import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.Over;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
-import dev.verdigris.sql.Span;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -73,6 +67,7 @@ final class TypedDistinctOn {
                         term.nulls(),
                         term.span()))
             .toList();
-    return new Select(DistinctOn.firstRows(clauses.withColumns(computed), result, partition, order)).withOrderBy(order);
+    return new Select(DistinctOn.firstRows(clauses.withColumns(computed), result, partition, order))
+        .withOrderBy(order);
   }
 }

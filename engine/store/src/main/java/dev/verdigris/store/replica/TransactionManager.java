@@ -1,6 +1,5 @@
 package dev.verdigris.store.replica;
 
-import java.util.function.BooleanSupplier;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
@@ -26,6 +25,7 @@ import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
