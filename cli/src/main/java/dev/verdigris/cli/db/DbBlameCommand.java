@@ -57,11 +57,17 @@ final class DbBlameCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      List<List<String>> lines = lines(BlameReply.fromJson(request.send(admin).getFirst()));
-      TableLayout.of(lines, LINE_WIDTH).lines().forEach(line -> out.print(line + "\n"));
+      out.print(render(BlameReply.fromJson(request.send(admin).getFirst())));
     }
     out.flush();
     return ExitCode.OK;
+  }
+
+  static String render(BlameReply row) {
+    var text = new StringBuilder();
+    TableLayout.of(lines(row), LINE_WIDTH).lines().forEach(line -> text.append(line).append('\n'));
+    row.notes().forEach(note -> text.append('\n').append(TerminalText.visible(note)).append('\n'));
+    return text.toString();
   }
 
   private static List<List<String>> lines(BlameReply row) {

@@ -35,8 +35,10 @@ final class BlameReader {
 
   private final EngineSql sql;
   private final Sites sites;
+  private final Tables tables;
 
-  private BlameReader(EngineSql sql) {
+  private BlameReader(EngineSql sql, Tables tables) {
+    this.tables = tables;
     this.sql = sql;
     this.sites = new Sites(sql);
   }
@@ -48,7 +50,7 @@ final class BlameReader {
       var tables = new Tables(sql);
       tables.refresh();
       ReplicatedTable table = requireTable(tables, tableName);
-      return new BlameReader(sql).read(table, parseKey(sql, table, key));
+      return new BlameReader(sql, tables).read(table, parseKey(sql, table, key));
     } finally {
       sql.control("COMMIT");
     }
@@ -141,7 +143,9 @@ final class BlameReader {
         }
       }
       RowBlame.Write deletion = clock.isAlive() ? null : write(clock.site(), clock.version());
-      return new RowBlame(table.name(), Keys.values(key), clock.causalLength(), deletion, cells);
+      List<String> notes = new ConflictNotes(sql, tables, table).of(key, cells);
+      return new RowBlame(
+          table.name(), Keys.values(key), clock.causalLength(), deletion, cells, notes);
     } finally {
       row.reset();
     }

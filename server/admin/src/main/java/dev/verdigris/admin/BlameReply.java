@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// The reply to [BlameRow]. Values are JSON scalars, and a blob is `{"hex": "…"}`.
 ///
 /// @param deletion null if the row exists
+/// @param notes sentences that explain the row's conflicts
 public record BlameReply(
     String table,
     List<@Nullable Object> key,
     long causalLength,
     @Nullable Write deletion,
-    List<Cell> cells) {
+    List<Cell> cells,
+    List<String> notes) {
   /// One column of the row.
   ///
   /// @param write null if no node has written the cell
@@ -39,6 +41,7 @@ public record BlameReply(
     json.put("causal_length", causalLength);
     json.put("deleted_by", toJson(deletion));
     json.put("cells", cells.stream().map(BlameReply::toJson).toList());
+    json.put("notes", notes);
     return json;
   }
 
@@ -79,7 +82,8 @@ public record BlameReply(
         list(json, "key"),
         JsonFields.number(json, "causal_length"),
         write(JsonFields.at(json, "deleted_by")),
-        cells);
+        cells,
+        JsonFields.texts(json, "notes"));
   }
 
   private static List<@Nullable Object> list(@Nullable Object json, String key) {

@@ -65,7 +65,9 @@ final class RowOperations {
                         json(cell.write())))
             .toList();
     replies.json(
-        new BlameReply(row.table(), key, row.causalLength(), json(row.deletion()), cells).toJson());
+        new BlameReply(
+                row.table(), key, row.causalLength(), json(row.deletion()), cells, row.notes())
+            .toJson());
   }
 
   private static BlameReply.@Nullable Write json(RowBlame.@Nullable Write write) {

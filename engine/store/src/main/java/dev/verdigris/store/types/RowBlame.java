@@ -13,15 +13,18 @@ import org.jspecify.annotations.Nullable;
 /// @param causalLength how often the row was inserted or deleted; even if it is deleted
 /// @param deletion the write that deleted the row, or null if it exists
 /// @param cells the cells in table order; empty if the row is deleted
+/// @param notes sentences that explain the row's conflicts, such as a placeholder
 public record RowBlame(
     String table,
     List<SqlValue> key,
     long causalLength,
     @Nullable Write deletion,
-    List<Cell> cells) {
+    List<Cell> cells,
+    List<String> notes) {
   public RowBlame {
     key = List.copyOf(key);
     cells = List.copyOf(cells);
+    notes = List.copyOf(notes);
   }
 
   /// One column of the row.
