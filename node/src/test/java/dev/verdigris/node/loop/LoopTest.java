@@ -100,21 +100,35 @@ class LoopTest {
 
   @Test
   void batchesFrequentCommitsWhenWakeUpsAreLate() throws Exception {
-    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE_THRESHOLD))
+    assertThat(alarmsAfterCommits(node(peer()), CommitBatchPolicy.LATE_THRESHOLD))
         .contains(CommitBatchPolicy.SHORT_DELAY);
   }
 
   @Test
   void doesNotBatchFrequentCommitsWhenWakeUpsAreOnTime() throws Exception {
-    assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE_THRESHOLD.minusNanos(1)))
-        .doesNotContain(CommitBatchPolicy.SHORT_DELAY);
+    assertThat(alarmsAfterCommits(node(peer()), CommitBatchPolicy.LATE_THRESHOLD.minusNanos(1)))
+        .doesNotContain(CommitBatchPolicy.SHORT_DELAY, CommitBatchPolicy.LONG_DELAY);
+  }
+
+  @Test
+  void batchesFrequentCommitsBeforeFirstPeerIsUp() throws Exception {
+    assertThat(alarmsAfterCommits(node(), CommitBatchPolicy.LATE_THRESHOLD.minusNanos(1)))
+        .contains(CommitBatchPolicy.LONG_DELAY);
+  }
+
+  private static PersistedMember peer() {
+    var identity =
+        new Identity(
+            new ActorId(0, 3), new NodeAddress(0, 1, 3), new Timestamp(1), ClusterId.DEFAULT);
+    return new PersistedMember(new MemberUpdate(identity, 0, Liveness.ALIVE), null);
   }
 
   /// @param lateness the latency of each wake-up
-  private List<Duration> alarmsAfterCommits(Duration lateness) throws Exception {
+  private List<Duration> alarmsAfterCommits(NodeStateMachine node, Duration lateness)
+      throws Exception {
     var nanos = new AtomicLong();
     try (var executor = new ManualExecutor()) {
-      new Loop(node(), inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
+      new Loop(node, inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
           .start();
       for (int commits = 0; commits <= 20; commits++) {
         executor.run(() -> nanos.addAndGet(lateness.toNanos()));
@@ -156,10 +170,6 @@ class LoopTest {
   void changesAreRelayedBeforeTheyAreMerged() {
     var done = new ArrayList<Effect>();
     var writer = new ActorId(0, 2);
-    var peer =
-        new Identity(
-            new ActorId(0, 3), new NodeAddress(0, 1, 3), new Timestamp(1), ClusterId.DEFAULT);
-    var member = new PersistedMember(new MemberUpdate(peer, 0, Liveness.ALIVE), null);
     var changes =
         new Changeset.Full(
             writer,
@@ -169,7 +179,7 @@ class LoopTest {
             Seq.ZERO,
             new Timestamp(1));
     try (var executor = new ManualExecutor()) {
-      new Loop(node(member), inbox, () -> Moment.START, executor, done::add, failure::complete)
+      new Loop(node(peer()), inbox, () -> Moment.START, executor, done::add, failure::complete)
           .start();
       executor.run(() -> {});
       done.clear();
