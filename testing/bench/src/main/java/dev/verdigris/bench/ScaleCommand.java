@@ -1,5 +1,9 @@
 package dev.verdigris.bench;
 
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Optional;
+import dev.verdigris.bench.scale.DilatedClock;
 import dev.verdigris.bench.scale.ScaleBench;
 import dev.verdigris.bench.scale.ScaleReport;
 import dev.verdigris.bench.scale.ScaleSettings;
@@ -25,9 +29,9 @@ final class ScaleCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      defaultValue = "100",
+      defaultValue = "200",
       description =
-          "Nodes in the cluster (default: ${DEFAULT-VALUE}). Two cores do not sustain 200.")
+          "Nodes in the cluster (default: ${DEFAULT-VALUE}).")
   private int nodes;
 
   @Option(
@@ -42,26 +46,26 @@ final class ScaleCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "10",
       description =
-          "Duration of the idle phase and of the write phase (default: ${DEFAULT-VALUE}).")
+          "Duration of the idle phase and of each write phase (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
-      names = "--idle-timeout",
-      paramLabel = "SECONDS",
-      defaultValue = "30",
+      names = "--dilation",
+      paramLabel = "FACTOR",
+      defaultValue = "2.5",
       description =
-          "The nodes' gossip.idle_timeout (default: ${DEFAULT-VALUE}). A longer one saves"
-              + " keep-alives.")
-  private int idleTimeoutSeconds;
+          "Slow the real nodes' clocks by this factor, and further during overload, which"
+              + " multiplies their CPU capacity (default: ${DEFAULT-VALUE}). Results are in the nodes' time.")
+  private double dilation;
 
   @Option(
-      names = "--jitter",
-      paramLabel = "MS",
-      defaultValue = "0",
+      names = "--cores-per-node",
+      paramLabel = "N",
+      defaultValue = "1",
       description =
-          "Delay each simulated packet by up to this long, as sharing the CPU delays real nodes"
-              + " (default: ${DEFAULT-VALUE}).")
-  private int jitterMillis;
+          "In the second write phase, slow the clocks during each broadcast until every node has"
+              + " the capacity of this many cores (default: ${DEFAULT-VALUE}).")
+  private double coresPerNode;
 
   @Option(
       names = "--seeds",
@@ -88,15 +92,21 @@ final class ScaleCommand implements Callable<Integer> {
               nodes,
               rate,
               Duration.ofSeconds(seconds),
-              Duration.ofSeconds(idleTimeoutSeconds),
-              Duration.ofMillis(jitterMillis),
+              dilation, coresPerNode,
               seeds);
     } catch (IllegalArgumentException invalid) {
       throw new ParameterException(command, invalid.getMessage(), invalid);
     }
+    Optional<DilatedClock> clock = DilatedClock.current();
+    if (clock.isEmpty()) {
+      var arguments = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+      arguments.add(spec.root().userObject().getClass().getName());
+      arguments.addAll(spec.root().commandLine().getParseResult().originalArgs());
+      return DilatedClock.runJava(dilation, arguments);
+    }
     // Every node would warn of every injected fault. See logback.xml.
     System.getProperties().putIfAbsent("verdigris.bench.log", "ERROR");
-    ScaleReport report = ScaleBench.run(settings, Output.progress(command));
+    ScaleReport report = ScaleBench.run(settings, clock.get(), Output.progress(command));
     Output.deliver(command, report.table(), report.json(), json);
     return 0;
   }

@@ -25,13 +25,17 @@ interface Cluster {
   /// Inserts one row at a node, without waiting for the commit.
   void write(int node);
 
+  /// Gives each node the capacity of its own CPUs for the next `duration`. Simulated nodes always
+  /// have it.
+  default void dedicateCpus(Duration duration) {}
+
   /// Drops all packets between `group` and the other nodes.
   void partition(Set<Integer> group);
 
   /// Ends the partition.
   void heal();
 
-  /// Returns the real or virtual time since an arbitrary origin. Thread-safe for real nodes.
+  /// Returns the time of the nodes' clocks since an arbitrary origin. Thread-safe for real nodes.
   Duration now();
 
   /// Lets the nodes run until [#now] reaches `time`.

@@ -54,6 +54,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
+  private static final int CORES = Runtime.getRuntime().availableProcessors();
   private static final int BOOTSTRAP_NODES = 3;
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -63,7 +64,8 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private final long originNanos = System.nanoTime();
   private final Path directory;
   private final Path schema;
-  private final GossipSettings.Link link;
+  private final ProcessClock clock;
+  private final double coresPerNode;
   private final Map<Integer, Hooks> opened = new TreeMap<>();
   private final Network network = new Network();
   private final List<String> bootstrap = new ArrayList<>();
@@ -73,8 +75,10 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   private final List<Future<?>> tasks = new ArrayList<>();
   private long rows;
 
-  EmbeddedCluster(Path directory, Duration idleTimeout) throws IOException {
-    link = new GossipSettings.Link(null, idleTimeout, false);
+  /// @param coresPerNode the capacity that [#dedicateCpus] provides
+  EmbeddedCluster(Path directory, ProcessClock clock, double coresPerNode) throws IOException {
+    this.clock = clock;
+    this.coresPerNode = coresPerNode;
     this.directory = directory;
     schema = Files.writeString(directory.resolve("schema.sql"), SCHEMA);
   }
@@ -147,7 +151,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
         StorageSettings.of(directory.resolve("node-" + node).resolve("state.db")),
         SchemaSettings.of(List.of(schema)),
         new GossipSettings(
-            ports, bootstrap, null, null, defaults.broadcast(), link, defaults.catchUpTimeout()),
+            ports, bootstrap, null, null, defaults.broadcast(), defaults.link(), defaults.catchUpTimeout()),
         ReaperConfig.OFF);
   }
 
@@ -175,6 +179,11 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
                           }
                           return true;
                         })));
+  }
+
+  @Override
+  public void dedicateCpus(Duration duration) {
+    clock.slowDown(duration, coresPerNode * running.size() / CORES);
   }
 
   @Override
@@ -240,6 +249,7 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
   @Override
   public Meter startMeter() throws InterruptedException {
     Duration start = now();
+    long realStartNanos = clock.realNanos();
     ProcessUsage before = ProcessUsage.current();
     long packetsBefore = network.packets();
     Map<Integer, Long> pausesBefore = pauses();
@@ -247,8 +257,11 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
       double seconds = now().minus(start).toNanos() / 1e9;
       ProcessUsage after = ProcessUsage.current();
       double nodes = running.size();
-      results.add(
-          phase, "CPU of all nodes, cores", (after.cpuSeconds() - before.cpuSeconds()) / seconds);
+      double cpuSeconds = after.cpuSeconds() - before.cpuSeconds();
+      double realSeconds = (clock.realNanos() - realStartNanos) / 1e9;
+      results.add(phase, "mean time dilation", realSeconds / seconds);
+      results.add(phase, "CPU time of all nodes per s, s", cpuSeconds / seconds);
+      results.add(phase, "CPU utilization, %", 100 * cpuSeconds / realSeconds / CORES);
       results.add(
           phase,
           "protocol timers over 200 ms late",

@@ -22,10 +22,13 @@ final class Experiment {
   /// Long enough that the majority declares the whole group down, and connections close.
   static final Duration LONG_PARTITION = Duration.ofSeconds(20);
 
-  /// How many pairs of nodes form per second while nodes join. Each pair costs two TLS handshakes,
-  /// which separate hosts would compute in parallel. A faster pace saturates two cores, and flap
-  /// damping of the falsely suspected members then delays the detection of their crashes.
-  private static final double PAIRS_PER_SECOND = 100;
+  /// How many pairs of nodes form per undilated second while nodes join. Each pair costs two TLS
+  /// handshakes, which separate hosts would compute in parallel. A faster pace saturates two cores,
+  /// and flap damping of the falsely suspected members then delays the detection of their crashes.
+  private static final double PAIRS_PER_REAL_SECOND = 100;
+
+  /// How long a write takes at most to reach all nodes, if each has its own CPU.
+  private static final Duration BROADCAST_TIME = Duration.ofMillis(15);
 
   /// Nodes that join together share the packets that announce them.
   private static final int JOINS_AT_ONCE = 5;
@@ -77,7 +80,8 @@ final class Experiment {
       switch (phase) {
         case JOIN -> join();
         case IDLE -> idle();
-        case WRITES -> writes();
+        case WRITES -> writes(phase, () -> {});
+        case WRITES_WITH_OWN_CPUS -> writes(phase, () -> cluster.dedicateCpus(BROADCAST_TIME));
         case CRASHES -> crashes();
         case SHORT_PARTITION -> partition(phase, group(1), SHORT_PARTITION);
         case LONG_PARTITION -> partition(phase, group(2), LONG_PARTITION);
@@ -88,13 +92,14 @@ final class Experiment {
   }
 
   private void join() throws InterruptedException {
-    Duration scheduled = seconds(Math.pow(settings.nodes(), 2) / 2 / PAIRS_PER_SECOND);
+    double pairsPerSecond = PAIRS_PER_REAL_SECOND * settings.dilation();
+    Duration scheduled = seconds(Math.pow(settings.nodes(), 2) / 2 / pairsPerSecond);
     Duration deadline = cluster.now().plus(scheduled).plus(scheduled).plus(JOIN_SLACK);
     while (running.size() < settings.nodes()) {
       Duration start = cluster.now();
       if (start.compareTo(deadline) > 0) {
         throw new IllegalStateException(
-            "only %d of %d nodes joined in time, because the CPU is saturated; lower --nodes"
+            "only %d of %d nodes joined in time, because the CPU is saturated; raise --dilation"
                 .formatted(running.size(), settings.nodes()));
       }
       int count = Math.min(JOINS_AT_ONCE, settings.nodes() - running.size());
@@ -107,7 +112,7 @@ final class Experiment {
           running.size() + " nodes have joined",
           node -> cluster.stats(node).peers() >= running.size() / 2);
       results.note(running.size() + " nodes have joined");
-      cluster.runUntil(start.plus(seconds(count * running.size() / PAIRS_PER_SECOND)));
+      cluster.runUntil(start.plus(seconds(count * running.size() / pairsPerSecond)));
     }
     // Half a pass of probes at both ends has connected most pairs.
     runFor(SETTLE.plus(seconds(settings.nodes() / 2.0 / PROBES_PER_SECOND)));
@@ -135,13 +140,12 @@ final class Experiment {
     results.add(Phase.IDLE, "healthy members marked down", cluster.downs().drain().size());
   }
 
-  private void writes() throws InterruptedException {
+  private void writes(Phase phase, Runnable beforeEach) throws InterruptedException {
     Counters before = counters();
-    double count = writeFor(settings.window());
+    double count = writeFor(settings.window(), beforeEach);
     await("all nodes have all writes", this::hasAllWrites);
     runFor(SETTLE);
     Counters after = counters();
-    Phase phase = Phase.WRITES;
     results.add(
         phase,
         "broadcast messages per write",
@@ -212,7 +216,7 @@ final class Experiment {
   private void partition(Phase phase, Set<Integer> group, Duration duration)
       throws InterruptedException {
     cluster.partition(group);
-    writeFor(duration);
+    writeFor(duration, () -> {});
     cluster.heal();
     Duration healed = cluster.now();
     Duration data = null;
@@ -223,6 +227,7 @@ final class Experiment {
       runFor(POLL);
       if (data == null && holdsEverywhere(this::hasAllWrites)) {
         data = cluster.now();
+        results.add(phase, "until all have all writes, s", seconds(data.minus(healed)));
       }
       if (downs.addAll(cluster.downs().drain())) {
         members = null;
@@ -231,7 +236,6 @@ final class Experiment {
         members = cluster.now();
       }
     }
-    results.add(phase, "until all have all writes, s", seconds(data.minus(healed)));
     results.add(phase, "until all know all, s", seconds(members.minus(healed)));
     results.add(
         phase,
@@ -257,12 +261,13 @@ final class Experiment {
 
   /// Writes at even intervals, and returns the number of writes. The writers are spread over all
   /// nodes by a low-discrepancy sequence, so both sides of a partition get their share.
-  private int writeFor(Duration duration) throws InterruptedException {
+  private int writeFor(Duration duration, Runnable beforeEach) throws InterruptedException {
     double goldenRatio = (Math.sqrt(5) - 1) / 2;
     Duration start = cluster.now();
     int count = (int) Math.ceil(settings.rate() * seconds(duration));
     for (int i = 0; i < count; i++) {
       cluster.runUntil(start.plus(seconds(i / settings.rate())));
+      beforeEach.run();
       cluster.write(running.get((int) (writes++ * goldenRatio % 1 * running.size())));
     }
     cluster.runUntil(start.plus(duration));
@@ -292,7 +297,7 @@ final class Experiment {
   private void requireTimeLeft(Duration start, String goal) {
     if (cluster.now().minus(start).compareTo(WAIT_MAX) > 0) {
       throw new IllegalStateException(
-          "timed out after %d s waiting until %s; if the CPU is saturated, lower --nodes or --rate"
+          "timed out after %d s waiting until %s; if the CPU is saturated, raise --dilation"
               .formatted(WAIT_MAX.toSeconds(), goal));
     }
   }

@@ -5,6 +5,7 @@ enum Phase {
   JOIN("join"),
   IDLE("idle"),
   WRITES("writes"),
+  WRITES_WITH_OWN_CPUS("writes with own CPUs"),
   CRASHES("crashes"),
   SHORT_PARTITION("short partition"),
   LONG_PARTITION("long partition");

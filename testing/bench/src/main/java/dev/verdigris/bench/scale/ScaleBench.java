@@ -17,23 +17,27 @@ public final class ScaleBench {
   ///
   /// @param progress receives progress messages
   /// @throws IllegalStateException if a cluster does not converge
-  public static ScaleReport run(ScaleSettings settings, Consumer<String> progress)
+  public static ScaleReport run(ScaleSettings settings, DilatedClock clock, Consumer<String> progress)
       throws IOException, InterruptedException {
     Instant start = Instant.now();
+    long realStartNanos = clock.realNanos();
     Machine machine = Machine.current();
     var real = new Results(progress);
     progress.accept("starting " + settings.nodes() + " nodes");
     try (var temporary = TempDirectory.create();
-        var nodes = new EmbeddedCluster(temporary.directory(), settings.idleTimeout())) {
+        var nodes = new EmbeddedCluster(temporary.directory(), clock, settings.coresPerNode())) {
       nodes.open(settings.nodes());
-      new Experiment(settings, nodes, real).run();
+      try (var _ = new OverloadGovernor(clock, settings.dilation())) {
+        new Experiment(settings, nodes, real).run();
+      }
     }
     var simulated = new ArrayList<Results>();
     for (int seed = 1; seed <= settings.seeds(); seed++) {
       progress.accept("simulating seed " + seed);
       simulated.add(simulate(settings, seed));
     }
-    var header = new ReportHeader("scale", machine, start, Duration.between(start, Instant.now()));
+    Duration elapsed = Duration.ofNanos(clock.realNanos() - realStartNanos);
+    var header = new ReportHeader("scale", machine, start, elapsed);
     return new ScaleReport(header, settings, real, simulated);
   }
 

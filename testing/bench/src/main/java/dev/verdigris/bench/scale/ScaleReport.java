@@ -31,8 +31,8 @@ public final class ScaleReport {
     text.append(
         "%d x %s, %s%n".formatted(machine.processors(), machine.processor(), machine.java()));
     text.append(
-        "%d nodes, %s writes per second; all replicas ended equal%n"
-            .formatted(settings.nodes(), format(settings.rate())));
+        "%d nodes, %s writes per second, time dilation %s; all replicas ended equal%n"
+            .formatted(settings.nodes(), format(settings.rate()), format(settings.dilation())));
     text.append(
         "%d crashes; partitions separate %d nodes for %d s and %d s%n%n"
             .formatted(
@@ -67,8 +67,8 @@ public final class ScaleReport {
           json.writeObjectPropertyStart("settings");
           json.writeNumberProperty("nodes", settings.nodes());
           json.writeNumberProperty("rate", settings.rate());
-          json.writeNumberProperty("idle_timeout_s", settings.idleTimeout().toSeconds());
-          json.writeNumberProperty("jitter_ms", settings.jitter().toMillis());
+          json.writeNumberProperty("dilation", settings.dilation());
+          json.writeNumberProperty("cores_per_node", settings.coresPerNode());
           json.writeNumberProperty("seconds", settings.window().toSeconds());
           json.writeEndObject();
           json.writeArrayPropertyStart("results");

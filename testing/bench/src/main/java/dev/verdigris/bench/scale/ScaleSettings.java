@@ -7,14 +7,15 @@ import java.time.Duration;
 /// @param nodes at least [#NODES_MIN]
 /// @param rate the transactions per second of the whole cluster
 /// @param window how long the idle cluster and the writes are measured
-/// @param idleTimeout `gossip.idle_timeout`, after half of which a connection gets a keep-alive
-/// @param jitter the longest random delay of a simulated packet, which stands for the time that a
-///     real node waits for a shared CPU
+/// @param dilation how many times more slowly time passes for the real nodes, at least
+/// @param coresPerNode the CPU capacity of each real node in [Phase#WRITES_WITH_OWN_CPUS]
 /// @param seeds the number of simulated runs
 public record ScaleSettings(
-    int nodes, double rate, Duration window, Duration idleTimeout, Duration jitter, int seeds) {
+    int nodes, double rate, Duration window, double dilation, double coresPerNode, int seeds) {
   /// Enough for the bootstrap nodes, a crash and two partitioned groups.
   public static final int NODES_MIN = 8;
+
+  private static final int CORES_PER_NODE_MAX = 64;
 
   public ScaleSettings {
     if (nodes < NODES_MIN) {
@@ -25,9 +26,14 @@ public record ScaleSettings(
       throw new IllegalArgumentException(
           "--rate and --seconds must be positive and allow at least one write");
     }
-    if (!idleTimeout.isPositive() || jitter.isNegative()) {
+    if (!(dilation >= 1 && dilation <= DilatedClock.FACTOR_MAX)) {
       throw new IllegalArgumentException(
-          "--idle-timeout must be positive, and --jitter must not be negative");
+          "--dilation must be from 1 to " + DilatedClock.FACTOR_MAX + ", but is " + dilation);
+    }
+    if (!(coresPerNode > 0 && coresPerNode <= CORES_PER_NODE_MAX)) {
+      throw new IllegalArgumentException(
+          "--cores-per-node must be positive and at most %d, but is %s"
+              .formatted(CORES_PER_NODE_MAX, coresPerNode));
     }
     if (seeds < 1) {
       throw new IllegalArgumentException("--seeds must be at least 1, but is " + seeds);

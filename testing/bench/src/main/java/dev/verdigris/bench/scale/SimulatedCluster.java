@@ -1,5 +1,6 @@
 package dev.verdigris.bench.scale;
 
+import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.Message;
@@ -24,14 +25,11 @@ final class SimulatedCluster implements Cluster {
 
   SimulatedCluster(ScaleSettings settings, long seed) {
     nodes = settings.nodes();
-    var lan = UniformLatency.lan(nodes);
-    double jitterMax =
-        lan.jitterMax() + (double) settings.jitter().toNanos() / lan.oneWay().toNanos();
     fleet =
         new ScriptedFleet(
-            new UniformLatency(nodes, lan.oneWay(), jitterMax),
+            UniformLatency.lan(nodes),
             EmbeddedCluster.protocolConfig(),
-            settings.idleTimeout(),
+            GossipSettings.Link.DEFAULT.idleTimeout(),
             seed,
             new Listener());
   }

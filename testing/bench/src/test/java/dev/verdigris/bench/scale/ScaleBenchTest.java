@@ -17,9 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The whole experiment takes minutes in real time, so only the simulated nodes run it here.
 class ScaleBenchTest {
-  private static final Duration IDLE = Duration.ofSeconds(30);
   private static final ScaleSettings SETTINGS =
-      new ScaleSettings(12, 2, Duration.ofSeconds(5), IDLE, Duration.ZERO, 1);
+      new ScaleSettings(12, 2, Duration.ofSeconds(5), 1, 1, 1);
 
   @Test
   void simulatedExperimentMeasuresEveryPhase() throws Exception {
@@ -39,7 +38,7 @@ class ScaleBenchTest {
 
   @Test
   void embeddedNodesReplicateUnlessPartitioned(@TempDir Path directory) throws Exception {
-    try (var cluster = new EmbeddedCluster(directory, IDLE)) {
+    try (var cluster = new EmbeddedCluster(directory, new UndilatedClock(), 1)) {
       cluster.open(3);
       cluster.start(0);
       cluster.start(1);
@@ -62,8 +61,20 @@ class ScaleBenchTest {
   @Test
   void settingsWithoutWritesAreRejected() {
     assertThatThrownBy(
-            () -> new ScaleSettings(200, 0, Duration.ofSeconds(15), IDLE, Duration.ZERO, 5))
+            () -> new ScaleSettings(200, 0, Duration.ofSeconds(15), 3, 1, 5))
         .hasMessageContaining("--rate");
+  }
+
+  private static final class UndilatedClock implements ProcessClock {
+    @Override
+    public long realNanos() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public void slowDown(Duration duration, double factor) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   private static boolean hasWrite(Cluster cluster, int node) {
