@@ -1,15 +1,15 @@
 package dev.verdigris.bench;
 
-import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.Optional;
 import dev.verdigris.bench.scale.DilatedClock;
 import dev.verdigris.bench.scale.ScaleBench;
 import dev.verdigris.bench.scale.ScaleReport;
 import dev.verdigris.bench.scale.ScaleSettings;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,8 +30,7 @@ final class ScaleCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "200",
-      description =
-          "Nodes in the cluster (default: ${DEFAULT-VALUE}).")
+      description = "Nodes in the cluster (default: ${DEFAULT-VALUE}).")
   private int nodes;
 
   @Option(
@@ -55,7 +54,8 @@ final class ScaleCommand implements Callable<Integer> {
       defaultValue = "2.5",
       description =
           "Slow the real nodes' clocks by this factor, and further during overload, which"
-              + " multiplies their CPU capacity (default: ${DEFAULT-VALUE}). Results are in the nodes' time.")
+              + " multiplies their CPU capacity (default: ${DEFAULT-VALUE}). Results are in the"
+              + " nodes' time.")
   private double dilation;
 
   @Option(
@@ -89,11 +89,7 @@ final class ScaleCommand implements Callable<Integer> {
     try {
       settings =
           new ScaleSettings(
-              nodes,
-              rate,
-              Duration.ofSeconds(seconds),
-              dilation, coresPerNode,
-              seeds);
+              nodes, rate, Duration.ofSeconds(seconds), dilation, coresPerNode, seeds);
     } catch (IllegalArgumentException invalid) {
       throw new ParameterException(command, invalid.getMessage(), invalid);
     }

@@ -151,7 +151,13 @@ final class EmbeddedCluster implements Cluster, AutoCloseable {
         StorageSettings.of(directory.resolve("node-" + node).resolve("state.db")),
         SchemaSettings.of(List.of(schema)),
         new GossipSettings(
-            ports, bootstrap, null, null, defaults.broadcast(), defaults.link(), defaults.catchUpTimeout()),
+            ports,
+            bootstrap,
+            null,
+            null,
+            defaults.broadcast(),
+            defaults.link(),
+            defaults.catchUpTimeout()),
         ReaperConfig.OFF);
   }
 

@@ -17,7 +17,8 @@ public final class ScaleBench {
   ///
   /// @param progress receives progress messages
   /// @throws IllegalStateException if a cluster does not converge
-  public static ScaleReport run(ScaleSettings settings, DilatedClock clock, Consumer<String> progress)
+  public static ScaleReport run(
+      ScaleSettings settings, DilatedClock clock, Consumer<String> progress)
       throws IOException, InterruptedException {
     Instant start = Instant.now();
     long realStartNanos = clock.realNanos();

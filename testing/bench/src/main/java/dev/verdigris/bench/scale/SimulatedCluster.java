@@ -1,8 +1,8 @@
 package dev.verdigris.bench.scale;
 
-import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.sim.ScriptedFleet;
 import dev.verdigris.sim.network.UniformLatency;

@@ -60,8 +60,7 @@ class ScaleBenchTest {
 
   @Test
   void settingsWithoutWritesAreRejected() {
-    assertThatThrownBy(
-            () -> new ScaleSettings(200, 0, Duration.ofSeconds(15), 3, 1, 5))
+    assertThatThrownBy(() -> new ScaleSettings(200, 0, Duration.ofSeconds(15), 3, 1, 5))
         .hasMessageContaining("--rate");
   }
 
