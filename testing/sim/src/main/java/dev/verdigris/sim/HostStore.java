@@ -168,4 +168,11 @@ interface HostStore extends AutoCloseable {
 
   @Override
   void close();
+
+  /// Applies schema files that define these tables in addition to those of [Workload#SCHEMA].
+  ///
+  /// @return the transaction that wrote the defaults of new columns, if any
+  default @Nullable Commit loadSchemaFiles(List<String> tables) {
+    throw new UnsupportedOperationException("this store has no schema");
+  }
 }

@@ -233,7 +233,18 @@ public final class SimCluster implements AutoCloseable {
     write(host, workload.bulkInsert(rows));
   }
 
-  private void write(int host, List<Workload.Sql> statements) {
+  /// Makes a running node load schema files that define these tables in addition to the workload's.
+  void loadSchemaFiles(int host, String... tables) {
+    Objects.requireNonNull(world.hosts.get(host).process()).loadSchemaFiles(List.of(tables));
+  }
+
+  /// Restarts a node with a database that `sql` has changed without the replication engine. Its rows
+  /// may be wrong until [#verifyAndRepair] is called.
+  void alterDisk(int host, String sql) {
+    guarded(() -> verification.alter(world.hosts.get(host), sql));
+  }
+
+  void write(int host, List<Workload.Sql> statements) {
     SimProcess process = world.hosts.get(host).process();
     if (process != null) {
       process.transact(statements);

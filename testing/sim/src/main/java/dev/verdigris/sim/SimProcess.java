@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -438,6 +439,12 @@ final class SimProcess {
             committed(commit);
           }
         });
+  }
+
+  void loadSchemaFiles(List<String> tables) {
+    write(
+        0,
+        () -> Optional.ofNullable(host.store.loadSchemaFiles(tables)).ifPresent(this::committed));
   }
 
   /// Applies the foreign key actions to rows that other nodes left without a parent.

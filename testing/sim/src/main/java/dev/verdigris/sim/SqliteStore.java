@@ -249,6 +249,14 @@ final class SqliteStore implements HostStore {
   }
 
   @Override
+  public @Nullable Commit loadSchemaFiles(List<String> tables) {
+    List<String> files = Stream.concat(Workload.SCHEMA.stream(), tables.stream()).toList();
+    Commit commit = replica().applySchema(files).commit();
+    synced = image();
+    return commit;
+  }
+
+  @Override
   public boolean isComparable(boolean changedSomewhere) {
     // With client DDL, rows can arrive before their table.
     return !rejects && !usesClientDdl && schemaChanged == changedSomewhere;

@@ -102,11 +102,7 @@ final class VerificationCheck {
       return; // there would be no majority, or the rows might be contested
     }
     SimHost victim = up.get(random.nextInt(up.size()));
-    world.crash(victim);
-    damage(victim.store, DAMAGE.get(random.nextInt(DAMAGE.size())).formatted(random.nextInt(3)));
-    world.ledger.setDamaged(true);
-    damaged = victim;
-    world.start(victim);
+    alter(victim, DAMAGE.get(random.nextInt(DAMAGE.size())).formatted(random.nextInt(3)));
     for (int i = 0; i < 3; i++) {
       SimHost writer = otherThan(victim, up);
       world.schedule.after(
@@ -121,11 +117,21 @@ final class VerificationCheck {
     world.run(REPLICATION_TIME);
   }
 
+  /// Restarts a host with a damaged database.
+  void alter(SimHost victim, String sql) {
+    world.crash(victim);
+    damage(victim.store, sql);
+    world.ledger.setDamaged(true);
+    damaged = victim;
+    world.start(victim);
+  }
+
   /// Lets the first host compare its rows with each other one, and repair both.
   void repairAll() {
     List<SimHost> up = upHosts();
     up.subList(1, up.size())
         .forEach(host -> new Pass(up.getFirst()).run(host, VerifyOptions.Repair.ALL));
+    world.ledger.setDamaged(false);
   }
 
   /// Gives the rows that were in flight during the first pass a second one, once all hosts have the

@@ -133,6 +133,27 @@ class ForkSimulationTest {
     }
   }
 
+  /// Four nodes have the first value, but both are genuine, so the merge rule prefers the greater.
+  @Test
+  void verificationDoesNotOutvoteABranchThatWroteTheSameCell() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      FaultyHosts.DiskImage image =
+          cluster.hostFaults().copyMemory(WRITER, SECOND.multipliedBy(10));
+      run(cluster, WRITER, "UPDATE service SET name = 'first' WHERE id = 2");
+      cluster.run(SECOND.multipliedBy(10));
+      cluster.isolate(WRITER);
+      assertThat(image.restoreTo(WRITER)).isTrue();
+      cluster.run(SECOND);
+      run(cluster, WRITER, "UPDATE service SET name = 'resumed' WHERE id = 2");
+      cluster.heal(WRITER);
+      cluster.run(SECOND.multipliedBy(60));
+      cluster.verifyAndRepair();
+      cluster.verifyAndRepair();
+      cluster.awaitConvergence();
+      assertRows(cluster, "1:", "2:resumed", "3:", "4:");
+    }
+  }
+
   private static void resumeInIsolation(SimCluster cluster, Duration clockDelay) {
     FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, clockDelay);
     insert(cluster, WRITER, 10);
@@ -157,6 +178,64 @@ class ForkSimulationTest {
       cluster.awaitConvergence();
       assertThat(cluster.query(0, "SELECT name FROM service WHERE name <> '' ORDER BY name"))
           .containsExactly(List.of("copy"), List.of("original"));
+    }
+  }
+
+  @Test
+  void cloneOfADiskGeneratesOtherKeysInTheSameSecond() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      cluster.isolate(3);
+      assertThat(cluster.hostFaults().copyDisk(WRITER).restoreTo(3)).isTrue();
+      cluster.write(WRITER, "INSERT INTO service (name) VALUES ('original')");
+      run(cluster, 3, "INSERT INTO service (name) VALUES ('copy')");
+      cluster.heal(3);
+      cluster.awaitConvergence();
+      assertThat(cluster.query(0, "SELECT name FROM service WHERE name <> '' ORDER BY name"))
+          .containsExactly(List.of("copy"), List.of("original"));
+    }
+  }
+
+  @Test
+  void resumedSnapshotDoesNotContinueIts32BitKeys() {
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(NODES).withClientDdl(), 1)) {
+      cluster.run(SECOND.multipliedBy(5));
+      run(
+          cluster,
+          WRITER,
+          "CREATE TABLE t (id INTEGER PRIMARY KEY CONSTRAINT __vg_32_bits, v NOT NULL)");
+      run(cluster, WRITER, "INSERT INTO t (v) VALUES ('shared')");
+      cluster.awaitConvergence();
+      FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, SECOND);
+      // A rejected insert gives both copies the same position in memory, as in a later snapshot.
+      String rejected = "INSERT INTO t (v) VALUES (NULL)";
+      run(cluster, WRITER, rejected);
+      run(cluster, WRITER, "INSERT INTO t (v) VALUES ('original')");
+      cluster.run(SECOND.multipliedBy(10));
+      cluster.isolate(WRITER);
+      assertThat(image.restoreTo(WRITER)).isTrue();
+      run(cluster, WRITER, rejected);
+      cluster.run(SECOND);
+      run(cluster, WRITER, "INSERT INTO t (v) VALUES ('copy')");
+      cluster.heal(WRITER);
+      cluster.awaitConvergence();
+      assertThat(cluster.query(0, "SELECT v FROM t WHERE id < 1 << 31")).hasSize(3);
+    }
+  }
+
+  @Test
+  void resumedSnapshotInTheSharedEpochNoticesThatAPeerIsAhead() {
+    try (SimCluster cluster = started(BugInjection.NONE)) {
+      FaultyHosts.DiskImage image =
+          cluster.hostFaults().copyMemory(WRITER, SECOND.multipliedBy(10));
+      insert(cluster, WRITER, 10);
+      insert(cluster, WRITER, 11);
+      cluster.run(SECOND.multipliedBy(10));
+      cluster.isolate(WRITER);
+      assertThat(image.restoreTo(WRITER)).isTrue();
+      insert(cluster, WRITER, 20);
+      cluster.heal(WRITER);
+      cluster.awaitConvergence();
+      assertRows(cluster, "1:", "2:", "3:", "4:", "10:", "11:", "20:");
     }
   }
 
