@@ -35,7 +35,11 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
   /// @param cpuSeconds the CPU time that the nodes used meanwhile
   record Samples(List<Sample> writes, double cpuSeconds) {}
 
-  record Sample(long startNanos, long eventNanos) {}
+  record Sample(long startNanos, long eventNanos) {
+    long latencyNanos() {
+      return eventNanos - startNanos;
+    }
+  }
 
   @Override
   public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
@@ -43,7 +47,7 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
     var latencies =
         new Latencies(
             samples.writes().stream()
-                .mapToLong(write -> write.eventNanos() - write.startNanos())
+                .mapToLong(Sample::latencyNanos)
                 .toArray());
     return new double[] {
       latencies.millis(0.5),

@@ -29,6 +29,11 @@ public final class WriteTrace {
   /// Threads that use less CPU time per write appear only in the total.
   private static final double LISTED_MICROS_MIN = 10;
 
+  private static final int TAIL_PERCENT = 2;
+
+  /// The kernel's thread for a CPU that has nothing to run.
+  private static final long IDLE_THREAD_ID = 0;
+
   private final Map<Long, String> processNames = new HashMap<>();
   private final List<EventLatency.Sample> writes;
   private final ThreadTimelines timelines;
@@ -89,7 +94,7 @@ public final class WriteTrace {
     trace.start();
     List<EventLatency.Sample> writes = workload.measure(cluster, group).writes();
     var traced = new WriteTrace(cluster, writes, trace.stop());
-    return traced.pathTable() + traced.cpuTable();
+    return traced.pathTable() + traced.cpuTable() + traced.tailTable();
   }
 
   /// Lists the stages of the most common path, each with its median over the writes on that path.
@@ -120,7 +125,7 @@ public final class WriteTrace {
         "%d of %d writes took this path. The median of all writes is %.0f us.%n",
         paths.size(),
         writes.size(),
-        medianMicros(writes, write -> write.eventNanos() - write.startNanos()));
+        medianMicros(writes, EventLatency.Sample::latencyNanos));
     return table.toString();
   }
 
@@ -144,6 +149,40 @@ public final class WriteTrace {
     return table + System.lineSeparator();
   }
 
+  /// Lists what the CPUs did while the slowest writes were on their way.
+  private String tailTable() {
+    List<EventLatency.Sample> slowest =
+        writes.stream()
+            .sorted(Comparator.comparingLong(EventLatency.Sample::latencyNanos).reversed())
+            .limit(Math.ceilDiv(writes.size() * TAIL_PERCENT, 100))
+            .toList();
+    Map<String, Long> nanosByName =
+        slowest.stream()
+            .flatMap(write -> timelines.usage(write.startNanos(), write.eventNanos()).stream())
+            .filter(usage -> usage.thread().id() != IDLE_THREAD_ID)
+            .collect(
+                Collectors.groupingBy(
+                    usage -> role(usage.thread()),
+                    TreeMap::new,
+                    Collectors.summingLong(Usage::runningNanos)));
+    long total = nanosByName.values().stream().mapToLong(Long::longValue).sum();
+    var table = new StringBuilder();
+    row(table, "%-40s %12s", "During the slowest " + TAIL_PERCENT + " % of the writes", "% of CPU time");
+    nanosByName.forEach(
+        (name, nanos) -> {
+          if (nanos * 100 >= total) {
+            row(table, "%-40s %12.0f", name, nanos * 100.0 / total);
+          }
+        });
+    row(
+        table,
+        "These writes took %d to %d us, and kept %.1f CPUs busy.%n",
+        slowest.getLast().latencyNanos() / 1_000,
+        slowest.getFirst().latencyNanos() / 1_000,
+        (double) total / slowest.stream().mapToLong(EventLatency.Sample::latencyNanos).sum());
+    return table.toString();
+  }
+
   private void cpuRow(StringBuilder table, String name, List<Usage> threads) {
     row(
         table,
@@ -161,9 +200,19 @@ public final class WriteTrace {
     return processNames.getOrDefault(thread.process(), "other process");
   }
 
-  /// Omits the numbers that distinguish the threads of one pool.
   private String name(Task thread) {
-    return processName(thread) + ": " + thread.name().replaceFirst("[-#]\\d.*", "");
+    return processName(thread) + ": " + poolName(thread);
+  }
+
+  /// Like [#name], but does not distinguish the nodes, nor the threads of other processes.
+  private String role(Task thread) {
+    String process = processName(thread);
+    return NODE_NAMES.contains(process) ? "nodes: " + poolName(thread) : process;
+  }
+
+  /// Omits the numbers that distinguish the threads of one pool.
+  private static String poolName(Task thread) {
+    return thread.name().replaceFirst("[-#]\\d.*", "");
   }
 
   private static <T> double medianMicros(List<T> items, ToLongFunction<T> nanos) {
