@@ -1,6 +1,5 @@
 package dev.verdigris.live;
 
-import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.live.plan.Plan;
@@ -13,7 +12,6 @@ import dev.verdigris.store.WriteSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +77,10 @@ final class LiveEngine implements AutoCloseable {
   private final List<CatchUp> catchingUp = new ArrayList<>();
   private final PriorityQueue<LiveQuery> due =
       new PriorityQueue<>(Comparator.comparingLong(LiveQuery::dueNanos));
-  private final Map<String, TableUpdates> updates = new HashMap<>();
+  private final TableSubscriptions tables;
   private final ChangeHistory history;
-  private final List<Waiter> waiters = new ArrayList<>();
+  private final PublicationWaiters waiters = new PublicationWaiters();
   private final ResultWaiters resultWaiters = new ResultWaiters();
-  private final JsonBytes json = new JsonBytes();
   private Snapshot before;
   private Snapshot after;
   private @Nullable Feed feed;
@@ -105,18 +101,6 @@ final class LiveEngine implements AutoCloseable {
   /// A fully evaluated query that must catch up from the snapshot it ran on, which is still held.
   private record CatchUp(LiveQuery query, Snapshot snapshot) {}
 
-  /// A caller that waits until all earlier commits have been published.
-  private static final class Waiter {
-    private final long number;
-    private final Runnable done;
-    private @Nullable Set<LiveQuery> pending;
-
-    private Waiter(long number, Runnable done) {
-      this.number = number;
-      this.done = done;
-    }
-  }
-
   LiveEngine(
       ChangeSource store,
       LiveConfig config,
@@ -133,6 +117,7 @@ final class LiveEngine implements AutoCloseable {
     this.results = new ResultWriter(config.directory());
     this.history = new ChangeHistory(results, registry, config.historyBytesMax());
     this.publisher = new ChangePublisher(results, history);
+    this.tables = new TableSubscriptions(registry.bufferedBytes(), publisher, afterCommit::add);
     this.checkpointer =
         new WorkerPool<>("live-log", 1, () -> new ResultCheckpointer(config.directory()));
     this.lastMaintenanceNanos = now();
@@ -234,7 +219,8 @@ final class LiveEngine implements AutoCloseable {
     }
     List<WriteSet> writeSets = takeWrites(source);
     unprocessedWrites = writeSets;
-    InlineEvaluation evaluation = InlineEvaluation.of(writeSets.getFirst(), templates, updates);
+    InlineEvaluation evaluation =
+        InlineEvaluation.of(writeSets.getFirst(), templates, tables.byTable());
     if (evaluation == null) {
       return false;
     }
@@ -415,12 +401,7 @@ final class LiveEngine implements AutoCloseable {
     running.remove(query);
     due.remove(query);
     catchingUp.removeIf(entry -> entry.query() == query);
-    waiters.forEach(
-        waiter -> {
-          if (waiter.pending != null) {
-            waiter.pending.remove(query);
-          }
-        });
+    waiters.remove(query);
     QueryTemplate template = query.template();
     if (template != null) {
       template.remove(query);
@@ -447,20 +428,7 @@ final class LiveEngine implements AutoCloseable {
   /// @throws SubscriptionRejectedException if there is no such table
   Subscription subscribeToTable(String table) {
     listen();
-    TableUpdates tableUpdates = updates.get(table);
-    if (tableUpdates == null) {
-      List<String> keys = before.primaryKeyColumns(table);
-      if (keys.isEmpty()) {
-        throw new SubscriptionRejectedException(
-            SubscriptionRejectedException.Reason.NOT_REPLICATED,
-            "table not found in schema: " + table);
-      }
-      tableUpdates = new TableUpdates(UUID.randomUUID(), table, keys, registry.bufferedBytes());
-      updates.put(table, tableUpdates);
-    }
-    var stream = new TableStream(tableUpdates.channel());
-    tableUpdates.channel().add(stream);
-    return new Subscription(tableUpdates.id(), null, stream, () -> new byte[0]);
+    return tables.subscribe(table, before);
   }
 
   // Change processing.
@@ -473,7 +441,7 @@ final class LiveEngine implements AutoCloseable {
     unprocessedWrites = writeSets.stream().filter(entry -> entry.number() > finished).toList();
     if (after.schemaVersion() != before.schemaVersion()) {
       startAll();
-      updates.values().removeIf(this::endIfKeyChanged);
+      tables.onSchemaChanged(after);
     }
     var touched = new TouchedRows();
     writeSets.forEach(touched::add);
@@ -483,13 +451,7 @@ final class LiveEngine implements AutoCloseable {
     for (QueryTemplate template : affectedTemplates(touched)) {
       evaluate(template, touched);
     }
-    if (!updates.isEmpty()) {
-      var committed = new TouchedRows();
-      writeSets.stream()
-          .filter(entry -> entry.number() <= finished && !entry.isRolledBack())
-          .forEach(committed::add);
-      updates.values().removeIf(table -> !publish(table, committed));
-    }
+    tables.addEvents(writeSets, finished, after);
     for (CatchUp entry : List.copyOf(catchingUp)) {
       // Shutdown interrupts running statements. The queries are re-evaluated at the next start.
       if (!live.isClosing()) {
@@ -517,43 +479,6 @@ final class LiveEngine implements AutoCloseable {
     before = after;
     after = free;
     lastPublished = finished;
-  }
-
-  /// After a schema change, ends the streams of a table that was dropped or whose primary key
-  /// changed.
-  private boolean endIfKeyChanged(TableUpdates table) {
-    boolean changed = !table.keys().equals(after.primaryKeyColumns(table.table()));
-    if (changed) {
-      afterCommit(
-          () ->
-              table
-                  .channel()
-                  .end(
-                      EventJson.error(
-                          "a schema change dropped the table or altered its primary key: read the"
-                              + " table again")));
-    }
-    return changed;
-  }
-
-  /// @return false if the table's streams were ended
-  private boolean publish(TableUpdates table, TouchedRows touched) {
-    if (touched.overflowedTables().contains(table.table())) {
-      afterCommit(
-          () ->
-              table
-                  .channel()
-                  .end(
-                      EventJson.error(
-                          "too many rows were written at once to report them individually: read the"
-                              + " table again")));
-      return false;
-    }
-    byte[] lines = table.lines(after, touched.keys(table.table()), json);
-    if (lines != null) {
-      publisher.add(table, lines);
-    }
-    return true;
   }
 
   private Set<QueryTemplate> affectedTemplates(TouchedRows touched) {
@@ -740,8 +665,7 @@ final class LiveEngine implements AutoCloseable {
   }
 
   private void maintain(long now) {
-    updates.values().removeIf(table -> table.channel().subscriberCount() == 0);
-    updates.values().forEach(table -> table.channel().updateBufferedBytes());
+    tables.maintain();
     boolean pruneByAge = now - lastPruneNanos >= config.changeRetention().toNanos();
     lastPruneNanos = pruneByAge ? now : lastPruneNanos;
     for (LiveQuery query : registry.all()) {
@@ -763,7 +687,7 @@ final class LiveEngine implements AutoCloseable {
       }
     }
     templates.all().forEach(QueryTemplate::resetCost);
-    if (feed != null && updates.isEmpty() && registry.size() == 0) {
+    if (feed != null && tables.isEmpty() && registry.size() == 0) {
       feed.stop(); // Writers no longer need to record written keys.
       feed = null;
       before.end();
@@ -772,7 +696,7 @@ final class LiveEngine implements AutoCloseable {
 
   /// Calls `done` once all earlier commits have been published.
   void whenPublished(Runnable done) {
-    waiters.add(new Waiter(feed == null ? 0 : feed.lastOffered(), done));
+    waiters.add(feed == null ? 0 : feed.lastOffered(), done);
   }
 
   /// Calls `done` once the result of `query` includes all earlier commits, or the query has ended.
@@ -789,20 +713,9 @@ final class LiveEngine implements AutoCloseable {
   }
 
   private void completeWaiters() {
-    resultWaiters.complete(
-        feed == null ? Long.MAX_VALUE : lastPublished, registry, this::endPause, this::afterCommit);
-    for (Waiter waiter : List.copyOf(waiters)) {
-      if (feed == null || lastPublished >= waiter.number) {
-        if (waiter.pending == null) {
-          waiter.pending = new LinkedHashSet<>(registry.all());
-        }
-        waiter.pending.removeIf(query -> !query.isRunning() && !query.isStale());
-        if (waiter.pending.isEmpty()) {
-          waiters.remove(waiter);
-          afterCommit(waiter.done);
-        }
-      }
-    }
+    long processed = feed == null ? Long.MAX_VALUE : lastPublished;
+    resultWaiters.complete(processed, registry, this::endPause, this::afterCommit);
+    waiters.complete(processed, registry, this::afterCommit);
   }
 
   // Snapshot release and shutdown.
@@ -822,7 +735,7 @@ final class LiveEngine implements AutoCloseable {
     if (feed != null) {
       feed.stop();
     }
-    updates.values().forEach(table -> table.channel().end(null));
+    tables.close();
     checkpointer.close();
     results.close();
     before.close();
