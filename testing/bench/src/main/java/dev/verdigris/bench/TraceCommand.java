@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "trace",
     description =
-        "Time every thread and hand-over between a write and its event on another node. Uses the"
-            + " Linux scheduler's trace, which needs root.",
+        "Time every thread and hand-over between a write and its event on another node, and the CPU"
+            + " time of 64 clients' writes. Uses the Linux scheduler's trace, which needs root.",
     mixinStandardHelpOptions = true)
 final class TraceCommand implements Callable<Integer> {
   /// More would overflow the trace buffer.

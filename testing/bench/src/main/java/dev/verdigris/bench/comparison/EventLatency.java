@@ -45,10 +45,7 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
   public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
     Samples samples = measure(cluster, group);
     var latencies =
-        new Latencies(
-            samples.writes().stream()
-                .mapToLong(Sample::latencyNanos)
-                .toArray());
+        new Latencies(samples.writes().stream().mapToLong(Sample::latencyNanos).toArray());
     return new double[] {
       latencies.millis(0.5),
       latencies.millis(0.99),

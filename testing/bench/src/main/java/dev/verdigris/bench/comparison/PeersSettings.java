@@ -114,7 +114,7 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
         new Watchers(count(WATCHERS), count(ROWS_WATCHED)));
   }
 
-  private static Throughput writes(int callers, Duration duration) {
+  static Throughput writes(int callers, Duration duration) {
     return new Throughput(
         "writes-" + callers,
         "single-row writes, " + callers + (callers == 1 ? " client" : " clients"),

@@ -22,12 +22,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Traces the workload of [EventLatency], and reports the threads that a write passes through on
-/// its way to the subscriber, and the threads that use CPU time meanwhile.
+/// its way to the subscriber, and the threads that use CPU time meanwhile. Then reports the CPU time
+/// of many concurrent writes. Threads that use under 1 % of the CPU time appear only in the totals.
 public final class WriteTrace {
   private static final List<String> NODE_NAMES = List.of("origin", "subscribed peer", "other peer");
 
-  /// Threads that use less CPU time per write appear only in the total.
-  private static final double LISTED_MICROS_MIN = 10;
+  private static final String CLIENT_NAME = "client";
+
+  private static final int CLIENTS = 64;
+
+  /// Longer could overflow the trace buffer.
+  private static final Duration CLIENTS_DURATION = Duration.ofSeconds(3);
 
   private static final int TAIL_PERCENT = 2;
 
@@ -35,27 +40,16 @@ public final class WriteTrace {
   private static final long IDLE_THREAD_ID = 0;
 
   private final Map<Long, String> processNames = new HashMap<>();
-  private final List<EventLatency.Sample> writes;
+  private final List<SchedulerEvent> events;
   private final ThreadTimelines timelines;
-  private final long watcherId;
 
-  private WriteTrace(
-      Cluster cluster, List<EventLatency.Sample> writes, List<SchedulerEvent> events) {
+  private WriteTrace(Cluster cluster, List<SchedulerEvent> events) {
     for (int node = 0; node < Cluster.NODES; node++) {
       processNames.put(cluster.nodes().get(node).handle().pid(), NODE_NAMES.get(node));
     }
-    long self = ProcessHandle.current().pid();
-    processNames.put(self, "client");
-    this.writes = writes;
+    processNames.put(ProcessHandle.current().pid(), CLIENT_NAME);
+    this.events = events;
     timelines = new ThreadTimelines(events);
-    watcherId =
-        events.reversed().stream()
-            .map(SchedulerEvent::current)
-            .filter(task -> task.process() == self)
-            .filter(task -> task.name().equals(VerdigrisCluster.WATCH_THREAD))
-            .findFirst()
-            .orElseThrow(() -> new IllegalStateException("the trace lacks the subscriber's thread"))
-            .id();
   }
 
   /// Starts three nodes, warms them up and traces them.
@@ -85,6 +79,10 @@ public final class WriteTrace {
         report.append(String.format(Locale.ROOT, "%d writes a second%n%n", rate));
         report.append(trace(trace, cluster, workload, group++));
       }
+      progress.accept("tracing " + CLIENTS + " clients");
+      Throughput workload = PeersSettings.writes(CLIENTS, CLIENTS_DURATION);
+      workload.run(cluster, group++);
+      report.append(trace(trace, cluster, workload, group));
     }
     return report.toString();
   }
@@ -93,12 +91,34 @@ public final class WriteTrace {
       throws IOException, InterruptedException {
     trace.start();
     List<EventLatency.Sample> writes = workload.measure(cluster, group).writes();
-    var traced = new WriteTrace(cluster, writes, trace.stop());
-    return traced.pathTable() + traced.cpuTable() + traced.tailTable();
+    var traced = new WriteTrace(cluster, trace.stop());
+    return traced.pathTable(writes)
+        + traced.cpuTable(
+            writes.getFirst().startNanos(), writes.getLast().eventNanos(), writes.size())
+        + traced.tailTable(writes);
+  }
+
+  private static String trace(SchedulerTrace trace, Cluster cluster, Throughput workload, int group)
+      throws IOException, InterruptedException {
+    trace.start();
+    long start = System.nanoTime();
+    double perSecond = workload.run(cluster, group)[0];
+    long end = System.nanoTime();
+    return String.format(Locale.ROOT, "%d clients, %.0f writes a second%n%n", CLIENTS, perSecond)
+        + new WriteTrace(cluster, trace.stop())
+            .cpuTable(start, end, perSecond * workload.duration().toSeconds());
   }
 
   /// Lists the stages of the most common path, each with its median over the writes on that path.
-  private String pathTable() {
+  private String pathTable(List<EventLatency.Sample> writes) {
+    long watcherId =
+        events.reversed().stream()
+            .map(SchedulerEvent::current)
+            .filter(task -> processName(task).equals(CLIENT_NAME))
+            .filter(task -> task.name().equals(VerdigrisCluster.WATCH_THREAD))
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException("the trace lacks the subscriber's thread"))
+            .id();
     Map<List<String>, List<List<Stage>>> pathsByThreads =
         writes.stream()
             .map(write -> timelines.criticalPath(watcherId, write.startNanos(), write.eventNanos()))
@@ -129,28 +149,32 @@ public final class WriteTrace {
     return table.toString();
   }
 
-  private String cpuTable() {
-    Map<String, List<Usage>> byName =
-        timelines.usage(writes.getFirst().startNanos(), writes.getLast().eventNanos()).stream()
-            .filter(usage -> NODE_NAMES.contains(processName(usage.thread())))
-            .collect(
-                Collectors.groupingBy(
-                    usage -> name(usage.thread()), TreeMap::new, Collectors.toList()));
+  private String cpuTable(long startNanos, long endNanos, double writes) {
+    List<Usage> usages = timelines.usage(startNanos, endNanos);
+    List<Usage> nodes =
+        usages.stream().filter(usage -> NODE_NAMES.contains(processName(usage.thread()))).toList();
     var table = new StringBuilder();
     row(table, "%-40s %12s %12s", "Per write", "wake-ups", "running, us");
-    byName.forEach(
-        (name, threads) -> {
-          if (perWrite(threads, Usage::runningNanos) / 1e3 >= LISTED_MICROS_MIN) {
-            cpuRow(table, name, threads);
-          }
-        });
+    nodes.stream()
+        .collect(
+            Collectors.groupingBy(usage -> name(usage.thread()), TreeMap::new, Collectors.toList()))
+        .forEach(
+            (name, threads) -> {
+              if (sum(threads, Usage::runningNanos) * 100 >= sum(nodes, Usage::runningNanos)) {
+                cpuRow(table, name, threads, writes);
+              }
+            });
+    cpuRow(table, "all threads of all nodes", nodes, writes);
     cpuRow(
-        table, "all threads of all nodes", byName.values().stream().flatMap(List::stream).toList());
+        table,
+        "all threads of the clients",
+        usages.stream().filter(usage -> processName(usage.thread()).equals(CLIENT_NAME)).toList(),
+        writes);
     return table + System.lineSeparator();
   }
 
   /// Lists what the CPUs did while the slowest writes were on their way.
-  private String tailTable() {
+  private String tailTable(List<EventLatency.Sample> writes) {
     List<EventLatency.Sample> slowest =
         writes.stream()
             .sorted(Comparator.comparingLong(EventLatency.Sample::latencyNanos).reversed())
@@ -167,7 +191,11 @@ public final class WriteTrace {
                     Collectors.summingLong(Usage::runningNanos)));
     long total = nanosByName.values().stream().mapToLong(Long::longValue).sum();
     var table = new StringBuilder();
-    row(table, "%-40s %12s", "During the slowest " + TAIL_PERCENT + " % of the writes", "% of CPU time");
+    row(
+        table,
+        "%-40s %12s",
+        "During the slowest " + TAIL_PERCENT + " % of the writes",
+        "% of CPU time");
     nanosByName.forEach(
         (name, nanos) -> {
           if (nanos * 100 >= total) {
@@ -183,17 +211,17 @@ public final class WriteTrace {
     return table.toString();
   }
 
-  private void cpuRow(StringBuilder table, String name, List<Usage> threads) {
+  private static void cpuRow(StringBuilder table, String name, List<Usage> threads, double writes) {
     row(
         table,
         "%-40s %12.2f %12.0f",
         name,
-        perWrite(threads, Usage::wakeUps),
-        perWrite(threads, Usage::runningNanos) / 1e3);
+        sum(threads, Usage::wakeUps) / writes,
+        sum(threads, Usage::runningNanos) / writes / 1e3);
   }
 
-  private double perWrite(List<Usage> threads, ToLongFunction<Usage> amount) {
-    return (double) threads.stream().mapToLong(amount).sum() / writes.size();
+  private static long sum(List<Usage> threads, ToLongFunction<Usage> amount) {
+    return threads.stream().mapToLong(amount).sum();
   }
 
   private String processName(Task thread) {
