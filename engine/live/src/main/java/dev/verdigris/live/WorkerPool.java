@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// A pool of platform threads that run jobs from a queue. Each thread has its own resources.
+/// A pool of platform threads that run jobs from a queue. Each thread has its own
+/// resources. Each of the first jobs starts a thread, so an unused pool costs nothing.
 ///
 /// @param <T> the per-thread resources, which are created and closed on their thread
 final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable {
@@ -38,6 +39,7 @@ final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable 
   private final String name;
   private final int count;
   private final Supplier<T> supplier;
+  private int coreThreads; // guarded by this
   private long startedAtLastCheck;
   private volatile boolean closed;
 
@@ -46,8 +48,11 @@ final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable 
     this.name = name;
     this.count = count;
     this.supplier = supplier;
-    for (int i = 0; i < count; i++) {
-      start(i);
+  }
+
+  private synchronized void startCoreThread() {
+    if (coreThreads < count && !closed) {
+      start(coreThreads++);
     }
   }
 
@@ -123,6 +128,7 @@ final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable 
   /// Submits a job without waiting for it. The job must not throw.
   void submit(Consumer<T> job) {
     jobs.add(job);
+    startCoreThread();
   }
 
   /// Runs a job, waits for it, and returns its result or rethrows its failure.
@@ -130,14 +136,16 @@ final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable 
   /// @throws BlockingReply.StoppedException if the pool is closed
   <R> R call(Function<T, R> job) {
     var reply = new BlockingReply<R>();
-    jobs.add(resources -> reply.run(() -> job.apply(resources)));
+    submit(resources -> reply.run(() -> job.apply(resources)));
     return reply.get(() -> closed && threads.isEmpty());
   }
 
   /// Waits for running jobs to finish and discards the queued ones.
   @Override
   public void close() {
-    closed = true;
+    synchronized (this) {
+      closed = true;
+    }
     threads.forEach(Thread::interrupt);
     boolean interrupted = false;
     for (Thread thread : List.copyOf(threads)) {

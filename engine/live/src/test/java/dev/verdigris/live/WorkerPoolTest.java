@@ -22,4 +22,20 @@ class WorkerPoolTest {
       assertThat(pool.<Integer>call(_ -> tries.get())).isEqualTo(2);
     }
   }
+
+  @Test
+  void poolStartsAThreadOnlyWhenItGetsAJob() {
+    var created = new AtomicInteger();
+    try (var pool =
+        new WorkerPool<WorkerPool.Resources>(
+            "worker",
+            4,
+            () -> {
+              created.incrementAndGet();
+              return () -> {};
+            })) {
+      assertThat(pool.<Boolean>call(_ -> true)).isTrue();
+    }
+    assertThat(created).hasValue(1);
+  }
 }
