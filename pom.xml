@@ -53,6 +53,8 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Names of local variables would add to every node's memory. For a debugger, set lines,source,vars. -->
+    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <!-- The oldest JDK that can compile and run Verdigris; `build/find-jdk` has the same limit. -->
     <jdk.range>[25,)</jdk.range>
 

@@ -19,11 +19,8 @@ import dev.verdigris.client.Subscription;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +28,6 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -109,7 +105,6 @@ final class AotTrainingCommand implements Runnable {
               Agent.start(
                   config(
                       directory, "2", "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
-        scrape(agent);
         runWorkload(
             Target.client(agent.apiAddresses().getFirst(), null),
             Target.client(second.apiAddresses().getFirst(), null),
@@ -151,19 +146,10 @@ final class AotTrainingCommand implements Runnable {
         gossip.plaintext = true
         gossip.bootstrap = %4$s
         admin.uds_path = "%1$s/%2$s"
-        telemetry.prometheus.bind_addr = "127.0.0.1:0"
         """
             .formatted(directory, name, schema, peers),
         "training",
         Map.of());
-  }
-
-  private static void scrape(Agent agent) throws IOException {
-    int port = Objects.requireNonNull(agent.metricsAddress()).getPort();
-    try (InputStream metrics =
-        URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-      metrics.transferTo(OutputStream.nullOutputStream());
-    }
   }
 
   private void runWorkload(VerdigrisClient first, VerdigrisClient second, PrintWriter out)
