@@ -31,11 +31,6 @@ final class CommitBatchPolicy {
   /// proportionally shorter.
   static final int FULL_FLOOD_COMMITS = 400;
 
-  /// How long a late wake-up remains relevant during a full flood. There are no wake-ups to measure
-  /// while commits are batched, and measuring again doubles the CPU time on all nodes for as long
-  /// as it takes.
-  static final Duration FULL_FLOOD_WINDOW = Duration.ofSeconds(2);
-
   /// One bit for each recent wake-up, set if it was late.
   private int lateWakeUps;
 
@@ -85,24 +80,17 @@ final class CommitBatchPolicy {
   }
 
   private Duration batchDelay(Moment now) {
-    int commits = Math.max(windowCommits, previousWindowCommits);
-    if (commits >= FULL_FLOOD_COMMITS && wasLateWithin(FULL_FLOOD_WINDOW, now)) {
-      return LONG_DELAY;
-    }
-    if (!wasLateWithin(WINDOW, now)) {
+    if (lateAt == null || !lateAt.plus(WINDOW).isAfter(now)) {
       return Duration.ZERO;
     }
+    int commits = Math.max(windowCommits, previousWindowCommits);
     boolean isMostlyLate = Integer.bitCount(lateWakeUps) > Integer.SIZE / 2;
     if (commits >= FLOOD_COMMITS) {
-      return isMostlyLate
+      return isMostlyLate || commits >= FULL_FLOOD_COMMITS
           ? LONG_DELAY
           : Duration.ofNanos(LONG_DELAY.toNanos() * commits / FULL_FLOOD_COMMITS);
     }
     return isMostlyLate && fastUntil.isAfter(now) ? SHORT_DELAY : Duration.ZERO;
-  }
-
-  private boolean wasLateWithin(Duration period, Moment now) {
-    return lateAt != null && lateAt.plus(period).isAfter(now);
   }
 
   /// Returns when to poll for commits next, or null if every commit should wake the event loop.

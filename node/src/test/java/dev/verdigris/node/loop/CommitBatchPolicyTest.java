@@ -42,14 +42,8 @@ class CommitBatchPolicyTest {
   }
 
   @Test
-  void fullFloodKeepsBatchingTemporarilyAfterLateWakeUp() {
+  void floodIsNoLongerDelayedOnceWakeUpsAreOnTime() {
     assertThat(delayAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
-    Moment end = now.plus(CommitBatchPolicy.FULL_FLOOD_WINDOW);
-
-    assertThat(delayAfter(FLOOD, NEVER)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
-    while (end.isAfter(now)) {
-      delayAfter(FLOOD, NEVER);
-    }
     assertThat(delayAfter(FLOOD, NEVER)).isZero();
   }
 
