@@ -288,7 +288,31 @@ final class DdlTranslator {
   }
 
   private Expression expression(Expression written) {
-    return requirePlainSqlite(translator.expression(new SqliteEquivalents().expression(written)));
+    Expression translated = toSqlite(written);
+    if (!isPlainSqlite(translated)) {
+      written.walk(this::requirePlainCast);
+      throw postgresOnlySyntax();
+    }
+    return translated;
+  }
+
+  private Expression toSqlite(Expression written) {
+    return translator.expression(new SqliteEquivalents().expression(written));
+  }
+
+  /// Rejects a cast for which SQLite has no equivalent, and otherwise returns true.
+  private boolean requirePlainCast(Node node) {
+    if (node instanceof Expression cast
+        && cast.operandOfCast() instanceof Expression operand
+        && isPlainSqlite(toSqlite(operand))
+        && !isPlainSqlite(toSqlite(cast))) {
+      throw new UnsupportedSqlException(
+          ("the cast of %s to %s is not supported in a default, CHECK constraint, generated column"
+                  + " or index, which SQLite evaluates for all clients; remove the cast, or compute"
+                  + " the value in the application")
+              .formatted(operand.span().text(), StoredExpressions.castType(cast)));
+    }
+    return true;
   }
 
   /// Replaces PostgreSQL functions and constant casts with plain SQLite where an equivalent exists.
@@ -304,20 +328,8 @@ final class DdlTranslator {
             case Expression.Binary operation when IntegerRangeChecks.mayOverflow(operation) ->
                 new Expression.Binary(
                     operand(operation.left()), operation.operator(), operand(operation.right()));
-            default -> cast == null ? super.expression(node) : requirePlainCast(node, cast);
+            default -> super.expression(node);
           };
-    }
-
-    private Expression requirePlainCast(Expression cast, Expression operand) {
-      Expression value = super.expression(cast);
-      if (!isPlainSqlite(translator.expression(value))) {
-        throw new UnsupportedSqlException(
-            "the cast of %s to %s is not supported in a default, CHECK constraint, generated column"
-                    .formatted(operand.span().text(), StoredExpressions.castType(cast))
-                + " or index, which SQLite evaluates for all clients; remove the cast, or compute"
-                + " the value in the application");
-      }
-      return value;
     }
 
     /// Writes `1000::bigint` as `+1000`, which [IntegerRangeChecks] does not take for an `integer`.
