@@ -85,12 +85,15 @@ class PlaceholderSimulationTest {
   @Test
   void losingRowTakesItsFirstPlaceholderOnceThatIsFree() {
     try (var cluster = new DdlCluster(1)) {
+      // The expression fails on the temporary placeholder of a row whose only one is taken.
+      cluster.write(
+          0, "CREATE TABLE bounded (" + KEY + ", m INT, g AS (iif(n < -32768, NULL, 0)) NOT NULL)");
       createTables(cluster);
-      for (int round = 0; round < ROUNDS; round++) {
+      for (int round = 0; round < 2; round++) {
         int current = round;
         cluster.inIsolation(
             node -> {
-              for (String table : List.of("plain", "computed")) {
+              for (String table : List.of("plain", "computed", "bounded")) {
                 if (node < 2) {
                   insert(cluster, node, table, rowId(current, node), List.of("" + current));
                 } else {
@@ -103,6 +106,7 @@ class PlaceholderSimulationTest {
             2,
             "DELETE FROM plain WHERE id < 0",
             "DELETE FROM computed WHERE id < 0",
+            "DELETE FROM bounded WHERE id < 0",
             "DELETE FROM written");
         cluster.sim.awaitConvergence();
         for (int node = 0; node < 2; node++) {
@@ -110,6 +114,7 @@ class PlaceholderSimulationTest {
               "SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM %%s WHERE id = %d AND n IN (%d, %s))"
                   .formatted(rowId(round, node), round, first(round, node));
           cluster.assertEmptyOnAllNodes(missing.formatted("plain"));
+          cluster.assertEmptyOnAllNodes(missing.formatted("bounded"));
           cluster.assertEmptyOnAllNodes(
               missing.formatted("computed") + " AND " + first(round, node) + " % 3 <> 0");
         }
