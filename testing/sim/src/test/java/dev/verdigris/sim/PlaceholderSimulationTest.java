@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs clusters under random faults in which rows lose a `smallint` value, while other clients
 /// write and delete the very values that those rows would show as placeholders. All nodes must show
@@ -119,6 +120,30 @@ class PlaceholderSimulationTest {
               missing.formatted("computed") + " AND " + first(round, node) + " % 3 <> 0");
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"AS (sqrt(n)) NOT NULL", "AS (ifnull(n, 0)) NOT NULL"})
+  void newVirtualColumnGivesTheSamePlaceholdersBeforeAndAfterAConflict(String definition) {
+    try (var cluster = new DdlCluster(1)) {
+      cluster.write(0, "CREATE TABLE t (id INTEGER PRIMARY KEY, n INT UNIQUE)");
+      cluster.sim.awaitConvergence();
+      cluster.sim.isolate(0);
+      cluster.sim.isolate(1);
+      cluster.write(0, "ALTER TABLE t ADD g " + definition);
+      cluster.write(1, "INSERT INTO t VALUES (1, 4)");
+      cluster.write(2, "INSERT INTO t VALUES (2, 4)");
+      cluster.sim.run(DdlCluster.STEP);
+      cluster.sim.heal(1);
+      cluster.sim.run(DdlCluster.STEP.multipliedBy(30));
+      assertThat(cluster.sim.query(2, DdlCluster.CONFLICTS)).isNotEmpty();
+
+      cluster.sim.heal(0);
+      cluster.sim.awaitConvergence();
+
+      cluster.assertSameOnAllNodes("SELECT * FROM t ORDER BY id");
+      cluster.assertSameOnAllNodes(DdlCluster.CONFLICTS);
     }
   }
 

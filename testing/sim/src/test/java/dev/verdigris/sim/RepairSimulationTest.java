@@ -3,6 +3,7 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.sim.fault.Fault;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,27 @@ class RepairSimulationTest {
       assertThat(cluster.runWorkload().crashes())
           .as("the restart with the altered disk")
           .isEqualTo(1);
+    }
+  }
+
+  @Test
+  void nodeThatIsOnlyBehindIsNeitherReportedNorRepaired() {
+    var stalledWriter =
+        new BugInjection() {
+          @Override
+          public List<Effect> filterEffect(int host, Effect effect) {
+            return host == 1 && effect instanceof Effect.Apply ? List.of() : List.of(effect);
+          }
+        };
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(2), 1, stalledWriter)) {
+      cluster.run(Duration.ofSeconds(5));
+      cluster.write(0, "INSERT INTO service (id, name) VALUES (1, 'in flight')");
+
+      cluster.runWhileVerifying(Duration.ofSeconds(10));
+      cluster.verifyAndRepair();
+
+      assertThat(cluster.query(0, "SELECT name FROM service")).hasSize(1);
+      assertThat(cluster.query(1, "SELECT name FROM service")).isEmpty();
     }
   }
 
