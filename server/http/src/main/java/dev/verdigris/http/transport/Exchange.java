@@ -22,7 +22,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -182,23 +181,12 @@ public final class Exchange implements ActiveExchange {
   /// @throws ClientDisconnectedException if the client disconnected or stalled
   public void send(Response response) {
     start();
-    output.write(
-        canUseFastPath(response) ? response : toNettyResponse(response), response.body().length);
+    output.write(toNettyResponse(response), response.body().length);
     boolean mayWait = !channel.eventLoop().inEventLoop();
     boolean isClientSlow = !channel.isWritable() || response.body().length > WINDOW_BYTES;
     if (mayWait && (!keepConnection || isClientSlow)) {
       output.awaitWritten(0);
     }
-  }
-
-  private boolean canUseFastPath(Response response) {
-    return ResponseEncoder.isFastPathEligible(response)
-        && keepConnection
-        && extraHeaders.isEmpty()
-        && corsHeaders.isEmpty()
-        && !isHead()
-        && head.protocolVersion().isKeepAliveDefault()
-        && !(channel instanceof Http2StreamChannel);
   }
 
   private HttpResponse toNettyResponse(Response response) {
