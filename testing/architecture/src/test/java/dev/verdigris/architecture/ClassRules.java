@@ -28,8 +28,9 @@ final class ClassRules {
           "server/agent",
           "server/discovery");
 
-  /// The packages that call C functions: the SQLite binding, and system calls that Java lacks.
-  private static final Set<String> NATIVE_PACKAGES = Set.of("sqlite", "cli.service");
+  /// The packages that call C functions: the SQLite binding, system calls that Java lacks, and the
+  /// time dilation of a benchmark.
+  private static final Set<String> NATIVE_PACKAGES = Set.of("sqlite", "cli.service", "bench.scale");
 
   private static final List<ClassRule> CLASS_RULES =
       List.of(
