@@ -104,7 +104,10 @@ final class ConvergenceCheck implements AutoCloseable {
       queries.add(
           "SELECT " + String.join(", ", nodes.getFirst().column(columns)) + " FROM " + table);
     }
-    queries.add("SELECT * FROM verdigris_conflicts");
+    // Each node records when it has found an orphan.
+    queries.add(
+        "SELECT kind, table_name, key, columns, value, other_table, other_key, pk, other_pk,"
+            + " iif(kind = 'reference', '', since) FROM verdigris_conflicts");
     for (String sql : queries) {
       Set<String> expected = rows(nodes.getFirst(), sql);
       for (ChaosNode node : nodes.subList(1, nodes.size())) {
