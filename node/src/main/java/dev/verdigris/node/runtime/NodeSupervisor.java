@@ -2,6 +2,8 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.sqlite.SqliteException;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// supervisor thread then closes the current actor, together with everything that the [NodeHooks]
 /// have started, and starts the next one. All methods are thread-safe.
 public final class NodeSupervisor implements AutoCloseable {
+  private static final long DISK_RETRY_MILLIS = 1_000;
+  private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
+
   private final NodeSettings settings;
   private final NodeHooks hooks;
   private final CountDownLatch failed = new CountDownLatch(1);
@@ -81,9 +86,42 @@ public final class NodeSupervisor implements AutoCloseable {
       current.close();
       // If a snapshot could not be installed, the next one would fail for the same reason.
       boolean acceptsSnapshots = current.snapshotReceiver().install();
-      current = ActorRuntime.start(hooks.settingsForRestart(settings), hooks, acceptsSnapshots);
-      return true;
+      return startWhenDiskIsWritable(acceptsSnapshots);
     }
+  }
+
+  /// Starts the next actor, which must write to the disk. Like a running node, it waits for a full or failing disk to recover.
+  ///
+  /// @return false if the node was closed meanwhile
+  private boolean startWhenDiskIsWritable(boolean acceptsSnapshots)
+      throws NodeException, InterruptedException {
+    boolean isLogged = false;
+    while (!closed) {
+      try {
+        current = ActorRuntime.start(hooks.settingsForRestart(settings), hooks, acceptsSnapshots);
+        return true;
+      } catch (NodeException problem) {
+        if (!isDiskError(problem)) {
+          throw problem;
+        }
+        if (!isLogged) {
+          isLogged = true;
+          LOG.log(
+              Level.ERROR,
+              "cannot restart as a new actor; the node is unavailable until the disk accepts writes"
+                  + " reason={0}",
+              problem.getMessage());
+        }
+        lifecycle.wait(DISK_RETRY_MILLIS);
+      }
+    }
+    return false;
+  }
+
+  private static boolean isDiskError(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof SqliteException sqlite && sqlite.isDiskError()
+            || isDiskError(failure.getCause()));
   }
 
   /// Leaves the cluster and closes everything. Waits for a restart that is in progress.

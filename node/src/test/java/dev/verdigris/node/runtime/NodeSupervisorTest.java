@@ -11,6 +11,7 @@ import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReaperConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +56,22 @@ class NodeSupervisorTest {
       }
       events.add("start " + number);
       resources.add("started", () -> events.add("stop " + number + " " + loopState(node)));
+    }
+  }
+
+  /// Fails each start with SQLite's error for a full disk, while that is switched on.
+  private static final class FullDiskHooks implements NodeHooks {
+    private final AtomicInteger failures = new AtomicInteger();
+    private volatile boolean isFull;
+
+    @Override
+    public void start(NodeContext node, ShutdownStack resources) {
+      if (isFull) {
+        failures.incrementAndGet();
+        try (Connection connection = Connection.openMemory()) {
+          connection.exec("PRAGMA max_page_count = 1; CREATE TABLE t (x)");
+        }
+      }
     }
   }
 
@@ -107,6 +125,36 @@ class NodeSupervisorTest {
         .isInstanceOf(NodeException.class)
         .hasMessage("the port is in use");
     assertThat(events).containsExactly("prepare 1", "close 1 stopped");
+    start(NodeHooks.NONE).close();
+  }
+
+  @Test
+  void restartWaitsUntilTheDiskAcceptsWrites() throws Exception {
+    var disk = new FullDiskHooks();
+    try (NodeSupervisor node = start(disk)) {
+      NodeContext first = node.current();
+      disk.isFull = true;
+      endActor(node);
+      await().atMost(TIMEOUT).until(() -> disk.failures.get() > 0);
+
+      disk.isFull = false;
+
+      await().atMost(TIMEOUT).until(() -> !node.current().equals(first) || node.failure() != null);
+      assertThat(node.failure()).isNull();
+    }
+  }
+
+  @Test
+  void nodeThatWaitsForItsDiskCanBeClosed() throws Exception {
+    var disk = new FullDiskHooks();
+    NodeSupervisor node = start(disk);
+    disk.isFull = true;
+    endActor(node);
+    await().atMost(TIMEOUT).until(() -> disk.failures.get() > 0);
+
+    node.close();
+
+    assertThat(node.failure()).isNull();
     start(NodeHooks.NONE).close();
   }
 
