@@ -82,6 +82,7 @@ final class SqlStates {
           MessageRule.of("this node has used all of its 32-bit keys.*", "2200H"),
           MessageRule.of("setval: value .* is out of bounds.*", "22003"),
           MessageRule.of("cannot advance the sequence to .*", NOT_SUPPORTED),
+          MessageRule.of("cannot (UPDATE|INSERT into) generated column .*", "428C9"),
           MessageRule.of("no such savepoint.*", "3B001"),
           MessageRule.of("interrupted: another session holds.*", CANCELED),
           MessageRule.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),

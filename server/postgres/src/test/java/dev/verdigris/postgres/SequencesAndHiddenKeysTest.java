@@ -358,4 +358,26 @@ class SequencesAndHiddenKeysTest {
                 "CREATE TEMP TABLE t (a int) ON COMMIT DROP"))
         .allSatisfy(sql -> assertThat(db.state(sql)).as(sql).isEqualTo("0A000"));
   }
+
+  @Test
+  void currvalAcceptsANameThatIsCastToRegclass() throws Exception {
+    db.run("CREATE TABLE coupon (id serial PRIMARY KEY, t text)");
+    var key = db.run("INSERT INTO coupon (t) VALUES ('a') RETURNING id");
+
+    assertThat(db.run("SELECT currval('coupon_id_seq'::regclass)")).isEqualTo(key);
+    assertThat(db.run("SELECT currval(CAST('public.coupon_id_seq' AS regclass))")).isEqualTo(key);
+    assertThat(db.run("SELECT currval(pg_get_serial_sequence('coupon', 'id')::regclass)"))
+        .isEqualTo(key);
+  }
+
+  @Test
+  void writeToAGeneratedColumnHasPostgresErrorCode() throws Exception {
+    db.run("CREATE TABLE twice (id int PRIMARY KEY, w int GENERATED ALWAYS AS (id * 2) STORED)");
+
+    assertThat(stateOf("INSERT INTO twice (id, w) VALUES (1, 2)")).isEqualTo("428C9");
+    assertThat(stateOf("UPDATE twice SET w = 1")).isEqualTo("428C9");
+    assertThat(stateOf("UPDATE twice SET w = DEFAULT")).isEqualTo("0A000");
+    db.run("INSERT INTO twice (id, w) VALUES (4, DEFAULT)");
+    assertThat(db.run("SELECT w FROM twice")).containsExactly("8");
+  }
 }

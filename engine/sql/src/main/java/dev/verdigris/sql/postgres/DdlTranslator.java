@@ -110,7 +110,8 @@ final class DdlTranslator {
   private static UnsupportedSqlException postgresOnlySyntax() {
     return new UnsupportedSqlException(
         "schema definitions must use SQLite syntax because other clients also use them; remove"
-            + " PostgreSQL-only syntax such as :: and ARRAY");
+            + " PostgreSQL-only syntax such as :: and ARRAY, and use SQLite's functions, such as"
+            + " unixepoch() for extract(epoch FROM now())");
   }
 
   private CreateTable table(CreateTable table) {

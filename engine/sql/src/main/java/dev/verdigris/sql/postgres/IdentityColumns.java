@@ -2,6 +2,7 @@ package dev.verdigris.sql.postgres;
 
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
+import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
@@ -46,6 +47,13 @@ final class IdentityColumns {
     for (ColumnDefinition column : columns) {
       for (Update.Assignment assignment : assignments) {
         int index = indexOf(column, assignment.columns());
+        if (index >= 0
+            && isDefault(assignment.value())
+            && column.constraints().stream().anyMatch(Constraint.Generated.class::isInstance)) {
+          throw new UnsupportedSqlException(
+              "setting a generated column to DEFAULT is not supported; omit the column "
+                  + column.name().text());
+        }
         if (index < 0 || GeneratedDefault.kind(column) != Kind.IDENTITY_ALWAYS) {
           continue;
         }

@@ -27,6 +27,7 @@ final class SequenceCalls extends StatementRewriter {
   private final Dialect dialect;
   private boolean readsState;
   private boolean generatesValues;
+  private boolean castsName;
 
   private SequenceCalls(Schema schema, Dialect dialect) {
     this.schema = schema;
@@ -49,7 +50,9 @@ final class SequenceCalls extends StatementRewriter {
     }
     command.walk(calls::inspect);
     return new Rewritten(
-        calls.readsState || calls.generatesValues ? calls.command(command) : command,
+        calls.readsState || calls.generatesValues || calls.castsName
+            ? calls.command(command)
+            : command,
         calls.generatesValues);
   }
 
@@ -58,6 +61,7 @@ final class SequenceCalls extends StatementRewriter {
 
   private boolean inspect(Node node) {
     generatesValues |= isNextval(node) || isSetval(node);
+    castsName |= uncastNameOfCurrval(node) != null;
     readsState |=
         node instanceof Expression.Column column
             && (column.name().is("last_value") || column.name().is("is_called"));
@@ -68,6 +72,17 @@ final class SequenceCalls extends StatementRewriter {
     return node instanceof Call call
         && call.function().is("nextval")
         && call.arguments().size() == 1;
+  }
+
+  /// Returns `name` of a call `currval(name::regclass)`, or null for any other node. The session keeps its values by name, which the cast would turn into an OID.
+  private static @Nullable Expression uncastNameOfCurrval(Node node) {
+    return node instanceof Call call
+            && call.function().is("currval")
+            && call.arguments().size() == 1
+            && call.arguments().getFirst() instanceof Expression argument
+            && argument.span().text().toLowerCase(Locale.ROOT).contains("regclass")
+        ? argument.operandOfCast()
+        : null;
   }
 
   /// In the `sqlite` dialect, `setval` is a function without effect.
@@ -102,13 +117,16 @@ final class SequenceCalls extends StatementRewriter {
         column instanceof ResultColumn.Single single
                 && single.alias() == null
                 && single.expression() instanceof Call call
-                && (isNextval(call) || isSetval(call))
+                && (isNextval(call) || isSetval(call) || uncastNameOfCurrval(call) != null)
             ? new ResultColumn.Single(call, Name.of(call.function().folded()))
             : column);
   }
 
   @Override
   public Expression expression(Expression expression) {
+    if (uncastNameOfCurrval(expression) instanceof Expression name) {
+      return Casts.call("currval", expression(name));
+    }
     if (!(expression instanceof Call call) || !isNextval(call) && !isSetval(call)) {
       return super.expression(expression);
     }
