@@ -303,10 +303,11 @@ final class DdlTranslator {
 
   /// Rejects a cast for which SQLite has no equivalent, and otherwise returns true.
   private boolean requirePlainCast(Node node) {
-    if (node instanceof Expression cast
-        && cast.operandOfCast() instanceof Expression operand
-        && isPlainSqlite(toSqlite(operand))
-        && !isPlainSqlite(toSqlite(cast))) {
+    if (!(node instanceof Expression cast)) {
+      return true;
+    }
+    Expression operand = cast.operandOfCast();
+    if (operand != null && isPlainSqlite(toSqlite(operand)) && !isPlainSqlite(toSqlite(cast))) {
       throw new UnsupportedSqlException(
           ("the cast of %s to %s is not supported in a default, CHECK constraint, generated column"
                   + " or index, which SQLite evaluates for all clients; remove the cast, or compute"

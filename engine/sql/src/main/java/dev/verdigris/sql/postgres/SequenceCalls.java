@@ -76,13 +76,14 @@ final class SequenceCalls extends StatementRewriter {
 
   /// Returns `name` of a call `currval(name::regclass)`, or null for any other node. The session keeps its values by name, which the cast would turn into an OID.
   private static @Nullable Expression uncastNameOfCurrval(Node node) {
-    return node instanceof Call call
-            && call.function().is("currval")
-            && call.arguments().size() == 1
-            && call.arguments().getFirst() instanceof Expression argument
-            && argument.span().text().toLowerCase(Locale.ROOT).contains("regclass")
-        ? argument.operandOfCast()
-        : null;
+    if (!(node instanceof Call call
+        && call.function().is("currval")
+        && call.arguments().size() == 1)) {
+      return null;
+    }
+    Expression argument = call.arguments().getFirst();
+    boolean mentionsRegclass = argument.span().text().toLowerCase(Locale.ROOT).contains("regclass");
+    return mentionsRegclass ? argument.operandOfCast() : null;
   }
 
   /// In the `sqlite` dialect, `setval` is a function without effect.
@@ -124,7 +125,8 @@ final class SequenceCalls extends StatementRewriter {
 
   @Override
   public Expression expression(Expression expression) {
-    if (uncastNameOfCurrval(expression) instanceof Expression name) {
+    Expression name = uncastNameOfCurrval(expression);
+    if (name != null) {
       return Casts.call("currval", expression(name));
     }
     if (!(expression instanceof Call call) || !isNextval(call) && !isSetval(call)) {
