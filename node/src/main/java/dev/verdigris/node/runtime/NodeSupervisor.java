@@ -90,7 +90,8 @@ public final class NodeSupervisor implements AutoCloseable {
     }
   }
 
-  /// Starts the next actor, which must write to the disk. Like a running node, it waits for a full or failing disk to recover.
+  /// Starts the next actor. If the disk is full or failing, retries until it recovers, as a running
+  /// node does.
   ///
   /// @return false if the node was closed meanwhile
   private boolean startWhenDiskIsWritable(boolean acceptsSnapshots)

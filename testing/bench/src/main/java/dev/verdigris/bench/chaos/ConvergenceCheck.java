@@ -104,7 +104,7 @@ final class ConvergenceCheck implements AutoCloseable {
       queries.add(
           "SELECT " + String.join(", ", nodes.getFirst().column(columns)) + " FROM " + table);
     }
-    // Each node records when it has found an orphan.
+    // An orphan's `since` is the time at which each node found it, so it may differ.
     queries.add(
         "SELECT kind, table_name, key, columns, value, other_table, other_key, pk, other_pk,"
             + " iif(kind = 'reference', '', since) FROM verdigris_conflicts");
