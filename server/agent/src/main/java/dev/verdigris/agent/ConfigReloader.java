@@ -90,7 +90,7 @@ final class ConfigReloader implements AutoCloseable {
     this.initial = initial;
     this.schema = schema;
     this.current = initial;
-    this.files = new FileWatcher(initial.files()).markChanged();
+    this.files = new FileWatcher(watched(initial)).markChanged();
     on(
         List.of("db.schema_paths", "db.schema_strict", "db.ddl"),
         next -> schema.reconfigure(NodeSettingsMapper.of(next).schema()));
@@ -233,12 +233,18 @@ final class ConfigReloader implements AutoCloseable {
   ///
   /// @throws ConfigException if it is invalid, in which case nothing has changed
   synchronized Outcome reload() {
-    List<Path> names = current.files();
+    List<Path> names = watched(current);
     var watcher = new FileWatcher(names);
     Config next = current.source().read(current.schema());
     Outcome outcome = applyChanges(next);
-    files = next.files().equals(names) ? watcher : new FileWatcher(next.files()).markChanged();
+    files = watched(next).equals(names) ? watcher : new FileWatcher(watched(next)).markChanged();
     return outcome;
+  }
+
+  /// Includes the configuration directory, which changes when a file is added to it.
+  private static List<Path> watched(Config config) {
+    return Stream.concat(config.files().stream(), Stream.ofNullable(config.source().directory()))
+        .toList();
   }
 
   /// Notifies the listeners of the keys that differ in `next`.

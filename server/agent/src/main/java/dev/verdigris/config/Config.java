@@ -219,9 +219,9 @@ public final class Config {
   private final ConfigSource source;
   private final List<Path> files;
 
-  /// @param secrets the files from which secrets were read
+  /// @param others the files that were read besides the configuration file
   /// @throws ConfigException if `values` has errors
-  Config(ConfigSchema schema, ParsedValues values, ConfigSource source, List<Path> secrets) {
+  Config(ConfigSchema schema, ParsedValues values, ConfigSource source, List<Path> others) {
     if (!values.problems().isEmpty()) {
       throw new ConfigException(
           Stream.concat(
@@ -239,7 +239,7 @@ public final class Config {
     settings = EffectiveSetting.of(schema, values);
     warnings = List.copyOf(values.warnings());
     this.source = source;
-    files = Stream.concat(Stream.ofNullable(source.file()), secrets.stream()).toList();
+    files = Stream.concat(Stream.ofNullable(source.file()), others.stream()).toList();
   }
 
   /// Reads a configuration file and applies the overrides in `environment`.
@@ -326,8 +326,8 @@ public final class Config {
     return source;
   }
 
-  /// Returns the files that were read: the configuration file, if there is one, and the secret
-  /// files.
+  /// Returns the files that were read: the configuration file, if there is one, the files in its
+  /// directory, and the secret files.
   public List<Path> files() {
     return files;
   }

@@ -4,6 +4,7 @@ import dev.verdigris.component.config.Setting;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,7 +14,7 @@ import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
 /// The inputs of a configuration, kept so that it can be read again. Environment variables override
-/// the file, and command-line options override both.
+/// the file and its [directory][#directory], and command-line options override all of them.
 ///
 /// @param file the configuration file; null if there is none
 /// @param text the TOML to use if there is no file
@@ -47,6 +48,12 @@ public record ConfigSource(
     return new ConfigSource(null, "", defaults, Environment.prefixed(environment), options);
   }
 
+  /// Returns the directory whose files override the configuration file, or null without a file. It
+  /// need not exist.
+  public @Nullable Path directory() {
+    return file == null ? null : ConfigDirectory.of(file);
+  }
+
   /// Reads the current configuration.
   ///
   /// @throws ConfigException if it is invalid; the message lists every error on its own line
@@ -62,10 +69,8 @@ public record ConfigSource(
     try {
       return parse(schema, TextFile.readUtf8(file), file.toString());
     } catch (TextFileException failure) {
-      throw new ConfigException(
-          "cannot read the configuration: "
-              + failure.getMessage()
-              + "; specify another file with --config");
+      throw ConfigDirectory.unreadable(
+          failure.getMessage() + "; specify another file with --config");
     }
   }
 
@@ -73,18 +78,30 @@ public record ConfigSource(
   Config parse(ConfigSchema schema, String contents, String fileName) {
     var settings = new Settings(schema, fileName);
     if (!contents.isEmpty()) { // avoids loading the TOML parser for a development node
-      settings.addFile(toml(contents, fileName));
+      settings.addFile(toml(contents, fileName), fileName);
+    }
+    var warnings = new ArrayList<String>();
+    var files = new ArrayList<Path>();
+    if (file != null) {
+      files.addAll(ConfigDirectory.list(ConfigDirectory.of(file), warnings::add));
+    }
+    for (Path each : files) {
+      try {
+        settings.addFile(toml(TextFile.readUtf8(each), each.toString()), each.toString());
+      } catch (TextFileException failure) {
+        throw ConfigDirectory.unreadable(String.valueOf(failure.getMessage()));
+      }
     }
     defaults.forEach(option -> set(settings, option));
-    List<String> warnings = new Environment(settings).add(environment);
+    warnings.addAll(new Environment(settings).add(environment));
     if (file != null) {
       new RelativePaths(settings, file, options).resolve().ifPresent(warnings::add);
     }
     options.forEach(option -> set(settings, option));
-    List<Path> secrets = new SecretFiles(settings).read();
+    files.addAll(new SecretFiles(settings).read());
     var values = new ParsedValues(settings);
     warnings.forEach(values::warn);
-    return new Config(schema, values, this, secrets);
+    return new Config(schema, values, this, files);
   }
 
   private static void set(Settings settings, Option option) {

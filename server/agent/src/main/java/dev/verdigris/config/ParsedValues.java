@@ -97,9 +97,7 @@ final class ParsedValues implements Values {
             + "add "
             + path.substring(path.lastIndexOf('.') + 1)
             + " = … to the section "
-            + resolved.section()
-            + " of "
-            + settings.fileName()
+            + settings.locationFor(resolved)
             + ", or set "
             + Environment.variable(path));
   }

@@ -1,8 +1,11 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.config.ConfigSchema.ResolvedKey;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,8 +17,8 @@ import org.tomlj.TomlArray;
 import org.tomlj.TomlPosition;
 import org.tomlj.TomlTable;
 
-/// The raw settings, indexed by the key that they resolve to. The file is added first, and the
-/// overrides after it.
+/// The raw settings, indexed by the key that they resolve to. The files are added first, and the
+/// overrides after them.
 final class Settings {
   private final Map<ResolvedKey, Setting> byKey = new LinkedHashMap<>();
   private final Set<List<String>> tables = new LinkedHashSet<>();
@@ -23,6 +26,13 @@ final class Settings {
   private final List<Problem> problems = new ArrayList<>();
   private final ConfigSchema schema;
   private final String fileName;
+
+  /// Where the sections of the configuration directory are, by [ResolvedKey#section].
+  private final Map<String, String> sectionLocations = new HashMap<>();
+
+  private String currentFile = "";
+  private int linesBeforeFile;
+  private int lastLine;
 
   /// @param fileName the name of the configuration file, for messages
   Settings(ConfigSchema schema, String fileName) {
@@ -34,12 +44,16 @@ final class Settings {
     return schema;
   }
 
-  String fileName() {
-    return fileName;
+  /// Returns the section and file to which a missing key should be added, for messages.
+  String locationFor(ResolvedKey missing) {
+    return sectionLocations.getOrDefault(missing.section(), missing.section() + " of " + fileName);
   }
 
-  /// Adds every value in the file.
-  void addFile(TomlTable toml) {
+  /// Adds every value in a file. It replaces the values of earlier files, and appends to their
+  /// arrays of tables.
+  void addFile(TomlTable toml, String name) {
+    currentFile = name;
+    linesBeforeFile = lastLine;
     addTable(toml, List.of());
   }
 
@@ -60,8 +74,12 @@ final class Settings {
     } else if (value instanceof TomlArray array
         && array.size() > 0
         && array.toList().stream().allMatch(TomlTable.class::isInstance)) {
-      for (int i = 0; i < array.size(); i++) {
-        addTable(array.getTable(i), childPath(path, String.valueOf(i)));
+      var taken =
+          new HashSet<>(names(String.join(".", ConfigSchema.parts(String.join(".", path)))));
+      for (int i = 0, index = 0; i < array.size(); index++) {
+        if (!taken.contains(String.valueOf(index))) {
+          addTable(array.getTable(i++), childPath(path, String.valueOf(index)));
+        }
       }
     } else {
       addLeaf(setting(value, String.join(".", path), line), path);
@@ -77,7 +95,8 @@ final class Settings {
       }
       converted = List.copyOf(elements);
     }
-    return new Setting(converted, name, fileName + " line " + line, line);
+    lastLine = Math.max(lastLine, linesBeforeFile + line);
+    return new Setting(converted, name, currentFile + " line " + line, linesBeforeFile + line);
   }
 
   private static List<String> childPath(List<String> path, String name) {
@@ -91,6 +110,12 @@ final class Settings {
     if (resolved == null) {
       return;
     }
+    if (!currentFile.equals(fileName)) {
+      removeFromEarlierFiles(resolved);
+      sectionLocations.putIfAbsent(
+          resolved.section(),
+          resolved.section().replaceFirst(" number \\d+$", "") + " at " + setting.origin());
+    }
     Setting previous = byKey.putIfAbsent(resolved, setting);
     if (previous != null) {
       reject(
@@ -103,6 +128,16 @@ final class Settings {
               + " as "
               + setting.name()
               + ": remove one");
+    }
+  }
+
+  /// Removes what earlier files have set for a key. A secret and its file count as one key.
+  private void removeFromEarlierFiles(ResolvedKey resolved) {
+    Key<?> key = Objects.requireNonNullElse(schema.secretOf(resolved.key()), resolved.key());
+    for (Key<?> each : key.is(Key.Trait.SECRET) ? List.of(key, key.fileKey()) : List.of(key)) {
+      byKey.computeIfPresent(
+          new ResolvedKey(each, resolved.name()),
+          (_, setting) -> setting.line() <= linesBeforeFile ? null : setting);
     }
   }
 

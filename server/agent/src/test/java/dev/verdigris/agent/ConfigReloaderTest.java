@@ -44,6 +44,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,23 @@ class ConfigReloaderTest {
           .hasMessageContaining("node.toml does not exist");
       assertThat(levels).isEmpty();
       assertThat(reloader.config().log().filter().text()).isEqualTo("warn");
+    }
+  }
+
+  @Test
+  void pollNoticesFilesAddedToChangedInAndRemovedFromTheDirectory() throws IOException {
+    try (Store store = store()) {
+      ConfigReloader reloader = newReloader(store);
+      Runnable pollUntilStable = () -> IntStream.range(0, 4).forEach(_ -> reloader.poll());
+      pollUntilStable.run();
+      Path own = Files.createDirectory(directory.resolve("node.d")).resolve("log.toml");
+      Files.writeString(own, "log.level = 'debug'");
+      pollUntilStable.run();
+      Files.writeString(own, "log.level = 'info'");
+      pollUntilStable.run();
+      Files.delete(own);
+      pollUntilStable.run();
+      assertThat(levels).containsExactly("debug", "info", "warn");
     }
   }
 

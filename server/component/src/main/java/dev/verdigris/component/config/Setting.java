@@ -9,7 +9,8 @@ import java.util.List;
 /// @param name the key as the user wrote it, for messages
 /// @param origin where the value was set, for messages: `verdigris.toml line 3`, `environment
 ///     DB__PATH`
-/// @param line the line in the file, starting at 1; 0 if the value does not come from the file
+/// @param line the position among the lines of all files, starting at 1; 0 if the value does not
+///     come from a file
 public record Setting(Object value, String name, String origin, int line) {
   /// Returns the elements of a list. A scalar counts as a list with one element.
   public List<Setting> elements() {
