@@ -7,15 +7,20 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.connection.DatabaseFiles;
+import dev.verdigris.store.replica.BuiltInObjects;
 import dev.verdigris.store.types.CheckProgress;
 import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests copying a node's database and starting or resuming other nodes from the copy.
 class SnapshotFileTest {
@@ -130,6 +135,60 @@ class SnapshotFileTest {
     assertThat(SnapshotFile.resume(snapshot, ANOTHER, OTHER, null, clock)).isTrue();
     assertThat(SnapshotFile.actor(snapshot)).isEqualTo(ANOTHER);
     assertConsistent(snapshot);
+  }
+
+  @Test
+  void newClusterKeepsBuiltInViewsReadable() {
+    defineBuiltInView();
+    SnapshotFile.resetForNewCluster(snapshot, () -> false);
+    assertConsistent(snapshot);
+    assertThat(countOfBuiltInView()).isZero();
+  }
+
+  @Test
+  void missingTableOfBuiltInViewIsReportedAndRecreated() {
+    defineBuiltInView();
+    damageSnapshot("DROP TABLE " + SqlNames.DOWN_NODES);
+    assertThat(DatabaseCheck.run(snapshot, CheckProgress.NONE).findings())
+        .singleElement()
+        .asString()
+        .contains("down", "no such table");
+    assertThat(countOfBuiltInView()).isZero();
+    assertConsistent(snapshot);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DROP TABLE __vg_member",
+        "DROP TABLE __vg_gap",
+        "INSERT INTO __vg_member VALUES (zeroblob(16), x'7f000001', 1, 1, 0, 0, 'LOST', NULL)",
+        "REPLACE INTO __vg_state VALUES ('standing', '1 2')",
+        "REPLACE INTO __vg_state VALUES ('divergence', 'x')"
+      })
+  void checkReportsStateOnWhichNoNodeCanStart(String damage) {
+    damageSnapshot(damage);
+    assertThat(DatabaseCheck.run(snapshot, CheckProgress.NONE).findings())
+        .singleElement()
+        .asString()
+        .contains("a node cannot start");
+  }
+
+  private void defineBuiltInView() {
+    try (Replica node = open(snapshot, NODE)) {
+      BuiltInObjects.defineView(node.core(), "down", "SELECT name FROM " + SqlNames.DOWN_NODES);
+      BuiltInObjects.replaceDownNodes(node.core(), Map.of("web-1", 1L));
+    }
+  }
+
+  private long countOfBuiltInView() {
+    try (Replica node = open(snapshot, OTHER)) {
+      return node.sql().queryLong("SELECT count(*) FROM down");
+    }
+  }
+
+  private void damageSnapshot(String statement) {
+    DatabaseFiles.rewrite(snapshot, () -> false, (sql, _) -> sql.connection().exec(statement));
   }
 
   @Test

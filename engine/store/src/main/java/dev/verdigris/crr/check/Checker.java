@@ -19,7 +19,7 @@ import java.util.Objects;
 ///
 /// It verifies that:
 ///
-/// 1. SQLite's `integrity_check` passes.
+/// 1. SQLite's `integrity_check` passes, and the state that a node loads at startup is readable.
 /// 2. Each replicated table has its columns, clock table and triggers.
 /// 3. Heads, gaps, buffered chunks and parked versions are consistent.
 /// 4. Every version with a log has been applied, and its log chunks are intact and refer to known
@@ -68,6 +68,9 @@ public final class Checker {
       }
       sql.withoutChecks(this::checkFile); // merged rows may violate them
       Layout.check(sql.connection());
+      if (!new StartupCheck(sql, findings).check()) {
+        return new CheckReport(findings.shown(), findings.notShown(), 0, 0, 0, 0, 0);
+      }
       checkSites(sites);
       var tables = new Tables(sql);
       tables.refresh();

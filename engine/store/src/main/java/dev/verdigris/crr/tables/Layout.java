@@ -5,6 +5,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.types.IncompatibleDatabaseException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The engine's internal tables that do not depend on the schema, and the file format number.
 public final class Layout {
@@ -102,6 +103,16 @@ public final class Layout {
 
   public static boolean isPresent(Connection connection) {
     return hasTable(connection, "__vg_state");
+  }
+
+  /// Returns the tables that [#create] creates and the database lacks.
+  public static List<String> missingTables(Connection connection) {
+    return Pattern.compile("CREATE TABLE (\\w+)")
+        .matcher(CREATE)
+        .results()
+        .map(match -> match.group(1))
+        .filter(table -> !hasTable(connection, table))
+        .toList();
   }
 
   private static boolean hasTable(Connection connection, String name) {

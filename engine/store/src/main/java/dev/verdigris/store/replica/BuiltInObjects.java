@@ -21,6 +21,19 @@ public final class BuiltInObjects {
 
   private BuiltInObjects() {}
 
+  /// Creates the tables that existing built-in views read, within the current transaction. A reseed
+  /// drops them with the other internal tables.
+  static void createMissingTables(Connection connection) {
+    boolean hasViews;
+    try (Statement view =
+        connection.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'view' AND instr(sql, ?1)")) {
+      hasViews = view.bindText(1, VIEW_MARKER).step();
+    }
+    if (hasViews) {
+      createDownNodes(connection);
+    }
+  }
+
   /// See [dev.verdigris.store.Store#defineBuiltInView].
   public static void defineView(ReplicaCore replica, String name, @Nullable String select) {
     Connection connection = replica.connection();

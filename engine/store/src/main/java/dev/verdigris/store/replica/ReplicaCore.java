@@ -51,6 +51,7 @@ public final class ReplicaCore implements AutoCloseable {
     try {
       connection.exec("BEGIN IMMEDIATE");
       Engine engine = Engine.open(connection, config.actorIfNew());
+      BuiltInObjects.createMissingTables(connection);
       connection.exec("COMMIT");
       return new ReplicaCore(connection, engine, clock, config);
     } catch (Throwable e) {
