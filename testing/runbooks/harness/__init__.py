@@ -1,0 +1,1 @@
+"""Creates clusters with `verdigris init` and `verdigris join`, and controls their hosts."""

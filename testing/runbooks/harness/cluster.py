@@ -1,0 +1,109 @@
+"""A cluster of hosts on loopback addresses."""
+
+import re
+import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from harness import launchers
+from harness.host import Host
+from harness.waiting import await_equal
+
+SERVICE = "web"
+
+
+def join_token(output: str) -> str:
+    """Extracts the token from the output of `init` or `join-token create`."""
+    match = re.search(r"verdigris_join_[\w-]+", output)
+    assert match, f"no join token in {output!r}"
+    return match[0]
+
+
+class Cluster:
+    """Hosts in a random /24 of the loopback range, so that several clusters can run at once."""
+
+    token: str  # The join token that `init` has printed.
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.hosts: list[Host] = []
+        self._network = f"127.{1 + secrets.randbelow(250)}.{secrets.randbelow(256)}"
+
+    @property
+    def running(self) -> list[Host]:
+        return [host for host in self.hosts if host.is_running]
+
+    def new_host(self, name: str, launcher: Path | None = None) -> Host:
+        """Adds a host with schema files only. It may have the name of an earlier one."""
+        number = len(self.hosts) + 1
+        host = Host(
+            name,
+            f"{self._network}.{number}",
+            self.directory / f"{number}-{name}",
+            launcher or launchers.current(),
+        )
+        self.hosts.append(host)
+        return host
+
+    def create(self, *names: str, launcher: Path | None = None) -> list[Host]:
+        """Runs `init` on the first host and `join` on the others. Each registers `SERVICE`."""
+        first, *others = hosts = [self.new_host(name, launcher) for name in names]
+        self.token = join_token(first.set_up("init"))
+        first.start()
+        for host in others:
+            host.set_up("join", self.token)
+            host.launch()
+        for host in hosts:
+            host.await_ready()
+            host.register(SERVICE)
+        self.await_healthy()
+        return hosts
+
+    def start(self, *hosts: Host) -> None:
+        """Starts hosts together, and waits until the cluster is healthy."""
+        for host in hosts:
+            host.launch()
+        self.await_healthy()
+
+    def stop(self) -> None:
+        for host in self.running:
+            host.stop()
+
+    def await_healthy(self) -> None:
+        """Waits until the running hosts report no problem, and find exactly each other in DNS.
+
+        Each of them must have registered `SERVICE`.
+        """
+        hosts = self.running
+        for host in hosts:
+            host.await_ready()
+        for host in hosts:
+            await_equal(partial(_peers_and_problems, host), (len(hosts) - 1, []))
+            await_equal(partial(host.lookup, SERVICE), sorted(each.ip for each in hosts))
+
+    def await_column(self, query: str, expected: object) -> None:
+        """Waits until a query returns the expected first column on every running host."""
+        for host in self.running:
+            await_equal(partial(host.column, query), expected)
+
+
+def _peers_and_problems(host: Host) -> tuple[int, list[str]]:
+    health = host.health()
+    return health["members"], [problem["message"] for problem in health["problems"]]
+
+
+@contextmanager
+def temporary_cluster() -> Iterator[Cluster]:
+    """Provides a cluster without hosts. At the end, kills its nodes and prints their logs."""
+    # pytest's own temporary paths are too long for a Unix socket.
+    with TemporaryDirectory(prefix="runbooks-") as directory:
+        cluster = Cluster(Path(directory))
+        try:
+            yield cluster
+        finally:
+            for host in cluster.hosts:
+                host.kill()
+                print(f"--- {host.directory.name}\n{host.log_tail()}")
