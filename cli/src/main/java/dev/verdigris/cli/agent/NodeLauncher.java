@@ -11,6 +11,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.http.component.ApiSettings;
+import dev.verdigris.logs.Logging;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;
@@ -46,15 +47,20 @@ public record NodeLauncher(
   public void run(Config config, PrintWriter out)
       throws AgentException, IOException, InterruptedException {
     var manager = ServiceManager.fromEnvironment(System.getenv());
-    Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
-    var running = new RunningAgent(agent, manager);
-    if (untilEof) {
-      RunningAgent.exitOnEof(System.in);
+    try {
+      Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
+      var running = new RunningAgent(agent, manager);
+      if (untilEof) {
+        RunningAgent.exitOnEof(System.in);
+      }
+      if (dev) {
+        Logging.flush();
+        printWelcome(agent, config, out);
+      }
+      throw running.awaitFailure();
+    } finally {
+      Logging.flush(); // the log precedes the error message
     }
-    if (dev) {
-      printWelcome(agent, config, out);
-    }
-    throw running.awaitFailure();
   }
 
   /// Starts a development node. If another process took the gossip port after `config` was created,

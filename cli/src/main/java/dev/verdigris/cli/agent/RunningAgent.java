@@ -4,6 +4,7 @@ import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.service.Signals;
+import dev.verdigris.logs.Logging;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -55,7 +56,7 @@ final class RunningAgent {
     } catch (InterruptedException _) {
       exitCode.set(ExitCode.SOFTWARE);
     }
-    System.out.flush();
+    Logging.flush();
     Runtime.getRuntime().halt(exitCode.get());
   }
 

@@ -49,7 +49,7 @@ public final class ConsulCommand extends CommandGroup {
   /// Exits with 0, where the JVM would exit with 128 plus the signal number. A transaction in
   /// progress runs on the node, which completes or aborts it.
   private static void exitCleanly() {
-    System.out.flush();
+    Logging.flush();
     Runtime.getRuntime().halt(0);
   }
 }

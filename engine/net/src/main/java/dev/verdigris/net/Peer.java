@@ -264,7 +264,7 @@ final class Peer {
 
   private boolean wake() {
     if (loop.inEventLoop() && state == State.UP) {
-      run(); // a task would wait for whatever the caller does next, such as a merge
+      run(); // a task would wait for whatever the caller does next
     } else if (woken.compareAndSet(false, true)) {
       try {
         loop.execute(this::run);

@@ -43,7 +43,6 @@ import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
@@ -492,13 +491,6 @@ public final class Engine implements AutoCloseable {
   /// @param skippedTriggers see [EngineSql#takeSkippedTriggers]
   public record ApplyResult(
       MergedRows touched, List<ParkedVersion> parked, SortedMap<String, String> skippedTriggers) {}
-
-  /// Returns whether merging the changes would need no schema change, and would run no trigger or
-  /// foreign key action that a user has defined.
-  public boolean isSelfContained(List<Change> changes) {
-    reloadIfInvalidated();
-    return !tables.haveUserTriggers() && merger.isSelfContained(changes);
-  }
 
   /// Applies changesets in order.
   ///

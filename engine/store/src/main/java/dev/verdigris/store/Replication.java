@@ -43,13 +43,6 @@ public interface Replication {
   void apply(
       List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion);
 
-  /// Like [#apply(List, List, Consumer)], but merges a few rows on the calling thread if the
-  /// writer is idle. That thread must be a platform thread, and `onCompletion` must not wait for it.
-  default void applyInlineOrQueue(
-      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
-    apply(batch, epochs, onCompletion);
-  }
-
   /// Queues a batch that comes without epochs.
   default void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
     apply(batch, List.of(), onCompletion);

@@ -286,12 +286,6 @@ public final class Store
   }
 
   @Override
-  public void applyInlineOrQueue(
-      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
-    clusterWrites.mergeInlineOrQueue(batch, epochs, onCompletion);
-  }
-
-  @Override
   public EpochState loadEpochs() {
     return writer.callLocal(Deadline.NONE, replica -> replica.transactions().epochs());
   }

@@ -116,9 +116,9 @@ public final class Inbox {
     put(new Item.ForNode(new Input.LocalChunkRead(chunk)));
   }
 
-  /// Reports that a batch of remote changes was applied. Never blocks, so the event loop itself may
-  /// call it; only one batch is applied at a time, which bounds the excess. Wakes the event loop only
-  /// if versions are missing or parked, or if the loop is waiting for this result.
+  /// Reports that a batch of remote changes was applied. Never blocks; only one batch is applied at
+  /// a time, which bounds the excess. Wakes the event loop only if versions are missing or parked, or
+  /// if the loop is waiting for this result.
   public void putApplied(Input.Applied applied) {
     boolean isUrgent = applied.parked();
     for (ActorVersions versions : applied.versions().values()) {

@@ -47,9 +47,6 @@ public final class Loop {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private @Nullable Alarm alarm;
 
-  /// The batch that the current step has started. There is at most one at a time.
-  private Effect.@Nullable Apply pendingApply;
-
   /// The number of inbox items processed since a timer expired.
   private int itemsBeforeTimer;
 
@@ -106,9 +103,7 @@ public final class Loop {
   private void run(BooleanSupplier step) {
     try {
       for (int i = 0; i < STEPS_MAX; i++) {
-        boolean mayHaveMore = !ended.isDone() && step.getAsBoolean();
-        performPendingApply();
-        if (!mayHaveMore) {
+        if (ended.isDone() || !step.getAsBoolean()) {
           return;
         }
       }
@@ -200,20 +195,10 @@ public final class Loop {
     inbox.close();
   }
 
-  /// The driver may merge on this thread, which must not delay the messages of the same step.
-  private void performPendingApply() {
-    Effect.Apply apply = pendingApply;
-    if (apply != null) {
-      pendingApply = null;
-      driver.accept(apply);
-    }
-  }
-
   private void perform(Effect effect) {
     switch (effect) {
       case Effect.StartTimer(var key, var after) -> timers.start(key, after, clock.get());
       case Effect.StopTimer(var key) -> timers.stop(key);
-      case Effect.Apply apply -> pendingApply = apply;
       default -> {
         hasHadPeer |= effect instanceof Effect.EmitEvent(Event.MemberUp _);
         driver.accept(effect);

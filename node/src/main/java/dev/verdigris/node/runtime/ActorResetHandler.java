@@ -11,11 +11,34 @@ import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /// Ends the current actor, or fails the node, when continuing would be unsafe, and records this in
 /// the lock file for the next start.
-record ActorResetHandler(DatabaseLock lock, Termination termination, ProblemRegistry problems) {
+///
+/// @param lockWriter writes the lock file, so that the event loop never waits for the disk
+record ActorResetHandler(
+    DatabaseLock lock, Executor lockWriter, Termination termination, ProblemRegistry problems) {
+  /// Further writes are discarded: each of those that are waiting ends the actor.
+  private static final int WRITES_WAITING_MAX = 16;
+
   private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
+
+  /// Returns a `lockWriter`, which must be closed before the lock.
+  static ExecutorService newLockWriter() {
+    return new ThreadPoolExecutor(
+        0,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new ArrayBlockingQueue<>(WRITES_WAITING_MAX),
+        Thread.ofVirtual().name("lock-writer").factory(),
+        new ThreadPoolExecutor.DiscardPolicy());
+  }
 
   /// Executes an effect, and ends the actor if the effect announces an event that requires it.
   void execute(Driver driver, Effect effect, long initialHead) {
@@ -30,29 +53,39 @@ record ActorResetHandler(DatabaseLock lock, Termination termination, ProblemRegi
   /// @param initialHead the last version that the actor had written when the node started
   void onEvent(Event event, long initialHead) {
     if (event instanceof Event.HistoryLost) {
-      endActor(initialHead);
-      termination.requestActorEnd();
+      endActorInBackground(initialHead);
     } else if (event instanceof Event.ActorForked(_, var isSelf) && isSelf
         || event instanceof Event.DuplicateActorId) {
       problems.raise(
           ProblemCode.DUPLICATE_ACTOR,
           "another copy of this database has used the same actor ID; the node is restarting as a"
               + " new actor");
-      endActor(Long.MAX_VALUE);
-      termination.requestActorEnd();
+      endActorInBackground(Long.MAX_VALUE);
     } else if (event instanceof Event.ForkRecovery(var unresolved)) {
       reportRecovery(unresolved);
     } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
-      try {
-        lock.markStale(gcWatermark);
-        termination.requestActorEnd();
-      } catch (IOException failure) { // the next sync raises the event again
-        LOG.log(
-            Level.ERROR,
-            "the node must restart as a new actor but could not record this in its lock file"
-                + " reason={0}",
-            String.valueOf(failure.getMessage()));
-      }
+      lockWriter.execute(() -> markStale(gcWatermark));
+    }
+  }
+
+  private void endActorInBackground(long lastSafeVersion) {
+    lockWriter.execute(
+        () -> {
+          endActor(lastSafeVersion);
+          termination.requestActorEnd();
+        });
+  }
+
+  private void markStale(long gcWatermark) {
+    try {
+      lock.markStale(gcWatermark);
+      termination.requestActorEnd();
+    } catch (IOException failure) { // the next sync raises the event again
+      LOG.log(
+          Level.ERROR,
+          "the node must restart as a new actor but could not record this in its lock file"
+              + " reason={0}",
+          String.valueOf(failure.getMessage()));
     }
   }
 

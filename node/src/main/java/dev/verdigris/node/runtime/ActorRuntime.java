@@ -105,7 +105,10 @@ final class ActorRuntime implements NodeContext {
     Path database = settings.storage().database();
     var resets =
         new ActorResetHandler(
-            resources.add("database lock", DatabaseLock.acquire(database)), termination, problems);
+            resources.add("database lock", DatabaseLock.acquire(database)),
+            resources.add("lock writer", ActorResetHandler.newLockWriter()),
+            termination,
+            problems);
     NativeLibraries.prepare(database);
 
     // The transport is prepared on another thread while this one opens the database.

@@ -43,12 +43,11 @@ final class ChangeApplier {
     listener = new ListenerPair(listener, added);
   }
 
-  /// Merges a small batch or queues it for the writer. Called on the event loop; does not wait for
-  /// another thread.
+  /// Queues a batch for the writer. Called on the event loop; does not block.
   void apply(List<Changeset> batch, List<Epoch> epochs) {
     long queuedAt = System.nanoTime();
     try {
-      store.applyInlineOrQueue(batch, epochs, result -> onApplied(batch, queuedAt, result));
+      store.apply(batch, epochs, result -> onApplied(batch, queuedAt, result));
     } catch (StoreException rejected) {
       LOG.log(Level.WARNING, "changes not applied reason={0}", rejected.getMessage());
       Throwable cause = store.failure();
@@ -61,7 +60,7 @@ final class ChangeApplier {
     }
   }
 
-  /// Runs on the writer thread or the event loop.
+  /// Runs on the writer thread.
   private void onApplied(List<Changeset> batch, long queuedAt, @Nullable RemoteResult result) {
     if (result == null) {
       reportFailure();

@@ -167,31 +167,6 @@ class LoopTest {
   }
 
   @Test
-  void changesAreRelayedBeforeTheyAreMerged() {
-    var done = new ArrayList<Effect>();
-    var writer = new ActorId(0, 2);
-    var changes =
-        new Changeset.Full(
-            writer,
-            new DbVersion(1),
-            List.of(),
-            SeqRange.upTo(Seq.ZERO),
-            Seq.ZERO,
-            new Timestamp(1));
-    try (var executor = new ManualExecutor()) {
-      new Loop(node(peer()), inbox, () -> Moment.START, executor, done::add, failure::complete)
-          .start();
-      executor.run(() -> {});
-      done.clear();
-      var rumor = new Message.Rumor(changes, new RelayInstruction.Hops(1));
-      inbox.offer(new Input.Received(new Message.Push(writer, ClusterId.DEFAULT, List.of(rumor))));
-      executor.run(() -> {});
-    }
-
-    assertThat(done).hasExactlyElementsOfTypes(Effect.Send.class, Effect.Apply.class);
-  }
-
-  @Test
   void appliesQueuedChangesAsSoonAsPreviousBatchCompletes() throws Exception {
     var done = new ArrayList<Effect>();
     var writer = new ActorId(0, 2);

@@ -9,6 +9,7 @@ import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.protocol.Event;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,9 +23,10 @@ class ActorResetHandlerTest {
   /// Handles an event, and returns whether the next start uses a new actor.
   private boolean endsActor(Event event) throws IOException {
     Path database = directory.resolve("state.db");
-    try (DatabaseLock lock = DatabaseLock.acquire(database)) {
+    try (DatabaseLock lock = DatabaseLock.acquire(database);
+        var lockWriter = ActorResetHandler.newLockWriter()) {
       lock.markRunning();
-      new ActorResetHandler(lock, new Termination(), problems).onEvent(event, 0);
+      new ActorResetHandler(lock, lockWriter, new Termination(), problems).onEvent(event, 0);
     }
     try (DatabaseLock lock = DatabaseLock.acquire(database)) {
       return lock.actorEnded();
@@ -36,6 +38,20 @@ class ActorResetHandlerTest {
     assertThat(endsActor(new Event.ActorForked(FORKED, false))).isFalse();
     assertThat(endsActor(new Event.ActorForked(FORKED, true))).isTrue();
     assertThat(problems.has(ProblemCode.DUPLICATE_ACTOR)).isTrue();
+  }
+
+  @Test
+  void eventLoopLeavesTheLockFileToAnotherThread() throws IOException {
+    var writes = new ArrayList<Runnable>();
+    try (DatabaseLock lock = DatabaseLock.acquire(directory.resolve("state.db"))) {
+      new ActorResetHandler(lock, writes::add, new Termination(), problems)
+          .onEvent(new Event.ActorForked(FORKED, true), 0);
+      assertThat(directory.resolve("state.db-lock")).isEmptyFile();
+
+      writes.forEach(Runnable::run);
+
+      assertThat(directory.resolve("state.db-lock")).isNotEmptyFile();
+    }
   }
 
   @Test

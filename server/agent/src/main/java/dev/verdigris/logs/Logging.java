@@ -4,13 +4,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.OutputStreamAppender;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Configures Logback to write one line per event to standard output. The configuration applies to
-/// the whole process.
+/// the whole process. Logging never blocks; see [NonBlockingOutput].
 ///
 /// If another backend is bound, as in an embedding application, these methods do nothing and the
 /// application configures logging.
@@ -23,6 +24,12 @@ public final class Logging {
           // namespace of a tunnel.
           "io.netty.util.internal.MacAddressUtil", Level.ERROR);
 
+  private static final int BACKLOG_BYTES_MAX = 4 << 20;
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+
+  /// Shared by all configurations, so that a reload keeps the order of events.
+  private static volatile @Nullable NonBlockingOutput output;
+
   private Logging() {}
 
   /// @param json whether each line is a JSON object instead of text
@@ -33,15 +40,40 @@ public final class Logging {
       return;
     }
     context.reset();
-    var console = new ConsoleAppender<ILoggingEvent>();
+    var console = new OutputStreamAppender<ILoggingEvent>();
     console.setContext(context);
     console.setEncoder(
         json
             ? SafeEncoders.json(context)
             : SafeEncoders.text(colors == null ? wantsColors() : colors, context));
+    console.setOutputStream(startOutput());
     console.start();
     context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(console);
     set(filter);
+  }
+
+  /// Waits up to 2 s until the events logged so far have been written. This happens automatically
+  /// when the process exits, but not when it halts.
+  public static void flush() {
+    NonBlockingOutput current = output;
+    if (current != null) {
+      current.awaitWritten(FLUSH_TIMEOUT);
+    }
+  }
+
+  private static NonBlockingOutput startOutput() {
+    NonBlockingOutput current = output;
+    if (current == null) {
+      current = NonBlockingOutput.start(System.out, BACKLOG_BYTES_MAX, Logging::reportDropped);
+      output = current;
+      Runtime.getRuntime().addShutdownHook(new Thread(Logging::flush, "log-flush"));
+    }
+    return current;
+  }
+
+  private static void reportDropped(long events) {
+    LoggerFactory.getLogger(Logging.class)
+        .warn("log events dropped because standard output was blocked count={}", events);
   }
 
   private static boolean wantsColors() {

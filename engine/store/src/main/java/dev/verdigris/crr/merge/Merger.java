@@ -68,21 +68,6 @@ public final class Merger {
     }
   }
 
-  /// Returns whether the changes fit the schema, and no foreign key references their tables.
-  public boolean isSelfContained(List<Change> changes) {
-    try {
-      resolve(changes);
-    } catch (UnmergeableException _) {
-      return false;
-    }
-    for (int i = 0; i < changes.size(); i = endOfTable(i, changes.size())) {
-      if (deletions.appliesTo(tableOf[i].table())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /// Validates the key of a change and returns its number of values.
   static int keyColumns(Change change) throws UnmergeableException {
     try {

@@ -9,7 +9,6 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 
 /// Merges the changesets of other nodes into a replica.
@@ -40,23 +39,6 @@ public final class ChangeMerger {
       schema.createProtectedTable();
     }
     return applyConsequences(merge(batch, epochs));
-  }
-
-  /// Returns whether the size of the batch bounds the work of [#apply]. It does not if the batch
-  /// completes a larger transaction, changes the schema, or may cascade to other rows.
-  public boolean isSelfContained(List<Changeset> batch) {
-    var tables = new HashSet<String>();
-    for (Changeset changeset : batch) {
-      if (!(changeset instanceof Changeset.Full full)
-          || !full.coversWholeTransaction()
-          || !engine.isSelfContained(full.changes())) {
-        return false;
-      }
-      full.changes().forEach(change -> tables.add(change.table()));
-    }
-    return !tables.contains(ProtectedTable.NAME)
-        && !ProtectedTable.isInShadowStorage(engine.tables())
-        && !schema.isClusterSchemaChangedBy(tables);
   }
 
   /// Applies the cluster schema changes and foreign key actions that follow from committed rows.

@@ -28,9 +28,7 @@ public final class ReplicaCore implements AutoCloseable {
   private final TombstoneCollector tombstones;
   private final StorageControl storage;
 
-  private ReplicaCore(
-      Connection connection, Engine engine, HybridClock clock, ReplicaConfig config) {
-    ActorId seed = Objects.requireNonNullElse(config.actorIfNew(), engine.actor());
+  private ReplicaCore(Connection connection, Engine engine, HybridClock clock, ActorId seed) {
     var authorizer = new ClientSqlAuthorizer(engine.tables());
     this.engine = engine;
     engine.beginEpoch(clock, seed.high() ^ seed.low());
@@ -40,7 +38,7 @@ public final class ReplicaCore implements AutoCloseable {
     this.orphans = new OrphanActions(localWrites, engine);
     this.merger = new ChangeMerger(transactions, engine, schema, orphans);
     this.tombstones = new TombstoneCollector(transactions, engine);
-    this.storage = new StorageControl(transactions, engine, config.durability());
+    this.storage = new StorageControl(transactions, engine);
     engine.advanceClock(clock);
     connection.authorizer(authorizer);
   }
@@ -53,7 +51,11 @@ public final class ReplicaCore implements AutoCloseable {
       Engine engine = Engine.open(connection, config.actorIfNew());
       BuiltInObjects.createMissingTables(connection);
       connection.exec("COMMIT");
-      return new ReplicaCore(connection, engine, clock, config);
+      return new ReplicaCore(
+          connection,
+          engine,
+          clock,
+          Objects.requireNonNullElse(config.actorIfNew(), engine.actor()));
     } catch (Throwable e) {
       connection.close();
       throw e;

@@ -25,11 +25,8 @@ public final class StorageControl {
   private final TransactionManager transactions;
   private final Engine engine;
   private final Connection connection;
-  private ReplicaConfig.Durability durability;
 
-  StorageControl(
-      TransactionManager transactions, Engine engine, ReplicaConfig.Durability durability) {
-    this.durability = durability;
+  StorageControl(TransactionManager transactions, Engine engine) {
     this.transactions = transactions;
     this.engine = engine;
     this.connection = transactions.connection();
@@ -40,13 +37,7 @@ public final class StorageControl {
   /// @param walBytesKept the size to which the write-ahead log file is truncated when it restarts
   public void reconfigure(ReplicaConfig config, long walBytesKept) {
     Connections.reconfigure(connection, config);
-    durability = config.durability();
     connection.exec("PRAGMA journal_size_limit = " + walBytesKept);
-  }
-
-  /// Returns whether each commit waits for the disk.
-  public boolean syncsCommits() {
-    return durability == ReplicaConfig.Durability.FULL;
   }
 
   /// Disables SQLite's automatic checkpoints. The caller becomes responsible for checkpoints.

@@ -29,13 +29,11 @@ public final class ClusterWrites {
   private final Writer writer;
   private final CommitNotifier commits;
   private final DiskMonitor disk;
-  private final InlineMerges inlineMerges;
 
   public ClusterWrites(Writer writer, CommitNotifier commits, DiskMonitor disk) {
     this.writer = writer;
     this.commits = commits;
     this.disk = disk;
-    inlineMerges = new InlineMerges(writer, commits, disk, System::nanoTime);
   }
 
   /// See [dev.verdigris.store.Replication#apply].
@@ -75,14 +73,6 @@ public final class ClusterWrites {
             return Deadline.NONE;
           }
         });
-  }
-
-  /// See [dev.verdigris.store.Replication#applyInlineOrQueue].
-  public void mergeInlineOrQueue(
-      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
-    if (!inlineMerges.tryMerge(batch, epochs, onCompletion)) {
-      merge(batch, epochs, onCompletion);
-    }
   }
 
   /// See [dev.verdigris.store.SchemaAdministration#applySchema(Deadline, List, Permission)].

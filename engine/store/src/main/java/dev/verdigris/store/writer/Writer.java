@@ -17,7 +17,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The thread that owns the [ReplicaCore] of a [dev.verdigris.store.Store]. It runs one job at a
@@ -207,25 +206,6 @@ public final class Writer implements AutoCloseable {
       addLocal(transaction);
     } else if (wasQuiet) {
       deliverPendingNotifications();
-    }
-  }
-
-  /// Runs `work` on the calling thread if no thread has used the replica for `idleNanos`.
-  ///
-  /// @param work returns false if it has done nothing. It must leave notifications pending
-  /// @return false if the work was not done
-  boolean tryRunIfIdle(long idleNanos, Predicate<ReplicaCore> work) {
-    if (!hasBeenUnusedFor(idleNanos) || !tryBorrow()) {
-      return false;
-    }
-    try {
-      return work.test(replica);
-    } catch (Throwable e) { // Same handling as in the writer's own thread.
-      stopWithFailure(e);
-      return false;
-    } finally {
-      hasPendingNotifications = true;
-      returnReplica();
     }
   }
 
