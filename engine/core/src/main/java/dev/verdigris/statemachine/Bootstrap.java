@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 /// The first attempt is immediate. Later ones back off exponentially and then repeat every
 /// [#PAUSE_STEADY] indefinitely, because two halves of a cluster that have forgotten each other can
 /// reconnect only through configured addresses. The interval stays short while this node is
-/// isolated.
+/// isolated or catching up.
 final class Bootstrap {
   static final Duration PAUSE_MIN = Duration.ofSeconds(5);
   static final Duration PAUSE_MAX = Duration.ofMinutes(2);

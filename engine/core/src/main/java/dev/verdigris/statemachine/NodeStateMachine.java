@@ -135,7 +135,11 @@ public final class NodeStateMachine {
     stability = new Stability(config.stability(), self, gcState, clock);
     catchUp =
         new CatchUpTracker(
-            self.actor(), localState, config.catchUpTimeout(), gcState.joinWatermark() > 0);
+            self.actor(),
+            localState,
+            config.catchUpTimeout(),
+            gcState.joinWatermark() > 0,
+            persistedMembers);
     syncClient =
         new SyncClient(config.sync(), self, localState, lag, stability, catchUp, clock, random);
     syncServer =
@@ -345,7 +349,7 @@ public final class NodeStateMachine {
   private void runBootstrap(Moment now, Consumer<? super Effect> out) {
     boolean isolated = swim.peerCount() == 0;
     reachability.checkIsolation(isolated, now, out);
-    bootstrap.resolve(isolated, out);
+    bootstrap.resolve(isolated || !catchUp.isCaughtUp(), out);
   }
 
   private void onApplied(

@@ -5,7 +5,9 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides when a node that has just started is *caught up*. Not thread-safe.
 ///
-/// A node's *contacts* are the members at its bootstrap addresses. It *covers* a peer once it has
+/// A node's *contacts* are the members that are at its bootstrap addresses, or were there when it
+/// last ran. It *covers* a peer once it has
 /// applied every version that the peer had when the two met. It is caught up once it covers every
 /// live peer that it has met, and one of these holds:
 ///
@@ -33,9 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// 2. It covers all its contacts, their contacts and so on, and none of these nodes is still
 ///    looking for one. This ends the wait of nodes that start together, and of a node that has no
 ///    contacts.
-/// 3. The timeout has elapsed, it covers a peer, and no contact is merely too busy to sync.
+/// 3. The timeout has elapsed, it covers a peer, and no contact is merely too busy to sync. If this
+///    node started without data, that peer must be caught up: the missing contacts may have the
+///    cluster's only copies.
 ///
-/// If the timeout elapses without a peer to sync from, the node reports that and keeps trying. A
+/// If the timeout elapses without such a peer, the node reports that and keeps trying. A
 /// node that is caught up stays so; [LagTracker] measures later lag. See ADR 67.
 public final class CatchUpTracker {
   /// How many contacts must be covered in addition to a caught-up peer's claim, which may be wrong.
@@ -44,6 +49,8 @@ public final class CatchUpTracker {
   private final ActorId self;
   private final CachedSyncState localState;
   private final boolean isRejoining;
+  private final boolean startedWithData;
+  private final List<PersistedMember> formerMembers;
 
   /// The live peers that have responded to a sync. Cleared once this node is caught up.
   private final TreeMap<ActorId, PeerProgress> met = new TreeMap<>();
@@ -95,12 +102,19 @@ public final class CatchUpTracker {
 
   /// @param isRejoining whether this node has replaced a stale database, and so knows that it has
   ///     peers even if it has no contacts
+  /// @param formerMembers the members as they were when this node last ran
   public CatchUpTracker(
-      ActorId self, CachedSyncState localState, Duration timeout, boolean isRejoining) {
+      ActorId self,
+      CachedSyncState localState,
+      Duration timeout,
+      boolean isRejoining,
+      List<PersistedMember> formerMembers) {
     this.self = self;
     this.localState = localState;
     this.timeout = timeout;
     this.isRejoining = isRejoining;
+    this.startedWithData = !localState.state().actors().isEmpty();
+    this.formerMembers = List.copyOf(formerMembers);
   }
 
   public void start(Moment now) {
@@ -117,9 +131,11 @@ public final class CatchUpTracker {
   }
 
   /// Returns whether the decision is waiting for peers' states rather than for their data, which
-  /// sync fetches at its own pace.
+  /// sync fetches at its own pace. After the timeout, the wait may be long and is no longer urgent.
   boolean isWaitingForStates() {
-    return !awaited.isEmpty() && met.values().stream().allMatch(peer -> peer.missing.isEmpty());
+    return !hasTimedOut
+        && !awaited.isEmpty()
+        && met.values().stream().allMatch(peer -> peer.missing.isEmpty());
   }
 
   /// Returns whether this node has been given peers to look for.
@@ -271,7 +287,7 @@ public final class CatchUpTracker {
     if (isBehind) {
       return;
     }
-    if (isConfirmed || givesUp && met.values().stream().anyMatch(PeerProgress::isCovered)) {
+    if (isConfirmed || givesUp && met.values().stream().anyMatch(this::sufficesAfterTimeout)) {
       isCaughtUp = true;
       out.accept(
           new Effect.EmitEvent(
@@ -285,12 +301,22 @@ public final class CatchUpTracker {
     }
   }
 
+  private boolean sufficesAfterTimeout(PeerProgress peer) {
+    return peer.isCovered() && (startedWithData || peer.catchingUp == null);
+  }
+
   private void updateMembers(List<Peer> peers, Moment now) {
     var live = new TreeSet<ActorId>();
     var actorsByAddress = new TreeMap<NodeAddress, ActorId>();
     for (Peer peer : peers) {
       live.add(peer.actor());
       actorsByAddress.put(peer.address(), peer.actor());
+    }
+    for (PersistedMember former : formerMembers) {
+      Identity member = former.update().member();
+      if (live.contains(member.actor())) { // it may have restarted on another address
+        actorsByAddress.putIfAbsent(member.address(), member.actor());
+      }
     }
     for (Map.Entry<ActorId, PeerProgress> entry : met.entrySet()) {
       // The peer had data that this node needs, so it gets a full timeout to return.

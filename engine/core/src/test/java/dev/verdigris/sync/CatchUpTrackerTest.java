@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncMessage.CatchingUp;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
@@ -33,8 +39,9 @@ class CatchUpTrackerTest {
   private CatchUpTracker tracker = tracker(false);
   private Moment now = Moment.START;
 
-  private CatchUpTracker tracker(boolean isRejoining) {
-    return new CatchUpTracker(new ActorId(0, 0), new CachedSyncState(view), TIMEOUT, isRejoining);
+  private CatchUpTracker tracker(boolean isRejoining, PersistedMember... former) {
+    return new CatchUpTracker(
+        new ActorId(0, 0), new CachedSyncState(view), TIMEOUT, isRejoining, List.of(former));
   }
 
   private static Peer peer(int number) {
@@ -124,6 +131,42 @@ class CatchUpTrackerTest {
     assertThat(isCaughtUpAmong(A)).isFalse();
     now = now.plus(TIMEOUT);
     assertThat(isCaughtUpAmong(A)).isTrue();
+  }
+
+  @Test
+  void emptyNodesDoNotConfirmEachOtherAfterTheTimeoutEvenIfTheyWriteMeanwhile() {
+    contacts(A, B);
+    tracker.onState(A.actor(), state(1), new CatchingUp(List.of(), false));
+    apply(1);
+    now = now.plus(TIMEOUT);
+    assertThat(isCaughtUpAmong(A)).isFalse();
+    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.CatchUpTimedOut(TIMEOUT)));
+
+    tracker.onState(A.actor(), state(1), new CatchingUp(List.of(B.actor()), true));
+    tracker.onState(B.actor(), EMPTY, new CatchingUp(List.of(A.actor()), true));
+    assertThat(isCaughtUpAmong(A, B)).as("the last node of a new cluster has started").isTrue();
+  }
+
+  @Test
+  void nodeThatStartedWithDataStopsWaitingForAContactAtTheTimeout() {
+    apply(5);
+    tracker = tracker(false);
+    contacts(A, B);
+    tracker.onState(A.actor(), EMPTY, new CatchingUp(List.of(), false));
+    assertThat(isCaughtUpAmong(A)).isFalse();
+    now = now.plus(TIMEOUT);
+    assertThat(isCaughtUpAmong(A)).isTrue();
+  }
+
+  @Test
+  void contactIsRecognizedOnANewAddress() {
+    var former = new Identity(A.actor(), A.address(), Timestamp.ZERO, ClusterId.DEFAULT);
+    tracker =
+        tracker(false, new PersistedMember(new MemberUpdate(former, 0, Liveness.ALIVE), null));
+    contacts(A);
+    var moved = new Peer(A.actor(), peer(7).address(), null, null);
+    tracker.onState(A.actor(), EMPTY, new CatchingUp(List.of(), true));
+    assertThat(isCaughtUpAmong(moved)).isTrue();
   }
 
   @Test

@@ -60,7 +60,8 @@ class SyncClientTest {
           new CachedSyncState(view),
           lag,
           new Stability(StabilityConfig.DEFAULT, IDENTITY, TombstoneGcState.NEW, clock),
-          new CatchUpTracker(IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, false),
+          new CatchUpTracker(
+              IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, false, List.of()),
           clock,
           new SplittableRandom(1));
   private final List<Effect> effects = new ArrayList<>();

@@ -156,7 +156,9 @@ final class HealthMonitor implements AutoCloseable {
               ProblemCode.NOT_CAUGHT_UP,
               started,
               catchUp.isReady()
-                  ? "the node has found no peer to catch up with, and acts on its local data"
+                  ? "the node has found no peer to catch up with, and acts on its local data; in a"
+                        + " new cluster, start all nodes in gossip.bootstrap or remove the missing"
+                        + " ones"
                   : "the node has not caught up with its peers since it started"));
     }
     return current;

@@ -60,7 +60,7 @@ public final class Bootstrap {
                   + Addresses.of(self));
         }
         sameFamily.stream()
-            .filter(address -> !address.equals(self))
+            .filter(address -> !isSelf(address))
             .forEach(address -> found.add(Addresses.of(address)));
       } catch (UnknownHostException unknown) {
         unresolved.put(peer, "does not resolve (" + unknown.getMessage() + ")");
@@ -105,6 +105,13 @@ public final class Bootstrap {
             ? List.of(InetAddress.getAllByName(host))
             : DnsQuery.addresses(host, resolver, self.getAddress());
     return ips.stream().map(ip -> new InetSocketAddress(ip, port)).toList();
+  }
+
+  /// Debian resolves a host's own name to 127.0.1.1, where a new cluster would wait for a peer.
+  private boolean isSelf(InetSocketAddress address) {
+    return address.equals(self)
+        || (address.equals(new InetSocketAddress("127.0.1.1", self.getPort()))
+            && !self.getAddress().isLoopbackAddress());
   }
 
   private boolean isSameFamily(InetAddress ip) {

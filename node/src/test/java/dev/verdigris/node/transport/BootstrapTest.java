@@ -36,6 +36,7 @@ class BootstrapTest {
   void excludesOwnAddressAndOtherIpFamily() {
     assertThat(resolve("127.0.0.1", 5, "127.0.0.1:5", "[::1]:6", "127.0.0.1:6"))
         .containsExactly("127.0.0.1:6");
+    assertThat(resolve("10.0.0.1", 5, "127.0.1.1:5", "127.0.1.1:6")).containsExactly("127.0.1.1:6");
   }
 
   @Test

@@ -46,6 +46,7 @@ final class ComponentSet implements ComponentContext {
   private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
   private volatile Supplier<Config> latestConfig;
   private volatile @Nullable ClientObserver clientObserver;
+  private volatile boolean isStarted;
 
   private ComponentSet(NodeContext node, Config latest) {
     this.node = node;
@@ -86,6 +87,8 @@ final class ComponentSet implements ComponentContext {
       component.start();
       resources.add(name(component), component::stop);
     }
+    isStarted = true;
+    resources.add("readiness", () -> isStarted = false);
   }
 
   /// Reloads each component whenever a key of its section changes.
@@ -182,6 +185,11 @@ final class ComponentSet implements ComponentContext {
             problem ->
                 new NodeProblem(ProblemCode.COMPONENT_FAILING, problem.since(), problem.reason()))
         .toList();
+  }
+
+  @Override
+  public boolean isReady() {
+    return isStarted && node.catchUp().isReady() && all().stream().allMatch(Component::isReady);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.health.ProblemCode;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -98,6 +99,23 @@ class ApiSecurityTest {
     assertThatThrownBy(() -> client.transact(SELECT, null))
         .isInstanceOf(ClientException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void probesNeedNoTokenAndThenRevealOnlyTheStatus() throws Exception {
+    try (var node = new AccessNode(directory, "api.authorization.bearer-token = 'secret'")) {
+      node.agent.node().catchUp().awaitReady();
+      node.agent.node().problems().raise(ProblemCode.DIVERGENCE, "rows differ");
+      assertThat(node.send("GET", "/v1/health/live", "", "").body()).hasContent("{\"live\":true}");
+      var anonymous = node.send("GET", "/v1/health/ready", "", "");
+      assertThat(anonymous.statusCode()).isEqualTo(503);
+      assertThat(anonymous.body()).hasContent("{\"ready\":false}");
+      assertThat(node.send("GET", "/v1/health/ready", "secret", "").body())
+          .asString(StandardCharsets.UTF_8)
+          .contains("rows differ");
+      assertThat(node.status("GET", "/v1/health/ready", "wrong", "")).isEqualTo(401);
+      assertThat(node.status("GET", "/v1/health", "", "")).isEqualTo(401);
+    }
   }
 
   @Test

@@ -62,6 +62,11 @@ class HealthProblemsTest {
         PRIMARY KEY (node, id));
       """;
   private static final String METRICS = "telemetry.prometheus.bind_addr = '127.0.0.1:0'";
+  private static final String DISCOVERY =
+      """
+      gossip.catch_up_timeout_secs = 1
+      discovery = { node_name = '%s', dns_addr = '127.0.0.1:0', consul_api_addr = '127.0.0.1:0' }
+      """;
   private static final int PAGE_BYTES = 4_096;
 
   private final HttpClient http =
@@ -311,6 +316,25 @@ class HealthProblemsTest {
       assertThat(directory.resolve(".agent.txt.previous")).hasContent("good");
       assertThat(health(empty, "?members=1").body()).doesNotContain("not_caught_up", "isolated");
       assertThat(statuses(empty)).containsExactly(200, 200, 200);
+    }
+  }
+
+  @Test
+  void emptyNodesWithDiscoveryAreNotReadyUntilNoBootstrapPeerIsMissing() throws Exception {
+    try (var silentPeer = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        Agent first = start("a", bootstrap(silentPeer.getLocalPort()) + DISCOVERY.formatted("a"));
+        Agent second =
+            start("b", bootstrap(first.gossipAddress().getPort()) + DISCOVERY.formatted("b"))) {
+      eventually().until(() -> first.node().protocolStats().sync().served() >= 3);
+      for (Agent agent : List.of(first, second)) {
+        agent.node().catchUp().awaitReady();
+        assertThat(agent.node().catchUp().isCaughtUp()).isFalse();
+        assertThat(statuses(agent)).containsExactly(200, 200, 503);
+      }
+      configure("a", DISCOVERY.formatted("a"));
+      first.reload();
+      first.node().moveToCluster(0); // resolves the bootstrap peers without the usual pause
+      eventually().until(() -> health(second, "/ready").statusCode() == 200);
     }
   }
 

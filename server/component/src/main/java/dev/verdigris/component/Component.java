@@ -56,6 +56,12 @@ public interface Component<C> extends AutoCloseable {
     return List.of();
   }
 
+  /// Returns whether the started component can serve its clients. While it cannot, the node's
+  /// readiness probe fails. Must not block.
+  default boolean isReady() {
+    return true;
+  }
+
   /// Returns the admin commands of this component.
   default List<AdminRoute<?>> adminRoutes() {
     return List.of();

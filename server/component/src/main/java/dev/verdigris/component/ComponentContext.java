@@ -38,6 +38,9 @@ public interface ComponentContext {
   /// Returns the web routes of all components. Do not call this before [Component#start].
   List<WebRoute> webRoutes();
 
+  /// Returns whether the node is ready, and all components have started and are ready.
+  boolean isReady();
+
   /// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();
 }

@@ -256,6 +256,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   @Override
+  public boolean isReady() {
+    return catalog.isReady();
+  }
+
+  @Override
   public List<HealthProblem> healthProblems() {
     return withFrontEnds(registry.problems(), Component::healthProblems);
   }

@@ -48,6 +48,11 @@ public record HealthStatus(
       return true;
     }
 
+    /// Returns whether the node is ready and its components can serve clients. Must not block.
+    default boolean isServing() {
+      return isReady();
+    }
+
     /// Returns the current status, or null if the node is stopping. May block.
     @Nullable HealthStatus current() throws InterruptedException;
   }

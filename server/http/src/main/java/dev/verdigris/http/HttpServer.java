@@ -175,8 +175,8 @@ public final class HttpServer implements AutoCloseable {
         readRoute("POST", SubscriptionHandler.UPDATES_PATH, permits, subscriptions::updates),
         readRoute("POST", TableStatsHandler.PATH, RARE_ROUTE_PERMITS, new TableStatsHandler(store)),
         readRoute("GET", OpenApiHandler.PATH, permits, new OpenApiHandler()),
-        readRoute("GET", ProbeHandlers.LIVE_PATH, permits, probes::live),
-        readRoute("GET", ProbeHandlers.READY_PATH, permits, probes::ready),
+        readRoute("GET", ProbeHandlers.LIVE_PATH, permits, (Route.AnonymousHandler) probes::live),
+        readRoute("GET", ProbeHandlers.READY_PATH, permits, (Route.AnonymousHandler) probes::ready),
         readRoute("GET", HealthCheck.PATH, RARE_ROUTE_PERMITS, new HealthCheck(healthSource)));
   }
 

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 
 /// Handles the liveness and readiness probes of orchestrators. Neither waits for the event loop or
-/// the database.
+/// the database. A client without a token receives only the status.
 record ProbeHandlers(HealthStatus.Source source) {
   static final String LIVE_PATH = HealthCheck.PATH + "/live";
   static final String READY_PATH = HealthCheck.PATH + "/ready";
@@ -28,7 +28,7 @@ record ProbeHandlers(HealthStatus.Source source) {
 
   /// Fails while clients should use another node.
   void ready(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
-    boolean isReady = source.isReady();
+    boolean isReady = source.isServing();
     List<NodeProblem> problems = source.problems();
     respond(
         exchange,
@@ -45,9 +45,10 @@ record ProbeHandlers(HealthStatus.Source source) {
 
   private static void respond(
       Exchange exchange, String field, boolean passes, List<NodeProblem> problems) {
-    JsonBytes json = new JsonBytes().raw("{\"" + field + "\":" + passes + ",");
-    exchange.send(
-        Response.json(
-            passes ? 200 : 503, HealthCheck.problems(json, problems).raw("}\n").toByteArray()));
+    JsonBytes json = new JsonBytes().raw("{\"" + field + "\":" + passes);
+    if (exchange.isAuthenticated()) {
+      HealthCheck.problems(json.raw(","), problems);
+    }
+    exchange.send(Response.json(passes ? 200 : 503, json.raw("}\n").toByteArray()));
   }
 }

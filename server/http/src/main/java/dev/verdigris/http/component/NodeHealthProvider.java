@@ -41,6 +41,11 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
     return context.node().catchUp().isReady();
   }
 
+  @Override
+  public boolean isServing() {
+    return context.isReady();
+  }
+
   private static List<HealthStatus.Peer> mostBehind(List<PeerBehind> peers) {
     return peers.stream()
         .flatMap(NodeHealthProvider::toPeerIfBehind)

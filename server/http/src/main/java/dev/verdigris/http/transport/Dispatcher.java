@@ -133,7 +133,7 @@ public final class Dispatcher {
   private void handle(Exchange exchange) {
     RequestHead head = exchange.head();
     String path = PathParameter.path(head.uri());
-    boolean isPublic = isPublic(path);
+    boolean isPublic = isPublic(path, exchange);
     if (!isPublic) {
       exchange.setPrincipal(authenticator.authenticate(exchange));
     }
@@ -147,10 +147,13 @@ public final class Dispatcher {
     }
   }
 
-  private boolean isPublic(String path) {
+  private boolean isPublic(String path, Exchange exchange) {
     for (Route route : routes) {
       if (PathParameter.matches(route.path(), path)) {
-        return route.requiredRole() == null;
+        return route.requiredRole() == null
+            || (route.handler() instanceof Route.AnonymousHandler
+                && exchange.head().token().isEmpty()
+                && authenticator.tryAuthenticate(exchange) == null);
       }
     }
     return false;

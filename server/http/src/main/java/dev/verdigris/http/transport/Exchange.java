@@ -88,6 +88,11 @@ public final class Exchange implements ActiveExchange {
     principal = authenticated;
   }
 
+  /// Returns whether the client has a valid token, or the API requires none.
+  public boolean isAuthenticated() {
+    return principal != null;
+  }
+
   public RequestPrincipal principal() {
     return Objects.requireNonNull(principal);
   }

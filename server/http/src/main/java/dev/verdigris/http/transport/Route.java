@@ -30,6 +30,10 @@ public record Route(
     void handle(Exchange exchange, RequestMemory.Reservation memory, Permit permit);
   }
 
+  /// A handler that also serves clients that send no token. It must check
+  /// [Exchange#isAuthenticated]. An invalid token is rejected as on any other route.
+  public interface AnonymousHandler extends Handler {}
+
   /// A handler that can also handle a small request on the event loop, if the body arrived together
   /// with the head.
   public interface InlineHandler extends Handler {
