@@ -18,7 +18,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} members of the cluster are down"
-          description: "`verdigris cluster membership-states` lists them. Start them, or run `verdigris cluster remove` for those that are gone for good."
+          description: "`verdigris cluster membership-states` lists them. Start them, or run `verdigris node remove` for those that are gone for good."
 
       - alert: VerdigrisCorruptDatabase
         expr: verdigris_problem{code="corrupt_database"} == 1

@@ -1,7 +1,6 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.cli.support.ApiAddress;
-import dev.verdigris.model.ActorId;
 import java.util.UUID;
 import java.util.function.Function;
 import picocli.CommandLine;
@@ -22,7 +21,6 @@ final class OptionConverters {
         .registerConverter(Integer.class, converter(Integer::valueOf, EXPECTED_INTEGER))
         .registerConverter(Double.class, converter(Double::valueOf, "a number"))
         .registerConverter(UUID.class, converter(UUID::fromString, "a UUID"))
-        .registerConverter(ActorId.class, converter(ActorId::parse, "an actor ID"))
         .registerConverter(ApiAddress.class, OptionConverters::address);
   }
 

@@ -19,11 +19,13 @@ public final class ActorCommand extends CommandGroup {
       name = "version",
       description = {"Show whether a version is complete, partial or missing on this node."})
   void version(
-      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.")
-          ActorId actor,
+      @Parameters(
+              paramLabel = "ACTOR",
+              description = "Actor ID or name of the node that wrote the version.")
+          String actor,
       @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.")
           long version) {
-    send(new AdminCommand.DescribeVersion(versionId(actor, version)));
+    send(new AdminCommand.DescribeVersion(versionId(Actors.resolve(actor, target()), version)));
   }
 
   static AdminCommand.VersionId versionId(ActorId actor, long version) {

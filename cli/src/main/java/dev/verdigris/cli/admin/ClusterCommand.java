@@ -4,7 +4,6 @@ import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
-import dev.verdigris.model.ActorId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -51,11 +50,11 @@ public final class ClusterCommand extends CommandGroup {
       name = "remove",
       description =
           "Declare that a node is permanently gone, so that tombstone collection on all nodes stops"
-              + " waiting for it.")
+              + " waiting for it. `node remove` also removes its certificate and its services.")
   void remove(
-      @Parameters(paramLabel = "ACTOR", description = "Actor ID of a member that is down.")
-          ActorId actor) {
-    send(new AdminCommand.RemoveMember(actor));
+      @Parameters(paramLabel = "ACTOR", description = "Actor ID or name of a member that is down.")
+          String actor) {
+    send(new AdminCommand.RemoveMember(Actors.resolve(actor, target())));
   }
 
   @Command(

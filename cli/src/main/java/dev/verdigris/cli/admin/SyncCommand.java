@@ -3,7 +3,6 @@ package dev.verdigris.cli.admin;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.support.CommandGroup;
-import dev.verdigris.model.ActorId;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,8 +52,10 @@ public final class SyncCommand extends CommandGroup {
         "Apply a fully received version that is still buffered, or report why it cannot be applied."
       })
   void processBuffered(
-      @Parameters(paramLabel = "ACTOR", description = "ID of the actor that wrote the version.")
-          ActorId actor,
+      @Parameters(
+              paramLabel = "ACTOR",
+              description = "Actor ID or name of the node that wrote the version.")
+          String actor,
       @Parameters(paramLabel = "VERSION", description = "Version number, starting at 1.")
           long version,
       @Option(
@@ -64,6 +65,8 @@ public final class SyncCommand extends CommandGroup {
                   "Ignored (accepted for Corrosion compatibility). A version is applied in one"
                       + " step.")
           int size) {
-    send(new AdminCommand.MergeParkedVersion(ActorCommand.versionId(actor, version)));
+    send(
+        new AdminCommand.MergeParkedVersion(
+            ActorCommand.versionId(Actors.resolve(actor, target()), version)));
   }
 }

@@ -56,7 +56,7 @@ final class VerifyText {
   private static String peer(Map<?, ?> peer) {
     return "peer %s (%s): %s"
         .formatted(
-            peer.get("address"),
+            label(peer),
             peer.get("actor_id"),
             switch (String.valueOf(peer.get("status"))) {
               case "compared" -> "compared, " + count(number(peer, "bytes"), "byte") + " exchanged";
@@ -65,12 +65,16 @@ final class VerifyText {
             });
   }
 
+  private static String label(Map<?, ?> peer) {
+    return (peer.get("name") instanceof String name ? name + " at " : "") + peer.get("address");
+  }
+
   private static String difference(Map<?, ?> difference, Map<?, ?> report) {
     Object node = difference.get("node");
     String where =
         objects(report, "peers").stream()
             .filter(peer -> Objects.equals(peer.get("actor_id"), node))
-            .map(peer -> "peer " + peer.get("address"))
+            .map(peer -> "peer " + label(peer))
             .findFirst()
             .orElse("this node");
     String columns =

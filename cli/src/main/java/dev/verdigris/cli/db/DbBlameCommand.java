@@ -91,9 +91,13 @@ final class DbBlameCommand implements Callable<Integer> {
             Objects.requireNonNullElse(write.time(), "unknown"),
             Long.toString(write.version()),
             write.actor(),
-            write.isLocal()
-                ? "this node"
-                : Objects.requireNonNullElse(write.address(), "not a member"));
+            node(write));
+  }
+
+  private static String node(BlameReply.Write write) {
+    String place =
+        write.isLocal() ? "this node" : Objects.requireNonNullElse(write.address(), "not a member");
+    return write.name() == null ? place : write.name() + " (" + place + ")";
   }
 
   private static String text(@Nullable Object value) {

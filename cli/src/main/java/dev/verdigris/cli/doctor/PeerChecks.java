@@ -48,7 +48,8 @@ public final class PeerChecks {
                     + peer.text("why"),
                 "check that the peer is running, that UDP is allowed in both directions, and that"
                     + " both nodes have certificates from the same CA; if the peer is gone for"
-                    + " good, remove it from gossip.bootstrap"));
+                    + " good, retire it with `verdigris node remove NAME` or remove it from"
+                    + " gossip.bootstrap"));
       }
     }
     if (stats.number("peers") == 0
@@ -83,8 +84,8 @@ public final class PeerChecks {
       findings.add(
           Finding.notice(
               Finding.count(down, "member is down", "members are down"),
-              "list them with `verdigris cluster membership-states`; members that stay down are"
-                  + " eventually removed"));
+              "list them with `verdigris cluster membership-states`, and retire those that are gone"
+                  + " for good with `verdigris node remove NAME`"));
     }
     if (members.number("news_held_back") > 0) {
       findings.add(
@@ -160,7 +161,7 @@ public final class PeerChecks {
   private void reportPeerLag(AdminResponse peer) {
     findings.add(
         Finding.notice(
-            peer.text("addr")
+            peer.text(peer.has("name") ? "name" : "addr")
                 + " is "
                 + peer.number("versions")
                 + " versions behind this node and has been lagging for "

@@ -1,12 +1,15 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.pki.PkiRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// The `node` command, which manages the certificates that `init` and `join` have issued.
-@Command(name = "node", description = "List, revoke or renew the certificates of nodes.")
+/// The `node` command, which retires hosts, and manages the certificates that `init` and `join` have issued.
+@Command(
+    name = "node",
+    description = "Remove a node, or list, revoke or renew the certificates of nodes.")
 public final class NodeCommand extends CommandGroup {
   NodeCommand() {}
 
@@ -24,6 +27,16 @@ public final class NodeCommand extends CommandGroup {
   void revoke(
       @Parameters(paramLabel = "NODE", description = "The node's name or ID.") String node) {
     send(new PkiRequest.RevokeNode(node));
+  }
+
+  @Command(
+      name = "remove",
+      description =
+          "Retire a host that is down: remove it from the membership and the catalog, and revoke"
+              + " its certificate. Run it on any other node.")
+  void remove(
+      @Parameters(paramLabel = "NODE", description = "The node's name or actor ID.") String node) {
+    send(new AdminCommand.RemoveNode(node));
   }
 
   @Command(name = "renew", description = "Replace this node's key and certificate now.")

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks causal stability: the time before which every node that could undo a deletion knows about
@@ -345,9 +346,14 @@ public final class Stability {
                         || majorityActive && absence.duration().compareTo(config.maxAbsence()) >= 0)
                 ? new Absence(absence.address(), Absence.EXPIRED)
                 : absence);
+    // A removed member's address is kept, because it may still be configured as a bootstrap peer.
     members
         .entrySet()
-        .removeIf(entry -> entry.getValue().isExpired() && !knownActors.contains(entry.getKey()));
+        .removeIf(
+            entry ->
+                entry.getValue().isExpired()
+                    && !knownActors.contains(entry.getKey())
+                    && !isRemoved(entry.getKey()));
   }
 
   /// Returns the members that may still have deleted rows.
@@ -393,6 +399,31 @@ public final class Stability {
   /// Returns whether an operator has removed the member and it has not returned since.
   public boolean isRemoved(ActorId member) {
     return removals.removals().isRemoved(member);
+  }
+
+  /// Returns the members that an operator has removed and that have not returned since.
+  public List<ActorId> removedMembers() {
+    return removals.removals().entries().keySet().stream().filter(this::isRemoved).toList();
+  }
+
+  /// Returns the addresses at which this node knows only removed members.
+  ///
+  /// @param known all known members except this node; evaluated only if a member was removed
+  public Set<NodeAddress> retiredAddresses(Supplier<List<PersistedMember>> known) {
+    var retired = new TreeSet<NodeAddress>();
+    if (removals.removals().entries().isEmpty()) {
+      return retired;
+    }
+    var inUse = new TreeSet<NodeAddress>();
+    members.forEach(
+        (actor, absence) -> (isRemoved(actor) ? retired : inUse).add(absence.address()));
+    for (PersistedMember each : known.get()) {
+      Identity member = each.update().member();
+      boolean isGone = isRemoved(member.actor()) && !each.update().liveness().isActive();
+      (isGone ? retired : inUse).add(member.address());
+    }
+    retired.removeAll(inUse);
+    return retired;
   }
 
   /// Adds the removals that a peer has sent.

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -80,7 +81,10 @@ final class Bootstrap {
 
   /// Returns the addresses at which this node expects running peers: the configured ones, or else
   /// those of some members that were active when it last ran.
-  List<NodeAddress> expected(List<NodeAddress> configured) {
-    return configured.isEmpty() ? lastActiveMembers : configured;
+  ///
+  /// @param retired the addresses of removed members, which are skipped
+  List<NodeAddress> expected(List<NodeAddress> configured, Set<NodeAddress> retired) {
+    return (retired.containsAll(configured) ? lastActiveMembers : configured)
+        .stream().filter(address -> !retired.contains(address)).toList();
   }
 }

@@ -45,6 +45,7 @@ import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -213,19 +214,17 @@ public final class NodeStateMachine {
       case Input.SyncReceived(var id, var message) -> onSyncMessage(id, message, now, out);
       case Input.SyncServed(var id) -> syncServer.onServed(id, now, out);
       case Input.SyncClosed(var id, var end) -> onSyncClosed(id, end, out);
-      case Input.BootstrapResolved(var addresses, var unresolved) -> {
-        List<NodeAddress> targets = bootstrap.choose(addresses);
-        reachability.onBootstrapResolved(targets, unresolved, now, out);
-        catchUp.onContactsResolved(bootstrap.expected(addresses), !unresolved.isEmpty());
-        swim.announceTo(targets, now, out);
-      }
+      case Input.BootstrapResolved(var addresses, var unresolved) ->
+          onBootstrapResolved(addresses, unresolved, now, out);
       case Input.Connected(var address) -> reachability.onConnected(address, now, out);
       case Input.ConnectionFailed(var address, var reason) ->
-          reachability.onConnectionFailed(address, reason, swim::isExpectedAt, now, out);
+          reachability.onConnectionFailed(address, reason, this::isExpectedAt, now, out);
       case Input.Rejoin _ -> swim.rejoin(now, out);
       case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);
-      case Input.RemoveMember(var member) ->
-          stability.removeMember(member, swim.membersToPersist(), now, out);
+      case Input.RemoveMember(var member) -> {
+        stability.removeMember(member, swim.membersToPersist(), now, out);
+        runBootstrap(now, out);
+      }
       case Input.Leave _ -> leave(now, out);
     }
     // Each protocol ends the step by flushing its accumulated output as a batch.
@@ -350,6 +349,28 @@ public final class NodeStateMachine {
     boolean isolated = swim.peerCount() == 0;
     reachability.checkIsolation(isolated, now, out);
     bootstrap.resolve(isolated || !catchUp.isCaughtUp(), out);
+  }
+
+  /// This node still announces itself to a removed member's address, because another node may get
+  /// that address, but it does not wait for one there.
+  private void onBootstrapResolved(
+      List<NodeAddress> addresses,
+      SortedMap<String, String> unresolved,
+      Moment now,
+      Consumer<? super Effect> out) {
+    List<NodeAddress> targets = bootstrap.choose(addresses);
+    reachability.onBootstrapResolved(targets, unresolved, now, out);
+    catchUp.onContactsResolved(
+        bootstrap.expected(addresses, retiredAddresses()), !unresolved.isEmpty());
+    swim.announceTo(targets, now, out);
+  }
+
+  private Set<NodeAddress> retiredAddresses() {
+    return stability.retiredAddresses(swim::membersToPersist);
+  }
+
+  private boolean isExpectedAt(NodeAddress address) {
+    return swim.isExpectedAt(address) && !retiredAddresses().contains(address);
   }
 
   private void onApplied(
@@ -518,6 +539,13 @@ public final class NodeStateMachine {
     return swim.members();
   }
 
+  /// Returns the [#members] without those that an operator has removed, unless they have returned.
+  public List<MemberView> membersExceptRemoved() {
+    return swim.members().stream()
+        .filter(each -> each.liveness().isActive() || !stability.isRemoved(each.identity().actor()))
+        .toList();
+  }
+
   /// Returns an actor's stored versions, as last published.
   public ActorVersions versionsOf(ActorId actor) {
     return versionVector.get(actor);
@@ -541,7 +569,7 @@ public final class NodeStateMachine {
 
   /// Returns the nodes that this node tries to reach but cannot.
   public List<UnreachableTarget> unreachableTargets(Moment now) {
-    return reachability.unreachableTargets(swim::isExpectedAt, now);
+    return reachability.unreachableTargets(swim::isExpectedAt, retiredAddresses(), now);
   }
 
   /// Returns the clock skew between this node and its peers.
@@ -618,7 +646,7 @@ public final class NodeStateMachine {
         syncServer.addTo(syncClient.stats()),
         otherClusterPushes,
         stalePushes,
-        swim.stats(),
+        swim.stats(stability.removedMembers()),
         forks.stats());
   }
 }

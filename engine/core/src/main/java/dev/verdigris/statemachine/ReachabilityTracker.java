@@ -156,13 +156,15 @@ final class ReachabilityTracker {
   /// Returns the expected targets that are currently unreachable, longest outage first.
   ///
   /// @param isExpected see [#onConnectionFailed]
-  List<UnreachableTarget> unreachableTargets(Predicate<NodeAddress> isExpected, Moment now) {
+  /// @param retired the addresses of removed members, which are omitted even if they are bootstrap peers
+  List<UnreachableTarget> unreachableTargets(
+      Predicate<NodeAddress> isExpected, Set<NodeAddress> retired, Moment now) {
     var view = new ArrayList<UnreachableTarget>();
     failures.forEach(
         (target, failure) -> {
           if (failure.address == null
-              || bootstrapTargets.contains(target)
-              || isExpected.test(failure.address)) {
+              || (!retired.contains(failure.address)
+                  && (bootstrapTargets.contains(target) || isExpected.test(failure.address)))) {
             view.add(new UnreachableTarget(target, failure.reason, now.since(failure.since)));
           }
         });

@@ -290,6 +290,11 @@ public final class Swim {
   }
 
   public SwimStats stats() {
-    return counters.stats(members, health, dissemination, damping);
+    return stats(List.of());
+  }
+
+  /// Returns the statistics without counting the `removed` members as down.
+  public SwimStats stats(List<ActorId> removed) {
+    return counters.stats(members, removed, health, dissemination, damping);
   }
 }

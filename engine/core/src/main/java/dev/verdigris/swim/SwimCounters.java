@@ -1,5 +1,8 @@
 package dev.verdigris.swim;
 
+import dev.verdigris.model.ActorId;
+import java.util.List;
+
 /// The mutable counters behind [SwimStats].
 final class SwimCounters {
   long ups;
@@ -15,15 +18,25 @@ final class SwimCounters {
 
   SwimStats stats(
       Members members,
+      List<ActorId> removed,
       LocalHealthMultiplier health,
       Dissemination dissemination,
       FlapDamping damping) {
     int suspected = members.suspectedCount();
+    int down = members.downCount();
+    int failed = members.failedCount();
+    for (ActorId actor : removed) {
+      Member member = members.find(actor);
+      if (member != null && !member.isActive()) {
+        down--;
+        failed -= member.isExpected() ? 1 : 0;
+      }
+    }
     return new SwimStats(
         members.activeCount() - suspected,
         suspected,
-        members.downCount(),
-        members.failedCount(),
+        down,
+        failed,
         ups,
         suspicions,
         accusations,

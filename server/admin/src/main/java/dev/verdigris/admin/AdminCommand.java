@@ -20,6 +20,7 @@ public sealed interface AdminCommand extends AdminRequest
         AdminCommand.Vacuum,
         AdminCommand.SetClusterId,
         AdminCommand.RemoveMember,
+        AdminCommand.RemoveNode,
         AdminCommand.SetLogFilter,
         AdminCommand.DescribeLiveQuery,
         AdminCommand.DescribeVersion,
@@ -35,6 +36,7 @@ public sealed interface AdminCommand extends AdminRequest
             Vacuum.parse(json),
             SetClusterId.parse(json),
             RemoveMember.parse(json),
+            RemoveNode.parse(json),
             SetLogFilter.parse(json),
             DescribeLiveQuery.parse(json),
             DescribeVersion.parse(json),
@@ -127,6 +129,23 @@ public sealed interface AdminCommand extends AdminRequest
       } catch (IllegalArgumentException _) {
         return null;
       }
+    }
+  }
+
+  /// Retires a host: its membership, its certificate and its rows in the catalog.
+  ///
+  /// @param node a node name or an actor ID
+  record RemoveNode(String node) implements AdminCommand {
+    private static final String GROUP = "Cluster";
+    private static final String NAME = "RemoveNode";
+
+    @Override
+    public Object toJson() {
+      return Map.of(GROUP, Map.of(NAME, node));
+    }
+
+    private static @Nullable RemoveNode parse(Object json) {
+      return JsonFields.at(json, GROUP, NAME) instanceof String node ? new RemoveNode(node) : null;
     }
   }
 

@@ -33,6 +33,8 @@ public enum BasicCommand implements AdminCommand {
   PLUMTREE_STATS("Plumtree", "Stats"),
   MEMBERS("Cluster", "Members"),
   MEMBERSHIP_STATES("Cluster", "MembershipStates"),
+  /// The actor ID and the name of each node that has a name.
+  NODE_NAMES("Cluster", "Names"),
   REJOIN("Cluster", "Rejoin"),
   /// How far this node and each member are behind.
   CLUSTER_LAG("Cluster", "Lag"),

@@ -26,11 +26,13 @@ public record BlameReply(
   /// One transaction.
   ///
   /// @param address null if the actor is not a known member
+  /// @param name the node's name; null if it is unknown
   /// @param time in RFC 3339 format, or null if it is no longer known
   public record Write(
       String actor,
       boolean isLocal,
       @Nullable String address,
+      @Nullable String name,
       long version,
       @Nullable String time) {}
 
@@ -62,6 +64,9 @@ public record BlameReply(
     json.put("actor_id", write.actor());
     json.put("local", write.isLocal());
     json.put("address", write.address());
+    if (write.name() != null) {
+      json.put("name", write.name());
+    }
     json.put("version", write.version());
     json.put("time", write.time());
     return json;
@@ -99,6 +104,7 @@ public record BlameReply(
             JsonFields.text(json, "actor_id"),
             JsonFields.at(json, "local") instanceof Boolean isLocal && isLocal,
             JsonFields.at(json, "address") instanceof String address ? address : null,
+            JsonFields.at(json, "name") instanceof String name ? name : null,
             JsonFields.number(json, "version"),
             JsonFields.at(json, "time") instanceof String time ? time : null);
   }

@@ -17,11 +17,13 @@ public record StatusReply(
     Map<String, @Nullable Object> health) {
   /// The identity and the addresses of the server.
   ///
+  /// @param name null if the node has none
   /// @param started when the current actor began to accept requests, in ISO 8601
   /// @param api the addresses of the HTTP API, each as `IP:PORT`
   public record Instance(
       String version,
       String actorId,
+      @Nullable String name,
       long pid,
       String started,
       long clusterId,
@@ -35,6 +37,9 @@ public record StatusReply(
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("version", instance.version());
     json.put("actor_id", instance.actorId());
+    if (instance.name() != null) {
+      json.put("name", instance.name());
+    }
     json.put("pid", instance.pid());
     json.put("started", instance.started());
     json.put("cluster_id", instance.clusterId());
@@ -57,6 +62,7 @@ public record StatusReply(
         new Instance(
             JsonFields.text(json, "version"),
             JsonFields.text(json, "actor_id"),
+            JsonFields.at(json, "name") instanceof String name ? name : null,
             JsonFields.number(json, "pid"),
             JsonFields.text(json, "started"),
             JsonFields.number(json, "cluster_id"),

@@ -96,6 +96,7 @@ class AdminProtocolTest {
             new StatusReply.Instance(
                 "1.0",
                 ACTOR,
+                "web-1",
                 42,
                 "2026-01-01T00:00:00Z",
                 7,

@@ -17,32 +17,53 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The admin commands for cluster membership: listing members, rejoining and changing the cluster
 /// ID.
-record ClusterOperations(NodeContext node) {
+record ClusterOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNames) {
   void listMembers(Replies replies) throws IOException, InterruptedException {
+    Map<ActorId, String> names = nodeNames.get();
     SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
     for (MemberView member : node.members()) {
       if (member.liveness().isActive()) {
-        replies.json(memberJson(member, syncs.get(member.identity().actor())));
+        ActorId actor = member.identity().actor();
+        replies.json(named(memberJson(member, syncs.get(actor)), names.get(actor)));
       }
     }
   }
 
   void listMembershipStates(Replies replies) throws IOException, InterruptedException {
     replies.log("gathering membership states");
-    for (MemberView member : node.members()) {
-      replies.json(membershipState(member));
+    Map<ActorId, String> names = nodeNames.get();
+    for (MemberView member : node.inspect(NodeStateMachine::membersExceptRemoved)) {
+      replies.json(named(membershipState(member), names.get(member.identity().actor())));
     }
+  }
+
+  void listNames(Replies replies) throws IOException {
+    for (Map.Entry<ActorId, String> each : nodeNames.get().entrySet()) {
+      replies.json(Map.of("id", each.getKey().toUuidString(), "name", each.getValue()));
+    }
+  }
+
+  /// Adds the field `name` if the node's name is known.
+  static Map<String, @Nullable Object> named(
+      Map<String, ? extends @Nullable Object> json, @Nullable String name) {
+    var result = new LinkedHashMap<String, @Nullable Object>(json);
+    if (name != null) {
+      result.put("name", name);
+    }
+    return result;
   }
 
   /// Replies with this node's own lag, followed by the lag of each active member.
   void reportLag(Replies replies) throws IOException, InterruptedException {
     replies.json(SyncOperations.lag(node.lag(), node.protocolStats().peers()));
+    Map<ActorId, String> names = nodeNames.get();
     for (PeerBehind peer : node.peersBehind()) {
-      replies.json(peerLagJson(peer));
+      replies.json(named(peerLagJson(peer), names.get(peer.actor())));
     }
   }
 

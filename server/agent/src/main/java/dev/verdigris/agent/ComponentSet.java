@@ -13,21 +13,24 @@ import dev.verdigris.component.config.Section;
 import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSchema;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Health;
+import dev.verdigris.store.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -81,9 +84,7 @@ final class ComponentSet implements ComponentContext {
   }
 
   void start(ShutdownStack resources) throws IOException, TlsException {
-    List<Component<?>> ordered = new ArrayList<>(all());
-    ordered.sort(Comparator.comparing(Component::startPhase));
-    for (Component<?> component : ordered) {
+    for (Component<?> component : inStartOrder()) {
       component.start();
       resources.add(name(component), component::stop);
     }
@@ -102,6 +103,10 @@ final class ComponentSet implements ComponentContext {
 
   List<Component<?>> all() {
     return entries.stream().<Component<?>>map(Entry::component).toList();
+  }
+
+  List<Component<?>> inStartOrder() {
+    return all().stream().sorted(Comparator.comparing(Component::startPhase)).toList();
   }
 
   /// Returns the addresses of the component whose configuration is a `section`.
@@ -190,6 +195,21 @@ final class ComponentSet implements ComponentContext {
   @Override
   public boolean isReady() {
     return isStarted && node.catchUp().isReady() && all().stream().allMatch(Component::isReady);
+  }
+
+  @Override
+  public Map<ActorId, String> nodeNames() {
+    try {
+      return readNodeNames();
+    } catch (StoreException | SqliteException _) {
+      return Map.of(); // the commands that diagnose a busy or damaged database must still work
+    }
+  }
+
+  Map<ActorId, String> readNodeNames() {
+    var names = new TreeMap<ActorId, String>();
+    all().forEach(component -> names.putAll(component.nodeNames()));
+    return names;
   }
 
   @Override

@@ -37,6 +37,7 @@ record LifecycleOperations(ComponentSet components, Instant started, StopRequest
         new StatusReply.Instance(
             components.version(),
             node.actor().toUuidString(),
+            components.nodeNames().get(node.actor()),
             ProcessHandle.current().pid(),
             started.toString(),
             store.clusterId(),

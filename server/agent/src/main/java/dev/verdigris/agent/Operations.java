@@ -19,6 +19,7 @@ final class Operations implements AdminHandler<AdminCommand> {
   private final Store store;
   private final ConfigReloader reloader;
   private final ClusterOperations cluster;
+  private final NodeRemoval removal;
   private final SyncOperations sync;
   private final SchemaOperations schema;
   private final LiveOperations live;
@@ -32,13 +33,14 @@ final class Operations implements AdminHandler<AdminCommand> {
     NodeContext node = components.node();
     this.store = node.store();
     this.reloader = reloader;
-    this.cluster = new ClusterOperations(node);
-    this.sync = new SyncOperations(node);
+    this.cluster = new ClusterOperations(node, components::nodeNames);
+    this.removal = new NodeRemoval(components);
+    this.sync = new SyncOperations(node, components::nodeNames);
     this.schema = new SchemaOperations(reloader, node.schema(), store);
     this.live = new LiveOperations(node.liveQueries());
-    this.stats = new StatsOperations(node, store, components.all());
+    this.stats = new StatsOperations(node, store, components);
     this.log = new LogOperations(() -> reloader.config().log().filter());
-    this.rows = new RowOperations(store, reloader.config().db().path());
+    this.rows = new RowOperations(store, reloader.config().db().path(), components::nodeNames);
     this.versions = new VersionOperations(node, store);
     this.lifecycle = new LifecycleOperations(components, Instant.now(), stopRequest);
   }
@@ -76,6 +78,8 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.UNREACHABLE_PEERS -> cluster.listUnreachablePeers(replies);
       case BasicCommand.REJOIN -> cluster.rejoin(replies);
       case AdminCommand.RemoveMember(var member) -> cluster.remove(member, replies);
+      case AdminCommand.RemoveNode(var node) -> removal.remove(node, replies);
+      case BasicCommand.NODE_NAMES -> cluster.listNames(replies);
       case AdminCommand.SetClusterId(var id) -> cluster.moveTo(id, replies);
       case BasicCommand.SYNC_STATE -> sync.reportState(replies);
       case BasicCommand.SYNC_LAG -> sync.reportLag(replies);

@@ -5,6 +5,7 @@ import dev.verdigris.admin.BlameReply;
 import dev.verdigris.admin.BlameRow;
 import dev.verdigris.admin.RecoverRows;
 import dev.verdigris.backup.Recover;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.node.storage.BackupProgress;
@@ -26,6 +27,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the admin commands that inspect or recover rows.
@@ -34,9 +36,11 @@ final class RowOperations {
 
   private final Store store;
   private final Path database;
+  private final Supplier<Map<ActorId, String>> nodeNames;
 
-  RowOperations(Store store, Path database) {
+  RowOperations(Store store, Path database, Supplier<Map<ActorId, String>> nodeNames) {
     this.store = store;
+    this.nodeNames = nodeNames;
     this.database = database;
   }
 
@@ -54,6 +58,7 @@ final class RowOperations {
     }
     var key = new ArrayList<@Nullable Object>();
     row.key().forEach(value -> key.add(json(value)));
+    Map<ActorId, String> names = nodeNames.get();
     List<BlameReply.Cell> cells =
         row.cells().stream()
             .map(
@@ -62,15 +67,21 @@ final class RowOperations {
                         cell.column(),
                         json(cell.value()),
                         cell.columnVersion(),
-                        json(cell.write())))
+                        json(cell.write(), names)))
             .toList();
     replies.json(
         new BlameReply(
-                row.table(), key, row.causalLength(), json(row.deletion()), cells, row.notes())
+                row.table(),
+                key,
+                row.causalLength(),
+                json(row.deletion(), names),
+                cells,
+                row.notes())
             .toJson());
   }
 
-  private static BlameReply.@Nullable Write json(RowBlame.@Nullable Write write) {
+  private static BlameReply.@Nullable Write json(
+      RowBlame.@Nullable Write write, Map<ActorId, String> names) {
     if (write == null) {
       return null;
     }
@@ -79,6 +90,7 @@ final class RowOperations {
         write.actor().toUuidString(),
         write.isLocal(),
         write.address(),
+        names.get(write.actor()),
         write.version(),
         time == null ? null : Instant.ofEpochMilli(time.unixMillis()).toString());
   }

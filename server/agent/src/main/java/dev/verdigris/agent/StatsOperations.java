@@ -2,9 +2,9 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.DigestReply;
 import dev.verdigris.broadcast.BroadcastStats;
-import dev.verdigris.component.Component;
 import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.stability.GcBlocker;
@@ -21,14 +21,13 @@ import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The admin commands that report the statistics of the node and its components, and the digest of
 /// its data.
-record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<?>> components) {
+record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet components) {
   Map<String, Object> all() throws InterruptedException {
     ProtocolStats protocol = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();
@@ -41,12 +40,14 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
     json.put("sync", sync(protocol.sync()));
     json.put("transport", transport(this.node.transportStats()));
     json.put("store", store(store.stats()));
-    components.forEach(component -> json.putAll(component.stats()));
+    components.all().forEach(component -> json.putAll(component.stats()));
+    Map<ActorId, String> names = components.nodeNames();
     json.put(
         "deletions",
         this.node.inspect(
             machine ->
-                tombstoneGc(machine.stability(), store.stats().reaper(), protocol.stalePushes())));
+                tombstoneGc(
+                    machine.stability(), store.stats().reaper(), protocol.stalePushes(), names)));
     return json;
   }
 
@@ -94,7 +95,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
 
   /// Returns the tombstone GC statistics. Must run on the event loop.
   private static Map<String, @Nullable Object> tombstoneGc(
-      Stability stability, ReaperStats reaper, long stalePushes) {
+      Stability stability, ReaperStats reaper, long stalePushes, Map<ActorId, String> names) {
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("remembered", reaper.remaining() < 0 ? null : reaper.remaining());
     json.put("forgotten", reaper.removed());
@@ -105,6 +106,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, List<Component<
             : Instant.ofEpochSecond(stability.collectibleBefore()).toString());
     GcBlocker blocker = stability.blocker();
     json.put("waits_for", blocker == null ? null : blocker.member().toString());
+    json.put("waits_for_name", blocker == null ? null : names.get(blocker.member()));
     json.put(
         "waits_why", blocker == null ? null : blocker.reason().name().toLowerCase(Locale.ROOT));
     json.put("waits_away_seconds", blocker == null ? null : blocker.offlineFor().toSeconds());

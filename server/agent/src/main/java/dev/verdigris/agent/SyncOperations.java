@@ -16,10 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The admin commands that report which versions of each actor the node has and which are missing.
-record SyncOperations(NodeContext node) {
+record SyncOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNames) {
   void reportState(Replies replies) throws IOException, InterruptedException {
     replies.log("generating the sync state");
     replies.json(syncState(node.actor(), node.inspect(NodeStateMachine::syncState)).toJson());
@@ -29,8 +30,9 @@ record SyncOperations(NodeContext node) {
   void reportLag(Replies replies) throws IOException, InterruptedException {
     LagView lag = node.lag();
     replies.json(lag(lag, node.protocolStats().peers()));
+    Map<ActorId, String> names = nodeNames.get();
     for (LagView.OfActor actor : lag.actors()) {
-      replies.json(lagOf(actor));
+      replies.json(ClusterOperations.named(lagOf(actor), names.get(actor.actor())));
     }
   }
 

@@ -385,6 +385,36 @@ class HealthProblemsTest {
   }
 
   @Test
+  void nodeRemovalByNameClearsTheCatalogAndTheExpectedBootstrapPeer() throws Exception {
+    Agent gone = start("a", DISCOVERY.formatted("a"));
+    String settings = bootstrap(gone.gossipAddress().getPort()) + DISCOVERY.formatted("b");
+    try (Agent other = start("b", settings)) {
+      eventually().until(() -> admin("b", BasicCommand.MEMBERS).contains("name=a"));
+      eventually().until(() -> admin("b", BasicCommand.STATUS).contains("name=b"));
+      eventually().until(() -> health(other, "/ready").statusCode() == 200);
+      Map.of("A", "has not been declared down", "b", "it is this node", "c", "no node named c")
+          .forEach(
+              (name, reason) ->
+                  assertThatThrownBy(() -> admin("b", new AdminCommand.RemoveNode(name)))
+                      .hasMessageContaining(reason));
+      gone.close();
+      eventually()
+          .ignoreException(ClientException.class)
+          .untilAsserted(() -> admin("b", new AdminCommand.RemoveNode("a")));
+      assertThat(admin("b", BasicCommand.NODE_NAMES)).contains("name=b").doesNotContain("name=a");
+      assertThat(admin("b", BasicCommand.MEMBERSHIP_STATES)).isEqualTo("[]");
+      assertThat(other.node().protocolStats().swim().down()).isZero();
+      eventually().until(() -> other.node().problems().list().isEmpty());
+    } finally {
+      gone.close();
+    }
+    try (Agent restarted = start("b", settings)) {
+      eventually().until(restarted.node().catchUp()::isCaughtUp);
+      assertThat(restarted.node().unreachablePeers()).isEmpty();
+    }
+  }
+
+  @Test
   void removalIsRejectedForLiveMembersAndReachesANodeThatWasOffline() throws Exception {
     ActorId gone;
     try (Agent first = start("a", "")) {

@@ -1,12 +1,14 @@
 package dev.verdigris.component;
 
 import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A part of the server that uses the node, such as a listener or a background service.
 ///
@@ -60,6 +62,20 @@ public interface Component<C> extends AutoCloseable {
   /// readiness probe fails. Must not block.
   default boolean isReady() {
     return true;
+  }
+
+  /// Returns the names that this component knows for the nodes' current actors. May block briefly.
+  default Map<ActorId, String> nodeNames() {
+    return Map.of();
+  }
+
+  /// Removes what this component keeps about a node that is permanently gone. Must be idempotent,
+  /// and may block. Components are called in the order in which they start.
+  ///
+  /// @return a line for the operator, or empty if this component does not know the node
+  /// @throws IOException if the operator should repeat the removal later
+  default Optional<String> removeNode(String name) throws IOException {
+    return Optional.empty();
   }
 
   /// Returns the admin commands of this component.

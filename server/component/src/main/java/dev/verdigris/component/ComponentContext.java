@@ -1,10 +1,12 @@
 package dev.verdigris.component;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.store.Health;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /// What the server offers to a component. Valid for the lifetime of one actor, and thread-safe.
 public interface ComponentContext {
@@ -40,6 +42,10 @@ public interface ComponentContext {
 
   /// Returns whether the node is ready, and all components have started and are ready.
   boolean isReady();
+
+  /// Returns the names of the nodes by their current actors, for display. May block briefly, and
+  /// omits the names that cannot be read.
+  Map<ActorId, String> nodeNames();
 
   /// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();

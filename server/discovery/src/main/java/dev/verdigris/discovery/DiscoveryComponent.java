@@ -5,6 +5,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
+import dev.verdigris.discovery.admin.NodeDirectory;
 import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.catalog.Catalog;
@@ -18,6 +19,7 @@ import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistryCounters;
 import dev.verdigris.discovery.registry.RegistrySettings;
 import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -258,6 +261,16 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   @Override
   public boolean isReady() {
     return catalog.isReady();
+  }
+
+  @Override
+  public Map<ActorId, String> nodeNames() {
+    return new NodeDirectory(node.store(), catalog, registry).names();
+  }
+
+  @Override
+  public Optional<String> removeNode(String name) throws IOException {
+    return new NodeDirectory(node.store(), catalog, registry).remove(name);
   }
 
   @Override

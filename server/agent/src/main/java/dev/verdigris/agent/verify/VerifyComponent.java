@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.admin.VerifyClusterRequest;
 import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
 import dev.verdigris.node.settings.VerifySettings;
 import dev.verdigris.node.verify.ReplicaVerifier;
@@ -17,10 +18,12 @@ import java.util.List;
 final class VerifyComponent implements Component<VerifySettings> {
   private static final long PROGRESS_INTERVAL_NANOS = 500_000_000;
 
+  private final ComponentContext context;
   private final ReplicaVerifier verifier;
 
-  VerifyComponent(ReplicaVerifier verifier) {
-    this.verifier = verifier;
+  VerifyComponent(ComponentContext context) {
+    this.context = context;
+    this.verifier = context.node().verifier();
   }
 
   @Override
@@ -85,7 +88,7 @@ final class VerifyComponent implements Component<VerifySettings> {
                   send(replies, VerifyJson.progress(table, tablesDone, tables, rows));
                 }
               });
-      replies.json(VerifyJson.report(report));
+      replies.json(VerifyJson.report(report, context.nodeNames()));
     } catch (UncheckedIOException disconnected) {
       throw new IOException("the client has disconnected", disconnected);
     }

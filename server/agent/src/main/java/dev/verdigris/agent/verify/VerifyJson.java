@@ -1,11 +1,13 @@
 package dev.verdigris.agent.verify;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.node.verify.RowReport;
 import dev.verdigris.node.verify.VerifyReport;
 import dev.verdigris.verify.PeerStatus;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The replies to [dev.verdigris.admin.VerifyClusterRequest], as `docs/reference/admin.md` describes them.
 final class VerifyJson {
@@ -20,7 +22,7 @@ final class VerifyJson {
     return Map.of("progress", json);
   }
 
-  static Map<String, Object> report(VerifyReport report) {
+  static Map<String, Object> report(VerifyReport report, Map<ActorId, String> names) {
     var json = new LinkedHashMap<String, Object>();
     json.put("result", result(report));
     json.put("node", report.node().toString());
@@ -28,7 +30,8 @@ final class VerifyJson {
     json.put("rows", report.rows());
     json.put("repaired", report.repaired());
     json.put("unrepaired", report.unrepaired());
-    json.put("peers", report.peers().stream().map(VerifyJson::peer).toList());
+    json.put(
+        "peers", report.peers().stream().map(peer -> peer(peer, names.get(peer.actor()))).toList());
     json.put("differences", report.differences().stream().map(VerifyJson::difference).toList());
     json.put("unreadable_tables", report.unreadable());
     return json;
@@ -47,9 +50,12 @@ final class VerifyJson {
     return report.repaired() > 0 ? "repaired" : "equal";
   }
 
-  private static Map<String, Object> peer(VerifyReport.PeerResult peer) {
+  private static Map<String, Object> peer(VerifyReport.PeerResult peer, @Nullable String name) {
     var json = new LinkedHashMap<String, Object>();
     json.put("actor_id", peer.actor().toString());
+    if (name != null) {
+      json.put("name", name);
+    }
     json.put("address", peer.address().toString());
     json.put("status", peer.status().state().name().toLowerCase(Locale.ROOT));
     json.put("detail", peer.status().detail());

@@ -50,6 +50,6 @@ public final class VerifySection implements ComponentType<VerifySettings> {
   public Component<VerifySettings> create(ComponentContext context, VerifySettings initial) {
     // After a restart as a new actor, a disabled repair must not be enabled even briefly.
     context.node().verifier().reconfigure(context.latestConfig(VerifySettings.class));
-    return new VerifyComponent(context.node().verifier());
+    return new VerifyComponent(context);
   }
 }

@@ -1,0 +1,89 @@
+package dev.verdigris.agent;
+
+import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.component.Component;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.swim.MemberView;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Retires a host: removes its actors from the membership, and then lets each component remove what
+/// it keeps about the host. Every step is idempotent, so a removal that fails can be repeated.
+record NodeRemoval(ComponentSet components) {
+  void remove(String nameOrActor, Replies replies) throws IOException, InterruptedException {
+    Map<ActorId, String> names = components.readNodeNames();
+    ActorId actor = find(nameOrActor, names);
+    boolean isKnown = actor != null;
+    if (actor != null) {
+      removeActors(actor, nameOrActor, replies);
+    }
+    String name = actor == null ? nameOrActor : names.get(actor);
+    if (name == null) {
+      replies.log("this actor has no node name, so no certificate or catalog rows were removed");
+      return;
+    }
+    for (Component<?> component : components.inStartOrder()) {
+      Optional<String> done;
+      try {
+        done = component.removeNode(name);
+      } catch (IOException failure) {
+        throw new IllegalStateException(
+            name + " is not completely removed; repeat the command later: " + failure.getMessage(),
+            failure);
+      }
+      if (done.isPresent()) {
+        replies.log(done.get());
+        isKnown = true;
+      }
+    }
+    if (!isKnown) {
+      throw new IllegalArgumentException(
+          "there is no node named "
+              + name
+              + "; `verdigris cluster membership-states` lists the members");
+    }
+  }
+
+  private static @Nullable ActorId find(String nameOrActor, Map<ActorId, String> names) {
+    for (Map.Entry<ActorId, String> entry : names.entrySet()) {
+      if (entry.getValue().equalsIgnoreCase(nameOrActor)) {
+        return entry.getKey();
+      }
+    }
+    try {
+      return ActorId.parse(nameOrActor);
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
+  }
+
+  /// Also removes the host's earlier actors, which are down at the same address.
+  private void removeActors(ActorId latest, String host, Replies replies)
+      throws IOException, InterruptedException {
+    NodeContext node = components.node();
+    Optional<String> objection = node.inspect(machine -> machine.objectionToRemoving(latest));
+    if (objection.isPresent()) {
+      throw new IllegalArgumentException("cannot remove " + host + ": " + objection.get());
+    }
+    List<MemberView> members = node.members();
+    List<NodeAddress> address =
+        members.stream()
+            .filter(member -> member.identity().actor().equals(latest))
+            .map(member -> member.identity().address())
+            .toList();
+    for (MemberView member : members) {
+      if (address.contains(member.identity().address())
+          && !member.liveness().isActive()
+          && !member.identity().actor().equals(latest)) {
+        node.removeMember(member.identity().actor());
+      }
+    }
+    node.removeMember(latest);
+    replies.log("removed " + host + " from the membership; other nodes learn of it when they sync");
+  }
+}
