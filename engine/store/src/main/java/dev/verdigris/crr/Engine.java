@@ -1,6 +1,7 @@
 package dev.verdigris.crr;
 
 import dev.verdigris.crr.capture.Capture;
+import dev.verdigris.crr.capture.LastWriteWins;
 import dev.verdigris.crr.conflicts.CheckViolations;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
@@ -84,6 +85,7 @@ public final class Engine implements AutoCloseable {
   private final Alterations alterations;
   private final Sites sites;
   private final Capture capture;
+  private final LastWriteWins lastWriteWins;
   private final KeyGenerator keys;
   private final VersionLog log;
   private final FreshChanges freshChanges;
@@ -116,6 +118,7 @@ public final class Engine implements AutoCloseable {
     tables = new Tables(sql);
     sites = new Sites(sql);
     capture = new Capture(sql, tables);
+    lastWriteWins = new LastWriteWins(sql, tables);
     keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
     log = new VersionLog(sql);
     freshChanges = new FreshChanges(sql, tables);
@@ -445,6 +448,7 @@ public final class Engine implements AutoCloseable {
   public Seq record(DbVersion version, Timestamp timestamp) {
     capture.writeClocks();
     TouchedRows touched = capture.touched();
+    lastWriteWins.stamp(touched, version.value(), timestamp);
     log.write(version.value(), timestamp, touched, capture.overwriting());
     keys.store();
     return new Seq(touched.count() - 1L);

@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.capture.LastWriteWins;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Replays into a new database the local writes of a retired database that no peer has received.
 ///
 /// Rows that the node created are inserted with their current values. Its updates and deletions of
-/// other nodes' rows are repeated if those rows still exist.
+/// other nodes' rows are repeated if those rows still exist. A write to the KV table is skipped if
+/// the new database has a later one.
 public final class LocalWriteReplayer {
   private static final int LOCAL_SITE = 0;
 
@@ -196,7 +198,7 @@ public final class LocalWriteReplayer {
           }
         }
         if (createdLocally) {
-          action.accept(insert(table, key, row, written));
+          action.accept(insert(table, key, clock.causalLength(), row, written));
         } else if (!row.isEmpty()) {
           action.accept(update(table, key, clock.causalLength(), row));
         }
@@ -249,19 +251,29 @@ public final class LocalWriteReplayer {
   private static Write insert(
       ReplicatedTable table,
       Map<String, SqlValue> key,
+      long causalLength,
       Map<String, SqlValue> row,
       List<String> written) {
     var all = new LinkedHashMap<>(key);
     all.putAll(row); // The original key text is a column with the key's name.
+    var values = new ArrayList<>(all.values());
+    String condition = "1";
+    if (LastWriteWins.appliesTo(table)) {
+      condition = "coalesce(" + new TableSql(table).causalLengthAtMost() + ", 1)";
+      values.addAll(key.values());
+      values.add(SqlValue.of(causalLength));
+    }
     return new Write(
         table.name(),
         "INSERT INTO "
             + Names.quoted(table.name())
             + "("
             + names(all.keySet())
-            + ") VALUES ("
+            + ") SELECT "
             + all.keySet().stream().map(_ -> "?").collect(Collectors.joining(", "))
-            + ") ON CONFLICT ("
+            + " WHERE "
+            + condition
+            + " ON CONFLICT ("
             + names(key.keySet())
             + ") DO "
             + (written.isEmpty()
@@ -270,7 +282,7 @@ public final class LocalWriteReplayer {
                     + written.stream()
                         .map(name -> Names.quoted(name) + " = excluded." + Names.quoted(name))
                         .collect(Collectors.joining(", "))),
-        List.copyOf(all.values()));
+        values);
   }
 
   /// Returns a `WHERE` clause that matches the row unless it was deleted and reinserted since.

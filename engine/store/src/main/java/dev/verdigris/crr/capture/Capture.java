@@ -295,14 +295,15 @@ public final class Capture {
   }
 
   /// Handles an update that keeps the key. Takes (table, key changed, key..., masks...) and returns
-  /// whether the trigger must write the clock. An update that changes nothing is ignored.
+  /// whether the trigger must write the clock. An update that changes nothing is ignored,
+  /// unless its time matters to [LastWriteWins].
   private void onUpdate(Arguments arguments, FunctionResult result) {
     if (!capturing || arguments.longAt(1) != 0) {
       return;
     }
     ReplicatedTable table = tables.byId((int) arguments.longAt(0));
     int keys = table.keys().size();
-    if (!changed.read(arguments, 2 + keys)) {
+    if (!changed.read(arguments, 2 + keys) && !LastWriteWins.appliesTo(table)) {
       return;
     }
     overwriting++;

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.reap;
 
+import dev.verdigris.crr.capture.LastWriteWins;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -64,8 +65,8 @@ public final class Reaper {
   /// The result of one scan step.
   ///
   /// @param seen the number of tombstones scanned, including those that are kept
-  /// @param maxCausalLength the greatest causal length among the removable tombstones, or 0 if
-  ///     there are none
+  /// @param maxCausalLength the greatest [bound][LastWriteWins#collectionBound] among the removable
+  ///     tombstones, or 0 if there are none
   /// @param next where the next step starts, or null if the scan is complete
   public record ScanResult(
       List<Tombstone> tombstones, long seen, long maxCausalLength, @Nullable Position next) {
@@ -99,6 +100,7 @@ public final class Reaper {
                 Rule rule = rules.of(table.name());
                 if (rule != null
                     && clock.hasSentinel()
+                    && LastWriteWins.isCollectable(table, clock.causalLength(), rule.before())
                     && isBefore(clock.site(), clock.version(), rule.before())) {
                   PackedKey rowKey = key.get();
                   if (rule.filter() == null || matchesFilter(table, rowKey, rule.filter())) {
@@ -115,7 +117,12 @@ public final class Reaper {
       return new ScanResult(
           removable,
           seen[0],
-          removable.stream().mapToLong(Tombstone::causalLength).max().orElse(0),
+          removable.stream()
+              .mapToLong(
+                  each ->
+                      LastWriteWins.collectionBound(tables.byId(each.table()), each.causalLength()))
+              .max()
+              .orElse(0),
           next);
     } finally {
       sql.control("COMMIT");

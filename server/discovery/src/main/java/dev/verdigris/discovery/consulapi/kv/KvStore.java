@@ -43,7 +43,10 @@ public final class KvStore implements AutoCloseable {
       "INSERT INTO "
           + TABLE
           + " (key, value, flags) VALUES (?1, ?2, ?3) ON CONFLICT (key) DO UPDATE SET value = ?2,"
-          + " flags = ?3 WHERE value IS NOT ?2 OR flags IS NOT ?3";
+          + " flags = ?3";
+
+  private static final String INSERT_IF_ABSENT =
+      "INSERT OR IGNORE INTO " + TABLE + " (key) VALUES (?1)";
 
   /// A stored key.
   ///
@@ -136,7 +139,8 @@ public final class KvStore implements AutoCloseable {
         .toList();
   }
 
-  /// Stores a value. When this returns, the write is durable and reads on this node show it.
+  /// Stores a value. When this returns, the write is durable and reads on this node show it. An
+  /// unchanged value is written too, because it must win over an earlier write on another node.
   public void put(String key, byte[] value, long flags) {
     store.transact(
         Deadline.after(TIMEOUT),
@@ -149,10 +153,17 @@ public final class KvStore implements AutoCloseable {
     refresh(KeyRange.of(key));
   }
 
+  /// Deletes one key, or the keys with a prefix that this node has. A single key gets a tombstone
+  /// even if it is absent, because an earlier put may still be on its way.
   public void delete(KeyRange range) {
     store.transact(
         Deadline.after(TIMEOUT),
         session -> {
+          if (!range.isPrefix()) {
+            try (Statement insert = session.prepare(INSERT_IF_ABSENT)) {
+              insert.bindText(1, range.key()).run();
+            }
+          }
           try (Statement delete = session.prepare("DELETE" + IN_RANGE)) {
             bind(delete, range).run();
           }

@@ -81,6 +81,36 @@ class KvStoreTest {
     assertThat(kv.index(KEY)).isGreaterThan(before);
   }
 
+  /// Returns the causal length that decides a conflict over the only key.
+  private long causalLength() {
+    return store.query(
+        Deadline.NONE,
+        session -> {
+          try (Statement row = session.prepare("SELECT max(cl) FROM crsql_changes")) {
+            row.step();
+            return row.columnLong(0);
+          }
+        });
+  }
+
+  @Test
+  void putOfAnUnchangedValueIsALaterWriteButKeepsTheIndex() {
+    kv.put("k", new byte[] {1}, 0);
+    long length = causalLength();
+    long index = kv.index(KEY);
+    kv.put("k", new byte[] {1}, 0);
+    assertThat(causalLength()).isGreaterThan(length);
+    assertThat(kv.index(KEY)).isEqualTo(index);
+  }
+
+  @Test
+  void deleteOfAnAbsentKeyLeavesATombstoneWithItsTime() {
+    long seconds = System.currentTimeMillis() / 1_000;
+    kv.delete(KEY);
+    assertThat(causalLength()).isEven().isGreaterThanOrEqualTo(seconds << 21);
+    assertThat(kv.size()).isZero();
+  }
+
   @Test
   void followsRowsThatSqlWritesInAnyForm() {
     execute(
