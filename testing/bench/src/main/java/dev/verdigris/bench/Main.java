@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
       LiveCommand.class,
       LoadCommand.class,
       DiscoveryCommand.class,
+      AccuracyCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
       TraceCommand.class,

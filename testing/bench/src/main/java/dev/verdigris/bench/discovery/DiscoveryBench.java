@@ -51,6 +51,14 @@ public final class DiscoveryBench {
     return new DiscoveryReport(header, settings, results);
   }
 
+  /// Returns Consul's executable, which is installed on first use.
+  public static Path installConsul(Consumer<String> progress)
+      throws IOException, InterruptedException {
+    try (var sandbox = new ProductSandbox(cacheDirectory(), progress)) {
+      return Cluster.installConsul(sandbox);
+    }
+  }
+
   private static Path cacheDirectory() {
     Map<String, String> environment = System.getenv();
     String caches =

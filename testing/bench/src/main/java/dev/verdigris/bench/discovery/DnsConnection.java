@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /// A UDP socket for A queries to a server on loopback. It reads only the fields that the benchmark
 /// verifies, because a complete decoder would cost more than the server's answer (RFC 1035, 4.1).
-final class DnsConnection implements AutoCloseable {
+public final class DnsConnection implements AutoCloseable {
   private static final int HEADER_BYTES = 12;
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final short TYPE_A = 1;
@@ -20,13 +20,13 @@ final class DnsConnection implements AutoCloseable {
   private final ByteBuffer response = ByteBuffer.allocate(PAYLOAD_BYTES);
   private final DatagramPacket packet = new DatagramPacket(response.array(), PAYLOAD_BYTES);
 
-  DnsConnection(int port) throws IOException {
+  public DnsConnection(int port) throws IOException {
     socket.connect(Agent.LOOPBACK, port);
     socket.setSoTimeout(TIMEOUT_MILLIS);
   }
 
   /// @param id the message ID, from 0 to 65,535
-  static byte[] query(int id, String service) {
+  public static byte[] query(int id, String service) {
     String name = service + ".service.consul";
     ByteBuffer query = ByteBuffer.allocate(HEADER_BYTES + name.length() + 6);
     query.putShort(0, (short) id).putShort(4, (short) 1).position(HEADER_BYTES);
@@ -36,19 +36,19 @@ final class DnsConnection implements AutoCloseable {
     return query.put((byte) 0).putShort(TYPE_A).putShort(CLASS_IN).array();
   }
 
-  void send(byte[] query) throws IOException {
+  public void send(byte[] query) throws IOException {
     socket.send(new DatagramPacket(query, query.length));
   }
 
   /// Waits for a response and returns its message ID.
-  int receive() throws IOException {
+  public int receive() throws IOException {
     socket.receive(packet);
     response.clear().limit(packet.getLength());
     return Short.toUnsignedInt(response.getShort(0));
   }
 
   /// Returns the sorted addresses of the last response, which has none if it reports an error.
-  int[] addresses() {
+  public int[] addresses() {
     var addresses = new int[response.getShort(6)];
     response.position(HEADER_BYTES);
     if (addresses.length > 0) {

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 
 /// A keep-alive HTTP/1.1 connection on loopback that allocates little per response. Sending and
 /// receiving are separate calls, so that one thread can keep several connections busy.
-final class HttpConnection implements AutoCloseable {
+public final class HttpConnection implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
   private static final int OK = 200;
 
@@ -23,7 +23,7 @@ final class HttpConnection implements AutoCloseable {
   private int bodyLength;
   private String index = "0";
 
-  HttpConnection(int port) throws IOException {
+  public HttpConnection(int port) throws IOException {
     socket = new Socket(Agent.LOOPBACK, port);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -40,7 +40,7 @@ final class HttpConnection implements AutoCloseable {
   }
 
   /// Sends a request and returns the body of its response.
-  String call(String method, String path, String requestBody) throws IOException {
+  public String call(String method, String path, String requestBody) throws IOException {
     send(request(method, path, requestBody));
     receive();
     return text();

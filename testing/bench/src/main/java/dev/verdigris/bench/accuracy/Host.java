@@ -1,0 +1,153 @@
+package dev.verdigris.bench.accuracy;
+
+import dev.verdigris.bench.discovery.HttpConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// A network namespace with one agent and one instance.
+final class Host {
+  private enum AgentState {
+    STOPPED,
+    /// Started or resumed, but has not responded to a DNS query yet.
+    STARTING,
+    RUNNING
+  }
+
+  private static final int CONSUL_API_PORT = 8500;
+  private static final int STOP_TIMEOUT_SECONDS = 30;
+  private static final int LOG_LINES_SHOWN = 15;
+
+  /// From 1 to [Testbed#HOSTS]; also the last byte of the address.
+  final int number;
+
+  final String address;
+  final Path home;
+  final Namespace namespace;
+  final Instance instance;
+
+  private final AtomicReference<AgentState> state = new AtomicReference<>(AgentState.STOPPED);
+  private List<String> command = List.of();
+  private @Nullable Process agent;
+
+  /// Creates the host, and connects it to a bridge in the namespace of process 1.
+  Host(Path directory, String bridge, int number) throws IOException, InterruptedException {
+    this.number = number;
+    String link = bridge + number;
+    address = "10.77.0." + number;
+    home = Files.createDirectory(directory.resolve(link));
+    Files.createDirectory(disk());
+    namespace = new Namespace();
+    namespace.execute("ip", "link", "add", "eth0", "type", "veth", "peer", link, "netns", "1");
+    Isolation.execute("ip", "link", "set", link, "master", bridge, "up");
+    namespace.execute("ip", "address", "add", address + "/24", "dev", "eth0");
+    namespace.execute("ip", "link", "set", "eth0", "up");
+    namespace.execute("ip", "link", "set", "lo", "up");
+    instance = new Instance(namespace);
+    instance.start();
+    defineService(false);
+  }
+
+  /// Returns the directory that contains the agent's data directory.
+  Path disk() {
+    return home.resolve("disk");
+  }
+
+  Path log() {
+    return home.resolve("log");
+  }
+
+  Path definition() {
+    return home.resolve("service.json");
+  }
+
+  /// Writes the definition file, which is the same for both products.
+  void defineService(boolean probeRemotely) throws IOException {
+    Files.writeString(
+        definition(),
+        """
+        {"service": {"name": "%1$s", "port": %2$d, "meta": {%3$s},
+          "check": {"http": "http://%4$s:%2$d/", "interval": "1s", "timeout": "1s"}}}
+        """
+            .formatted(
+                Instance.SERVICE,
+                Instance.PORT,
+                probeRemotely ? "\"probe_remotely\": \"true\"" : "",
+                address));
+  }
+
+  /// Sets the agent's command line, and starts it.
+  void install(String... agentCommand) throws IOException, InterruptedException {
+    command = List.of(agentCommand);
+    startAgent();
+  }
+
+  void startAgent() throws IOException, InterruptedException {
+    agent = spawn(command);
+    state.set(AgentState.STARTING);
+  }
+
+  /// Starts a program whose output is appended to the host's log.
+  Process spawn(List<String> program) throws IOException, InterruptedException {
+    var log = ProcessBuilder.Redirect.appendTo(log().toFile());
+    return namespace.call(
+        new ProcessBuilder(program).redirectErrorStream(true).redirectOutput(log)::start);
+  }
+
+  /// Sends `TERM` or `KILL`, and waits for the agent to exit.
+  void stopAgent(String signal) throws IOException, InterruptedException {
+    state.set(AgentState.STOPPED);
+    signal(signal);
+    if (!agent().waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw failed("the agent did not exit within " + STOP_TIMEOUT_SECONDS + " s");
+    }
+  }
+
+  void pauseAgent() throws IOException, InterruptedException {
+    state.set(AgentState.STOPPED);
+    signal("STOP");
+  }
+
+  void resumeAgent() throws IOException, InterruptedException {
+    signal("CONT");
+    state.set(AgentState.STARTING);
+  }
+
+  /// Returns false from when a fault stops or pauses the agent until it responds again.
+  boolean isExpectedToRespond() {
+    return state.get() == AgentState.RUNNING;
+  }
+
+  void recordResponse() {
+    state.compareAndSet(AgentState.STARTING, AgentState.RUNNING);
+  }
+
+  /// Sends a request to the agent's Consul API, and returns the body of the response.
+  ///
+  /// @throws IOException if the status is not 200
+  String request(String method, String path, String body) throws IOException, InterruptedException {
+    try (var connection = namespace.call(() -> new HttpConnection(CONSUL_API_PORT))) {
+      return connection.call(method, path, body);
+    }
+  }
+
+  /// Returns an exception that includes the end of the host's log.
+  IOException failed(String problem) throws IOException {
+    List<String> log = Files.readAllLines(log());
+    List<String> tail = log.subList(Math.max(0, log.size() - LOG_LINES_SHOWN), log.size());
+    return new IOException(problem + "; log of host " + number + ":\n" + String.join("\n", tail));
+  }
+
+  private void signal(String name) throws IOException, InterruptedException {
+    Isolation.execute("kill", "-s", name, String.valueOf(agent().pid()));
+  }
+
+  private Process agent() {
+    return Objects.requireNonNull(agent);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.verdigris.bench.accuracy;
+
+import dev.verdigris.cli.nodes.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// A product under test, and how its cluster is set up.
+public enum Product {
+  VERDIGRIS("Verdigris", 8787),
+  CONSUL("Consul", 8301);
+
+  private static final int CONSUL_SERVERS = 3;
+  private static final Pattern JOIN_TOKEN = Pattern.compile("verdigris_join_\\S+");
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+
+  final String title;
+  final int gossipPort;
+
+  Product(String title, int gossipPort) {
+    this.title = title;
+    this.gossipPort = gossipPort;
+  }
+
+  /// Starts an agent on each host, and returns the product's version.
+  String start(String program, List<Host> hosts) throws IOException, InterruptedException {
+    switch (this) {
+      case VERDIGRIS -> startVerdigris(program, hosts);
+      case CONSUL -> startConsul(program, hosts);
+    }
+    return Isolation.execute(program, "--version").lines().findFirst().orElse(title);
+  }
+
+  static String config(Host host) {
+    return host.home.resolve("config.toml").toString();
+  }
+
+  static Path dataDirectory(Host host) {
+    return host.disk().resolve("data");
+  }
+
+  /// Runs `init` on the first host and `join` on the others, as the manual does.
+  private static void startVerdigris(String launcher, List<Host> hosts)
+      throws IOException, InterruptedException {
+    Host first = hosts.getFirst();
+    Matcher token = JOIN_TOKEN.matcher(setUp(launcher, first, "init", "--uses=" + hosts.size()));
+    if (!token.find()) {
+      throw new IOException("verdigris init printed no join token");
+    }
+    if (!Polling.until(first::isExpectedToRespond, Sampler.INTERVAL, START_TIMEOUT)) {
+      throw first.failed("the first node did not start");
+    }
+    for (Host host : hosts.subList(1, hosts.size())) {
+      setUp(launcher, host, "join", token.group());
+    }
+  }
+
+  private static String setUp(String launcher, Host host, String subcommand, String argument)
+      throws IOException, InterruptedException {
+    String output =
+        host.namespace.execute(
+            launcher,
+            subcommand,
+            argument,
+            "--no-start",
+            "--config=" + config(host),
+            "--data-dir=" + dataDirectory(host),
+            "--name=host" + host.number,
+            "--advertise=" + host.address);
+    Path config = Path.of(config(host));
+    String section = "[discovery]\n";
+    String paths = "service_paths = [\"" + host.definition() + "\"]\n";
+    Files.writeString(config, Files.readString(config).replace(section, section + paths));
+    Files.writeString(
+        host.home.resolve("schema/numbers.sql"),
+        "CREATE TABLE numbers (n INTEGER NOT NULL PRIMARY KEY);");
+    host.install(launcher, "agent", "--config", config(host));
+    return output;
+  }
+
+  /// Starts servers on the first three hosts, and clients on the others. `udp_answer_limit` would
+  /// otherwise cut each response to three records.
+  private static void startConsul(String program, List<Host> hosts)
+      throws IOException, InterruptedException {
+    String servers =
+        hosts.stream()
+            .limit(CONSUL_SERVERS)
+            .map(host -> '"' + host.address + '"')
+            .collect(Collectors.joining(", "));
+    for (Host host : hosts) {
+      boolean isServer = host.number <= CONSUL_SERVERS;
+      Path config = host.home.resolve("consul.json");
+      Files.writeString(
+          config,
+          """
+          {
+            "node_name": "host%d", "data_dir": "%s", "bind_addr": "%s",
+            "server": %b, "bootstrap_expect": %d, "performance": {"raft_multiplier": 1},
+            "retry_join": [%s], "retry_interval": "1s", "leave_on_terminate": false,
+            "disable_update_check": true, "dns_config": {"udp_answer_limit": %d}
+          }
+          """
+              .formatted(
+                  host.number,
+                  dataDirectory(host),
+                  host.address,
+                  isServer,
+                  isServer ? CONSUL_SERVERS : 0,
+                  servers,
+                  hosts.size()));
+      host.install(program, "agent", "-config-file=" + config, "-config-file=" + host.definition());
+    }
+  }
+}

@@ -1,0 +1,225 @@
+package dev.verdigris.bench.accuracy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/// The hosts of one product, the bridge between them, and the means to break them. The bridge drops
+/// the packets, so that no sender gets an error.
+final class Testbed {
+  static final int HOSTS = 5;
+
+  /// How long all answers must be right before a fault counts as over.
+  private static final Duration QUIET = Duration.ofSeconds(5);
+
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+  private static final int FILLING_PUTS_MAX = 5_000;
+
+  final Product product;
+  final Disk victimDisk;
+
+  private final String program;
+  private final String bridge;
+  private final List<Host> hosts = new ArrayList<>();
+  private final Sampler sampler = new Sampler(hosts, this::usableFrom);
+
+  /// Whether the first host is cut off from the instance on the second.
+  private volatile BiPredicate<Host, Host> isBlocked = (_, _) -> false;
+
+  Testbed(Path directory, Product product, String program)
+      throws IOException, InterruptedException {
+    this.product = product;
+    this.program = program;
+    bridge = product.title.toLowerCase(Locale.ROOT);
+    Isolation.execute("ip", "link", "add", bridge, "up", "type", "bridge");
+    Isolation.execute(
+        "nft",
+        "add table bridge %1$s; add chain bridge %1$s faults { type filter hook forward priority 0; }"
+            .formatted(bridge));
+    for (int number = 1; number <= HOSTS; number++) {
+      hosts.add(new Host(directory, bridge, number));
+    }
+    victimDisk = new Disk(hosts.getLast().disk());
+  }
+
+  /// Starts the cluster, and returns the product's version.
+  String start() throws IOException, InterruptedException {
+    sampler.start();
+    String version = product.start(program, hosts);
+    awaitRightAnswers();
+    return version;
+  }
+
+  void copyLogs(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    for (Host host : hosts) {
+      if (Files.exists(host.log())) {
+        Files.write(
+            directory.resolve(bridge + host.number + ".log"), Files.readAllBytes(host.log()));
+      }
+    }
+  }
+
+  /// Returns the host that single-host faults strike. For Consul, it runs a client.
+  Host victim() {
+    return hosts.getLast();
+  }
+
+  /// Returns the victim and `others` of the first three hosts, sparing Consul's leader.
+  List<Host> victimAnd(int others) throws IOException, InterruptedException {
+    String leader =
+        product == Product.CONSUL ? victim().request("GET", "/v1/status/leader", "") : "";
+    var chosen = new ArrayList<>(hosts.subList(0, 3).reversed());
+    chosen.sort(Comparator.comparing(host -> leader.contains(host.address + ":")));
+    chosen.addFirst(victim());
+    return List.copyOf(chosen.subList(0, 1 + others));
+  }
+
+  /// Waits until all hosts have given right answers for some seconds.
+  void awaitRightAnswers() throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      Thread.sleep(Sampler.INTERVAL);
+      long end = System.nanoTime() - Sampler.TIMEOUT.toNanos();
+      List<Round> rounds = sampler.between(end - QUIET.toNanos(), end);
+      if (end - start < QUIET.toNanos() || rounds.isEmpty()) {
+        continue;
+      }
+      if (rounds.stream().allMatch(Round::isRight)) {
+        return;
+      }
+      if (end - start > RECOVERY_TIMEOUT.toNanos()) {
+        throw victim()
+            .failed("answers are still wrong after " + RECOVERY_TIMEOUT.toSeconds() + " s");
+      }
+    }
+  }
+
+  /// Scores the time between two values of `System.nanoTime`. The last query must have timed out.
+  Score score(long from, long to) {
+    return Score.of(sampler.between(from, to), to);
+  }
+
+  /// Drops the packets to and from the victim that match one of the nftables expressions.
+  void dropAtVictim(String... matches) throws IOException, InterruptedException {
+    var rules = new ArrayList<String>();
+    for (String match : matches) {
+      rules.add("ip saddr " + victim().address + " " + match);
+      rules.add("ip daddr " + victim().address + " " + match);
+    }
+    drop(rules, (_, _) -> false);
+  }
+
+  void blockVictimInstance() throws IOException, InterruptedException {
+    drop(
+        List.of("ip daddr " + victim().address + " tcp dport " + Instance.PORT),
+        (from, to) -> to.equals(victim()) && !from.equals(to));
+  }
+
+  /// Drops all packets between `side` and the other hosts.
+  void partition(List<Host> side) throws IOException, InterruptedException {
+    String set = side.stream().map(host -> host.address).collect(Collectors.joining(",", "{", "}"));
+    drop(
+        List.of(
+            "ip saddr " + set + " ip daddr != " + set, "ip daddr " + set + " ip saddr != " + set),
+        (from, to) -> side.contains(from) != side.contains(to));
+  }
+
+  void repairNetwork() throws IOException, InterruptedException {
+    drop(List.of(), (_, _) -> false);
+  }
+
+  /// Disconnects hosts before it kills their processes, so that no peer receives a reset.
+  void kill(List<Host> victims) throws IOException, InterruptedException {
+    for (Host host : victims) {
+      host.pauseAgent();
+    }
+    partition(victims);
+    for (Host host : victims) {
+      host.instance.stop();
+      host.stopAgent("KILL");
+    }
+  }
+
+  void boot(List<Host> victims) throws IOException, InterruptedException {
+    repairNetwork();
+    for (Host host : victims) {
+      host.instance.start();
+      host.startAgent();
+    }
+  }
+
+  /// Sets the metadata `probe_remotely` on all instances. Consul has no equivalent.
+  void probeRemotely(boolean enabled) throws IOException, InterruptedException {
+    if (product == Product.VERDIGRIS) {
+      for (Host host : hosts) {
+        host.defineService(enabled);
+      }
+      awaitRightAnswers();
+    }
+  }
+
+  /// Starts a statement that occupies the victim's writer until its timeout.
+  Process startSlowWrite(int seconds) throws IOException, InterruptedException {
+    String sql =
+        "INSERT INTO numbers WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c)"
+            + " SELECT count(*) FROM c";
+    String config = Product.config(victim());
+    return victim()
+        .spawn(List.of(program, "exec", "--config", config, "--timeout=" + seconds, sql));
+  }
+
+  /// Fills the victim's disk and, for Verdigris, the free space inside its database and log.
+  void fillDisk() throws IOException, InterruptedException {
+    victimDisk.fill();
+    if (product == Product.VERDIGRIS) {
+      Path file = Product.dataDirectory(victim()).resolve("pki/admin-token");
+      String token = Files.readString(file).strip();
+      for (int bytes : List.of(20_000, 1, 1)) {
+        putUntilDiskIsFull(token, "x".repeat(bytes));
+        victimDisk.fill();
+      }
+    }
+  }
+
+  private void putUntilDiskIsFull(String token, String value)
+      throws IOException, InterruptedException {
+    for (int i = 0; i < FILLING_PUTS_MAX; i++) {
+      try {
+        victim().request("PUT", "/v1/kv/" + System.nanoTime() + "?token=" + token, value);
+      } catch (IOException failure) {
+        if (String.valueOf(failure.getMessage()).startsWith("HTTP status 5")) {
+          return;
+        }
+        throw failure;
+      }
+    }
+    throw victim().failed("writes still succeed on the full disk");
+  }
+
+  private void drop(List<String> matches, BiPredicate<Host, Host> blocked)
+      throws IOException, InterruptedException {
+    var script = new StringBuilder("flush chain bridge " + bridge + " faults");
+    for (String match : matches) {
+      // The hook sees the packets of every bridge.
+      script.append(
+          "; add rule bridge %1$s faults iifname \"%1$s*\" %2$s drop".formatted(bridge, match));
+    }
+    Isolation.execute("nft", script.toString());
+    isBlocked = blocked;
+  }
+
+  private int usableFrom(Host asking) {
+    return hosts.stream()
+        .filter(host -> host.instance.isRunning() && !isBlocked.test(asking, host))
+        .mapToInt(host -> 1 << host.number)
+        .sum();
+  }
+}

@@ -1,0 +1,9 @@
+/// The accuracy benchmark: how long DNS answers are wrong under faults. Start with `AccuracyBench`,
+/// then `Fault`. `Isolation` confines the run and cleans up after it.
+///
+/// One thread per product injects the faults. The threads of `Sampler` only read the volatile state
+/// of `Testbed` and `Host`, except that a response marks a starting agent as running.
+@NullMarked
+package dev.verdigris.bench.accuracy;
+
+import org.jspecify.annotations.NullMarked;
