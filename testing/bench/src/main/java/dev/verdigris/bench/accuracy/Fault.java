@@ -109,7 +109,6 @@ public enum Fault {
       }
       case SLOW_WRITE -> {
         Process write = testbed.startSlowWrite(20);
-        sleep(4);
         failInstances(victims, 15);
         if (!write.isAlive()) {
           throw victim.failed("the slow write ended early");

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.FutureTask;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
@@ -20,6 +21,7 @@ final class Testbed {
   private static final Duration QUIET = Duration.ofSeconds(5);
 
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration BLOCKED_PUT = Duration.ofSeconds(2);
   private static final int FILLING_PUTS_MAX = 5_000;
 
   final Product product;
@@ -166,34 +168,47 @@ final class Testbed {
     }
   }
 
-  /// Starts a statement that occupies the victim's writer until its timeout.
+  /// Starts a statement that occupies the victim's writer until its timeout, and waits until
+  /// another write is blocked.
   Process startSlowWrite(int seconds) throws IOException, InterruptedException {
     String sql =
         "INSERT INTO numbers WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c)"
             + " SELECT count(*) FROM c";
     String config = Product.config(victim());
-    return victim()
-        .spawn(List.of(program, "exec", "--config", config, "--timeout=" + seconds, sql));
+    Process write =
+        victim().spawn(List.of(program, "exec", "--config", config, "--timeout=" + seconds, sql));
+    while (write.isAlive()) {
+      var put = new FutureTask<>(() -> put(""));
+      if (!Thread.ofPlatform().daemon().start(put).join(BLOCKED_PUT)) {
+        return write;
+      }
+      Thread.sleep(Sampler.INTERVAL);
+    }
+    throw victim().failed("the slow write did not block the writer");
+  }
+
+  /// Writes a new KV key at the victim.
+  private String put(String value) throws IOException, InterruptedException {
+    Path token = Product.dataDirectory(victim()).resolve("pki/admin-token");
+    String path = "/v1/kv/" + System.nanoTime() + "?token=" + Files.readString(token).strip();
+    return victim().request("PUT", path, value);
   }
 
   /// Fills the victim's disk and, for Verdigris, the free space inside its database and log.
   void fillDisk() throws IOException, InterruptedException {
     victimDisk.fill();
     if (product == Product.VERDIGRIS) {
-      Path file = Product.dataDirectory(victim()).resolve("pki/admin-token");
-      String token = Files.readString(file).strip();
       for (int bytes : List.of(20_000, 1, 1)) {
-        putUntilDiskIsFull(token, "x".repeat(bytes));
+        putUntilDiskIsFull("x".repeat(bytes));
         victimDisk.fill();
       }
     }
   }
 
-  private void putUntilDiskIsFull(String token, String value)
-      throws IOException, InterruptedException {
+  private void putUntilDiskIsFull(String value) throws IOException, InterruptedException {
     for (int i = 0; i < FILLING_PUTS_MAX; i++) {
       try {
-        victim().request("PUT", "/v1/kv/" + System.nanoTime() + "?token=" + token, value);
+        put(value);
       } catch (IOException failure) {
         if (String.valueOf(failure.getMessage()).startsWith("HTTP status 5")) {
           return;
