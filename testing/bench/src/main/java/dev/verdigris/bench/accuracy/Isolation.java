@@ -55,7 +55,19 @@ public final class Isolation {
     var builder = new ProcessBuilder(command).inheritIO();
     // A killed node would leave its performance counters in /tmp.
     builder.environment().merge("VERDIGRIS_JAVA_OPTS", " -XX:-UsePerfData", String::concat);
-    return builder.redirectInput(ProcessBuilder.Redirect.PIPE).start().waitFor();
+    Process isolated = builder.redirectInput(ProcessBuilder.Redirect.PIPE).start();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(isolated)));
+    return isolated.waitFor();
+  }
+
+  /// Must return before the directory is deleted, which would unmount a disk that is still frozen.
+  private static void stop(Process isolated) {
+    try {
+      isolated.getOutputStream().close();
+    } catch (IOException _) {
+      // It has exited already.
+    }
+    isolated.onExit().join();
   }
 
   /// Makes this JVM exit with the one that started it.
