@@ -325,7 +325,6 @@ def test_features_that_need_consensus_are_rejected(cluster: Cluster) -> None:
         agent.put("kv/guarded?cas=0", b"x"),
         agent.put("kv/guarded?acquire=x", b"x"),
         agent.put("txn", transaction),
-        agent.get("catalog/services?consistent"),
     ):
         assert (response.status, "consensus" in response.text) == (400, True)
     assert agent.get("kv/guarded").status == 404

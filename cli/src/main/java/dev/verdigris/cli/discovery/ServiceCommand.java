@@ -48,8 +48,8 @@ public final class ServiceCommand extends CommandGroup {
   @Command(
       name = "register",
       description =
-          "Register a service on this node, from options or from a file in Consul's JSON format."
-              + " Replaces the instance with the same ID.")
+          "Register a service on this node, from options or from a file in Consul's JSON or HCL"
+              + " format. Replaces the instance with the same ID.")
   void register(
       @Parameters(
               paramLabel = "FILE",
@@ -85,8 +85,7 @@ public final class ServiceCommand extends CommandGroup {
         file.equals("-")
             ? TextFile.decode(System.in.readNBytes(DefinitionLimits.DOCUMENT_BYTES_MAX + 1), name)
             : DefinitionFiles.text(Path.of(file));
-    DefinitionFiles.parse(name, text, false); // for errors that name the file
-    return Objects.requireNonNull(Json.parse(text));
+    return Objects.requireNonNull(DefinitionFiles.parse(name, text, false).document());
   }
 
   @Command(name = "deregister", description = "Remove a service instance, on this or another node.")

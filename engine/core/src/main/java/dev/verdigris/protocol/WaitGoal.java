@@ -12,6 +12,10 @@ public sealed interface WaitGoal {
     }
   }
 
+  /// A round of sync has ended that began after the wait did, and its changes are applied. A round
+  /// asks only a few peers, and also ends if they fail.
+  record Synced() implements WaitGoal {}
+
   /// Other nodes have stored a position.
   ///
   /// @param replicas their number, or [#ALL_LIVE]

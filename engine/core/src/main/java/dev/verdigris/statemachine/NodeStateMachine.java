@@ -30,6 +30,7 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.stability.Stability;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
@@ -177,9 +178,14 @@ public final class NodeStateMachine {
       case Input.Received(Message.SwimPacket packet) -> onSwimPacket(packet, now, out);
       case Input.Received(Message.Push push) -> onPush(push, now, out);
       case Input.Received(Message.Progress progress) -> onProgress(progress, now, out);
+      case Input.BeginWait(var id, WaitGoal.Synced _) ->
+          syncClient.beginWait(id, swim.peers(), now, out);
       case Input.BeginWait(var id, var goal) -> waits.begin(id, goal, out);
       case Input.WritesReplayed(var epochs) -> forks.onEpochs(epochs, now, out);
-      case Input.CancelWait(var id) -> waits.cancel(id, out);
+      case Input.CancelWait(var id) -> {
+        waits.cancel(id, out);
+        syncClient.cancelWait(id, out);
+      }
       case Input.TimerFired(var key) -> onTimer(key, now, out);
       case Input.Committed(var localVersions, var changes) -> {
         updateVersions(swim.self().actor(), localVersions, now, out);

@@ -78,6 +78,10 @@ public final class SyncClient {
   /// and its session slot until then, so the session limit bounds memory use.
   private final TreeMap<SyncId, ClientSession> draining = new TreeMap<>();
 
+  /// The waits for a round, each with the first session that it does not wait for. The driver limits
+  /// their number.
+  private final TreeMap<Long, SyncId> waits = new TreeMap<>();
+
   private boolean wasIsolated = true;
   private boolean leaving;
 
@@ -154,6 +158,19 @@ public final class SyncClient {
     scheduleRound(now, out);
   }
 
+  /// Starts a round now, and ends the wait `id` when all sessions that are then open have finished.
+  public void beginWait(long id, List<Peer> peers, Moment now, Consumer<? super Effect> out) {
+    beginRound(peers, now, out);
+    waits.put(id, new SyncId(SyncId.Role.CLIENT, sessionsOpened));
+  }
+
+  /// Ends a wait, unless it has already ended.
+  public void cancelWait(long id, Consumer<? super Effect> out) {
+    if (waits.remove(id) != null) {
+      out.accept(new Effect.WaitEnded(id, false, 0));
+    }
+  }
+
   /// Records that remote changes advanced the version vector. Local writes do not count as sync
   /// progress.
   public void recordProgress() {
@@ -181,9 +198,16 @@ public final class SyncClient {
         iterator.remove();
       }
     }
+    while (!waits.isEmpty() && haveFinishedBefore(waits.firstEntry().getValue())) {
+      out.accept(new Effect.WaitEnded(waits.pollFirstEntry().getKey(), true, 0));
+    }
     if (startNow) {
       beginRound(peers.get(), now, out);
     }
+  }
+
+  private boolean haveFinishedBefore(SyncId end) {
+    return sessions.lowerKey(end) == null && draining.lowerKey(end) == null;
   }
 
   /// @return whether the next round should start immediately

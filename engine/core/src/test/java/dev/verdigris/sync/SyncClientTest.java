@@ -129,6 +129,20 @@ class SyncClientTest {
   }
 
   @Test
+  void waitStartsARoundAndEndsWithItsLastSession() {
+    client.beginWait(9, PEERS, now, effects::add);
+    assertThat(opened()).containsExactly(FIRST, SECOND);
+
+    receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
+    flush(List.of());
+    assertThat(effects).noneMatch(Effect.WaitEnded.class::isInstance);
+
+    receive(SECOND, new SyncMessage.Equal(Timestamp.ZERO));
+    flush(List.of());
+    assertThat(effects).contains(new Effect.WaitEnded(9, true, 0));
+  }
+
+  @Test
   void firstSyncStartsWhenFirstPeerAppears() {
     flush(List.of());
     assertThat(opened()).isEmpty();

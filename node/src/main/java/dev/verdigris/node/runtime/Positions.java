@@ -161,6 +161,18 @@ public final class Positions implements AutoCloseable {
     }
   }
 
+  /// Syncs with a few reachable peers now, and blocks until their changes are applied.
+  ///
+  /// @return false if that has not happened by the deadline
+  public boolean awaitSync(Deadline deadline) {
+    acquirePermit("");
+    try {
+      return await(new WaitGoal.Synced(), deadline).isSatisfied();
+    } finally {
+      permits.release();
+    }
+  }
+
   private void acquirePermit(String messagePrefix) {
     if (!permits.tryAcquire()) {
       throw new WaitFailedException(

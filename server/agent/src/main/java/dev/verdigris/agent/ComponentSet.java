@@ -12,6 +12,7 @@ import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
+import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSchema;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.TlsException;
@@ -49,6 +50,7 @@ final class ComponentSet implements ComponentContext {
   private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
   private volatile Supplier<Config> latestConfig;
   private volatile @Nullable ClientObserver clientObserver;
+  private volatile @Nullable ConfigReloader boundReloader;
   private volatile boolean isStarted;
 
   private ComponentSet(NodeContext node, Config latest) {
@@ -95,9 +97,20 @@ final class ComponentSet implements ComponentContext {
   /// Reloads each component whenever a key of its section changes.
   void bindTo(ConfigReloader reloader) {
     latestConfig = reloader::config;
+    boundReloader = reloader;
     for (Entry<?> entry : entries) {
       List<Key<?>> keys = ConfigSchema.keysOf(entry.type());
       reloader.on(path -> keys.stream().anyMatch(key -> key.matches(path)), entry::reload);
+    }
+  }
+
+  @Override
+  public List<String> reloadConfig() {
+    ConfigReloader reloader = boundReloader;
+    try {
+      return reloader == null ? List.of("the node is starting") : reloader.reload().failures();
+    } catch (ConfigException invalid) {
+      return List.of(String.valueOf(invalid.getMessage()));
     }
   }
 

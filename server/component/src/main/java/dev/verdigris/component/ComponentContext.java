@@ -22,6 +22,10 @@ public interface ComponentContext {
   /// during a restart as a new actor.
   <C> C latestConfig(Class<C> section);
 
+  /// Reads the configuration again, and returns the reasons why parts of it were not applied. Do not
+  /// call this from a method of [Component].
+  List<String> reloadConfig();
+
   /// Returns the directory for request and response data that does not fit in memory.
   Path spillDirectory();
 

@@ -22,12 +22,14 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -189,6 +192,59 @@ class ChecksTest {
         .isEqualTo(status);
     assertThat(probe("'tcp':'127.0.0.1:" + port + "','tcp_use_tls':true," + tls).status())
         .isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          HTTP/1.1 200 OK\\nContent-Length: 2\\n\\nok                       | PASSING
+          HTTP/1.1 200 OK~Content-Length: 2~Content-Length: 2~~ok           | PASSING
+          HTTP/1.1 200 OK~Content-Length: 2~Transfer-Encoding: chunked~~0~~ | PASSING
+          HTTP/1.0 200 OK~Transfer-Encoding: chunked~~0~~                   | PASSING
+          HTTP/1.1 200 OK~Content-Length: 3~~ok                             | PASSING
+          HTTP/1.1 100 Continue~~HTTP/1.1 204~~                             | PASSING
+          HTTP/1.1 500 Oops~Content-Length: 3~~ok                           | CRITICAL
+          HTTP/1.1 200 OK~Content-Len                                       | CRITICAL
+          SSH-2.0-OpenSSH~                                                  | CRITICAL
+          """)
+  void httpCheckJudgesAnUntidyResponseByItsStatus(String response, Status status) throws Exception {
+    byte[] bytes =
+        response.replace("~", "\r\n").replace("\\n", "\n").getBytes(StandardCharsets.UTF_8);
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var served =
+          new FutureTask<byte[]>(
+              () -> {
+                try (Socket client = server.accept()) {
+                  client.getOutputStream().write(bytes);
+                  client.shutdownOutput();
+                  return client.getInputStream().readAllBytes();
+                }
+              });
+      Thread.startVirtualThread(served);
+
+      assertThat(probe("'http':'http://127.0.0.1:" + server.getLocalPort() + "'").status())
+          .isEqualTo(status);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"web, web", "shop_web.test., shop_web.test"})
+  void tlsCheckSendsAnyHostNameAsTheServerName(String configured, String sent) throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      node.register(
+          "{'name':'sni','check':{'interval':'1h','http':'https://127.0.0.1:%d','tls_server_name':'%s'}}",
+          server.getLocalPort(), configured);
+      try (Socket client = server.accept()) {
+        var in = new DataInputStream(client.getInputStream());
+        in.skipNBytes(3); // the type and version of the record
+        String hello =
+            new String(in.readNBytes(in.readUnsignedShort()), StandardCharsets.ISO_8859_1);
+        assertThat(hello).contains((char) sent.length() + sent);
+      }
+      node.registry().deregister("a", "sni");
+    }
   }
 
   @Test

@@ -1,8 +1,8 @@
 package dev.verdigris.http;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.component.ListenerTls;
 import dev.verdigris.component.WebRoute;
-import dev.verdigris.http.transport.ListenerTls;
 import dev.verdigris.http.transport.OriginPolicy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a probe. It ends with the first result, and then releases what it holds. Confined to
 /// the event loop.
@@ -13,6 +14,7 @@ final class Attempt {
   private final String subject;
   private final List<Runnable> cleanups = new ArrayList<>();
   private final Consumer<ProbeResult> onResult;
+  private @Nullable Runnable onFailure;
   private boolean isDone;
 
   /// @param subject the start of every summary, such as `TCP connect db:5432`
@@ -46,8 +48,17 @@ final class Attempt {
     finish(new ProbeResult(status, subject + ": " + outcome, body));
   }
 
+  /// Runs `finisher` instead of failing from now on, because the result is already decided.
+  void settle(Runnable finisher) {
+    onFailure = finisher;
+  }
+
   void fail(String reason) {
-    finish(Status.CRITICAL, reason, "");
+    if (onFailure == null) {
+      finish(Status.CRITICAL, reason, "");
+    } else {
+      onFailure.run();
+    }
   }
 
   void fail(Throwable failure) {

@@ -19,13 +19,18 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.StandardConstants;
 import org.jspecify.annotations.Nullable;
 
 /// Opens a new connection for each probe, so that a probe also tests accepting one. Confined to the
@@ -119,12 +124,11 @@ final class Connector {
       return;
     }
     try {
+      String name = tls.serverName().isEmpty() ? target.host() : tls.serverName();
       SslHandler handler =
           context(new ContextKey(tls.skipVerify(), target.isHttp2()))
-              .newHandler(
-                  channel.alloc(),
-                  tls.serverName().isEmpty() ? target.host() : tls.serverName(),
-                  target.port());
+              .newHandler(channel.alloc(), name, target.port());
+      sendServerName(handler.engine(), name);
       handler.setHandshakeTimeoutMillis(0);
       var failures = new FailureHandler(attempt);
       channel.pipeline().addLast(handler, failures);
@@ -142,6 +146,17 @@ final class Connector {
                   });
     } catch (SSLException | IllegalArgumentException failure) {
       attempt.fail(failure);
+    }
+  }
+
+  /// By default, the JDK sends no name that lacks a dot or contains an underscore.
+  private static void sendServerName(SSLEngine engine, String name) {
+    if (NetUtil.createByteArrayFromIpAddressString(name) == null) {
+      byte[] encoded = name.replaceFirst("\\.$", "").getBytes(StandardCharsets.UTF_8);
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setServerNames(
+          List.of(new SNIServerName(StandardConstants.SNI_HOST_NAME, encoded) {}));
+      engine.setSSLParameters(parameters);
     }
   }
 

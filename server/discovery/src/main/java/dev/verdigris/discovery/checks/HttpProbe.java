@@ -2,6 +2,7 @@ package dev.verdigris.discovery.checks;
 
 import dev.verdigris.discovery.definition.DefinitionLimits;
 import dev.verdigris.discovery.definition.HttpTarget;
+import dev.verdigris.discovery.definition.HttpUrl;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.Status;
 import io.netty.buffer.ByteBufUtil;
@@ -9,7 +10,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -25,7 +28,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -33,7 +35,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one HTTP request. 2xx is passing, 429 is a warning, and anything else is critical.
+/// Sends one HTTP request. 2xx is passing, 429 is a warning, and anything else is critical. As in
+/// Consul, only the status counts: the body may be malformed, incomplete or too slow.
 final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
   static final int REDIRECTS_MAX = 10;
 
@@ -81,7 +84,13 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void send(Channel channel, HttpTarget target) {
-    var config = new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX);
+    var config =
+        new HttpDecoderConfig()
+            .setMaxHeaderSize(HEADER_BYTES_MAX)
+            .setMaxInitialLineLength(HEADER_BYTES_MAX)
+            .setStrictLineParsing(false)
+            .setAllowDuplicateContentLengths(true)
+            .setValidateHeaders(false);
     channel.pipeline().addLast(new HttpClientCodec(config, false, false), this);
     var _ = channel.writeAndFlush(request(target), channel.voidPromise());
   }
@@ -124,11 +133,12 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     if (isRedirected) {
       return;
     }
-    if (message.decoderResult().isFailure()) {
-      attempt.fail("the response is not valid HTTP");
-      return;
-    }
+    Throwable malformed = message.decoderResult().cause();
+    // The decoder reports an invalid status line as a full response, and other faults in the head,
+    // such as two ways of framing the body, together with the real status.
     if (message instanceof HttpResponse response
+        && !(response instanceof FullHttpResponse
+            || malformed instanceof PrematureChannelClosureException)
         && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
       status = response.status();
       String location = response.headers().get(HttpHeaderNames.LOCATION);
@@ -138,6 +148,11 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         redirect(status.code(), location);
         return;
       }
+      attempt.settle(() -> finish(response.status()));
+    }
+    if (malformed != null) {
+      attempt.fail("the response is not valid HTTP");
+      return;
     }
     if (message instanceof HttpContent part && status != null) {
       int space = DefinitionLimits.TEXT_CHARS_MAX - body.size();
@@ -164,12 +179,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
   /// Follows a redirect. The configured headers may be credentials, so no other server gets them.
   private void redirect(int code, String location) {
-    URI next;
-    try {
-      next = probe.url().resolve(new URI(location));
-    } catch (URISyntaxException _) {
-      next = null;
-    }
+    URI next = HttpUrl.resolve(probe.url(), location);
     HttpTarget to = next == null ? null : HttpTarget.of(next);
     if (next == null || to == null) {
       attempt.fail("the response redirects to an invalid URL");

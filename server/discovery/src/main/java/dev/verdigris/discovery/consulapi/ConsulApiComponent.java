@@ -1,29 +1,44 @@
 package dev.verdigris.discovery.consulapi;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.component.ListenerCertificate;
+import dev.verdigris.component.ListenerTls;
 import dev.verdigris.component.Metric;
+import dev.verdigris.discovery.DiscoveryConfig;
 import dev.verdigris.discovery.consulapi.endpoints.Endpoints;
 import dev.verdigris.discovery.consulapi.http.AccessPolicy;
 import dev.verdigris.discovery.consulapi.http.Listener;
 import dev.verdigris.discovery.consulapi.http.ListenerStats;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the Consul API.
 final class ConsulApiComponent implements Component<ConsulApiConfig> {
   private static final System.Logger LOG = Component.logger(ConsulApiComponent.class);
 
+  /// How long a `consistent` read syncs with peers.
+  private static final Duration SYNC_TIMEOUT = Duration.ofMillis(500);
+
   private record Running(KvStore kv, Listener listener) {}
 
   private final DiscoveryContext context;
   private final ConsulApiConfig config;
   private final ListenerStats stats = new ListenerStats();
+  private final ListenerTls tls = new ListenerTls();
+  private final ListenerCertificate certificate =
+      new ListenerCertificate(ConsulApiSection.TLS, tls);
   private volatile @Nullable Running running;
 
   ConsulApiComponent(DiscoveryContext context, ConsulApiConfig config) {
@@ -32,23 +47,40 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   }
 
   @Override
-  public void start() throws IOException {
-    List<InetSocketAddress> addresses = config.addresses();
-    if (addresses.isEmpty()) {
+  public void start() throws IOException, TlsException {
+    var bindings = new ArrayList<Listener.Binding>();
+    config.addresses().forEach(each -> bindings.add(new Listener.Binding(each, null)));
+    ConsulApiConfig.Tls initial = config.tls();
+    if (initial != null) {
+      ConsulApiConfig.Tls latest =
+          context
+              .server()
+              .latestConfig(DiscoveryConfig.class)
+              .frontEnd(ConsulApiConfig.class)
+              .tls();
+      certificate.start(initial.files(), Objects.requireNonNullElse(latest, initial).files());
+      initial.addresses().forEach(each -> bindings.add(new Listener.Binding(each, tls)));
+    }
+    if (bindings.isEmpty()) {
       return;
     }
     NodeContext node = context.server().node();
     var access =
         new AccessPolicy(
             context.server().identities(),
-            ConsulApiConfig.isLoopback(addresses),
+            ConsulApiConfig.isLoopback(bindings.stream().map(Listener.Binding::address).toList()),
             config.anonymous());
-    var agent = new Endpoints.Agent(context.server().version(), node.gossipAddress().getPort());
+    var agent =
+        new Endpoints.Agent(
+            context.server().version(),
+            node.gossipAddress().getPort(),
+            () -> node.positions().awaitSync(Deadline.after(SYNC_TIMEOUT)),
+            context.server()::reloadConfig);
     var kv = new KvStore(node.store(), node.liveQueries(), context.catalog()::nextIndex);
     try {
       var listener =
           new Listener(
-              addresses,
+              bindings,
               Endpoints.routes(context.catalog(), context.registry(), kv, agent),
               access,
               Listener.Limits.forWatchers(config.watchersMax()),
@@ -62,8 +94,16 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   }
 
   @Override
-  public void reload(ConsulApiConfig next) {
-    // No key is reloadable.
+  public void reload(ConsulApiConfig next) throws ReloadFailedException {
+    // Adding or removing the listener needs a restart.
+    if (config.tls() != null && next.tls() != null) {
+      certificate.reconfigure(next.tls().files());
+    }
+  }
+
+  @Override
+  public void close() {
+    certificate.close();
   }
 
   @Override

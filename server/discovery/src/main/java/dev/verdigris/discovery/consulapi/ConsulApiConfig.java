@@ -1,14 +1,23 @@
 package dev.verdigris.discovery.consulapi;
 
 import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
+import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The keys of the Consul API in `[discovery]`.
 ///
-/// @param addresses empty if the API is off
+/// @param addresses those for plain HTTP; may be empty
+/// @param tls null if there is no listener with TLS
 public record ConsulApiConfig(
-    List<InetSocketAddress> addresses, AnonymousAccess anonymous, int watchersMax) {
+    List<InetSocketAddress> addresses,
+    AnonymousAccess anonymous,
+    int watchersMax,
+    @Nullable Tls tls) {
+  /// `[discovery.consul_api_tls]`.
+  public record Tls(List<InetSocketAddress> addresses, KeyFiles files) {}
+
   static boolean isLoopback(List<InetSocketAddress> addresses) {
     return addresses.stream().allMatch(each -> each.getAddress().isLoopbackAddress());
   }

@@ -8,8 +8,10 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
+import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 
 /// The `consul_api_` keys of `[discovery]`.
@@ -23,6 +25,15 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   private static final Key<Long> WATCHERS_MAX =
       Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000)).orElse(16_384L);
 
+  static final String TLS = "discovery.consul_api_tls";
+  private static final Key<List<InetSocketAddress>> TLS_ADDR =
+      Key.of(TLS + ".addr", Types.listOf(Types.ADDRESS))
+          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8501)));
+  private static final Key<Path> CERT_FILE = Key.of(TLS + ".cert_file", Types.PATH).reloadable();
+  private static final Key<Path> KEY_FILE = Key.of(TLS + ".key_file", Types.PATH).reloadable();
+  private static final Key<String> KEY_PASSWORD =
+      Key.of(TLS + ".key_password", Types.TEXT).secret().reloadable();
+
   @Override
   public Class<ConsulApiConfig> type() {
     return ConsulApiConfig.class;
@@ -35,15 +46,24 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(ADDR, ANONYMOUS, WATCHERS_MAX);
+    return List.of(ADDR, ANONYMOUS, WATCHERS_MAX, TLS_ADDR, CERT_FILE, KEY_FILE, KEY_PASSWORD);
   }
 
   @Override
   public void check(Values values) {
-    if (ConsulApiConfig.isLoopback(values.find(ADDR).orElse(List.of()))) {
+    checkExposure(values, ADDR);
+    if (values.has(TLS)) {
+      values.require(CERT_FILE);
+      values.require(KEY_FILE);
+      checkExposure(values, TLS_ADDR);
+    }
+  }
+
+  private static void checkExposure(Values values, Key<List<InetSocketAddress>> addresses) {
+    if (ConsulApiConfig.isLoopback(values.find(addresses).orElse(List.of()))) {
       return;
     }
-    String listener = ADDR.path() + " (" + values.origin(ADDR) + ")";
+    String listener = addresses.path() + " (" + values.origin(addresses) + ")";
     boolean hasTokens = AccessKeys.requiresToken(values);
     AnonymousAccess anonymous = values.find(ANONYMOUS).orElse(AnonymousAccess.NONE);
     if (anonymous == AnonymousAccess.AUTO && !hasTokens) {
@@ -66,6 +86,16 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   @Override
   public ConsulApiConfig read(Values values) {
     return new ConsulApiConfig(
-        values.get(ADDR), values.get(ANONYMOUS), values.get(WATCHERS_MAX).intValue());
+        values.get(ADDR),
+        values.get(ANONYMOUS),
+        values.get(WATCHERS_MAX).intValue(),
+        values.has(TLS) ? tls(values) : null);
+  }
+
+  private static ConsulApiConfig.Tls tls(Values values) {
+    return new ConsulApiConfig.Tls(
+        values.get(TLS_ADDR),
+        new KeyFiles(
+            values.get(CERT_FILE), values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)));
   }
 }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the bodies of `catalog/register`, `catalog/deregister` and `agent/check/update`.
+/// Parses the bodies of `catalog/register`, `catalog/deregister` and `agent/check/update`. As in
+/// Consul, unknown fields are ignored there; `onIgnored` is called for each.
 public final class CatalogRequests {
   /// @param keepNode whether to leave an existing node unchanged
   public record Registration(
@@ -24,84 +25,84 @@ public final class CatalogRequests {
 
   private CatalogRequests() {}
 
-  public static CheckUpdate parseCheckUpdate(byte[] body) throws InvalidDefinitionException {
+  public static CheckUpdate parseCheckUpdate(byte[] body, Runnable onIgnored)
+      throws InvalidDefinitionException {
     var json = new Fields(Definitions.parseJson(body), "");
     var update =
         new CheckUpdate(status(json, json.name("Status")), json.text("Output", Integer.MAX_VALUE));
-    json.rejectUnknown();
+    json.ignoreUnknown(onIgnored);
     return update;
   }
 
   /// @param datacenter applies if the body has none
-  public static Registration parseRegistration(byte[] body, String datacenter)
+  public static Registration parseRegistration(byte[] body, String datacenter, Runnable onIgnored)
       throws InvalidDefinitionException {
     var json = new Fields(Definitions.parseJson(body), "");
     boolean keepNode = json.flag("SkipNodeUpdate");
     Node node = node(json, datacenter, keepNode);
     Object serviceJson = json.take("Service");
-    Service service = serviceJson == null ? null : service(serviceJson);
+    Service service = serviceJson == null ? null : service(serviceJson, onIgnored);
     var checks = new ArrayList<Check>();
     if (json.has("Check")) {
-      checks.add(check(json.object("Check"), node));
+      checks.add(check(json.object("Check"), node, onIgnored));
     }
     for (Object each : json.list("Checks", DefinitionLimits.CHECKS_PER_SERVICE_MAX)) {
-      checks.add(check(new Fields(each, "Checks[" + checks.size() + "]"), node));
+      checks.add(check(new Fields(each, "Checks[" + checks.size() + "]"), node, onIgnored));
     }
-    json.rejectIfSet("set it on the service", "Locality");
-    rejectOthers(json);
+    ignoreOthers(json, onIgnored);
     return new Registration(node, keepNode, service, checks);
   }
 
   /// @param datacenter applies if the body has none
-  public static Deregistration parseDeregistration(byte[] body, String datacenter)
-      throws InvalidDefinitionException {
+  public static Deregistration parseDeregistration(
+      byte[] body, String datacenter, Runnable onIgnored) throws InvalidDefinitionException {
     var json = new Fields(Definitions.parseJson(body), "");
     var target =
         new Deregistration(
-            nodeName(json, "Node", ""),
+            required(json, "Node", ""),
             orElse(json.name("Datacenter"), datacenter),
             json.name("ServiceID"),
             json.name("CheckID"));
-    json.take("Address"); // Obsolete, but the Go client still sends it.
-    rejectOthers(json);
+    ignoreOthers(json, onIgnored);
     return target;
   }
 
   private static Node node(Fields json, String datacenter, boolean keepNode)
       throws InvalidDefinitionException {
-    String name = nodeName(json, "Node", "");
-    String written = json.name("Address");
-    // A node that is kept needs no address. If it turns out to be new, its name is its address.
-    String address = keepNode ? orElse(written, name) : written;
-    var tagged = new HashMap<String, String>();
-    for (var each : json.map("TaggedAddresses", DefinitionLimits.ELEMENTS_MAX).entrySet()) {
-      String path = "TaggedAddresses." + each.getKey();
-      tagged.put(
-          each.getKey(), Fields.text(path, each.getValue(), DefinitionLimits.NAME_CHARS_MAX));
-    }
-    if (!Names.isHost(address)) {
-      throw json.invalid("Address", "an IP address or a host name", written);
-    }
+    String name = required(json, "Node", "");
     return new Node(
         name,
         orElse(json.name("ID"), Node.idOf(name)),
-        address,
-        nodeName(json, "Datacenter", datacenter),
-        tagged,
-        ServiceParser.meta(json, "NodeMeta"));
+        // A node that is kept needs no address. If it turns out to be new, its name is its address.
+        required(json, "Address", keepNode ? name : ""),
+        required(json, "Datacenter", datacenter),
+        strings(json, "TaggedAddresses"),
+        strings(json, "NodeMeta"));
   }
 
-  private static String nodeName(Fields json, String key, String absent)
+  private static Map<String, String> strings(Fields json, String key)
+      throws InvalidDefinitionException {
+    var strings = new HashMap<String, String>();
+    for (var each : json.map(key, DefinitionLimits.ELEMENTS_MAX).entrySet()) {
+      String path = key + "." + each.getKey();
+      strings.put(
+          each.getKey(), Fields.text(path, each.getValue(), DefinitionLimits.TEXT_CHARS_MAX));
+    }
+    return strings;
+  }
+
+  private static String required(Fields json, String key, String absent)
       throws InvalidDefinitionException {
     String name = orElse(json.name(key), absent);
-    if (!Names.isNodeName(name)) {
-      throw json.invalid(key, "a name of letters, digits, -, _ and dots", name);
+    if (name.isEmpty()) {
+      throw new InvalidDefinitionException(json.pathOf(key) + " is required");
     }
     return name;
   }
 
   /// The catalog's form of a service has its name in `Service`, and may be a copy of a response.
-  private static Service service(Object value) throws InvalidDefinitionException {
+  private static Service service(Object value, Runnable onIgnored)
+      throws InvalidDefinitionException {
     if (!(value instanceof Map<?, ?> written)) {
       throw Fields.mismatch("Service", "a JSON object", value);
     }
@@ -116,10 +117,16 @@ public final class CatalogRequests {
         });
     var json = new Fields(renamed, "Service");
     skipDerived(json, "ContentHash", "Datacenter");
-    return ServiceParser.service(json);
+    Service service = ServiceParser.service(json);
+    if (service.name().isEmpty()) {
+      throw new InvalidDefinitionException("Service.Service is required");
+    }
+    ignoreOthers(json, onIgnored);
+    return service;
   }
 
-  private static Check check(Fields json, Node node) throws InvalidDefinitionException {
+  private static Check check(Fields json, Node node, Runnable onIgnored)
+      throws InvalidDefinitionException {
     String name = json.name("Name");
     String id = orElse(json.name("CheckID"), name);
     if (id.isEmpty()) {
@@ -136,12 +143,10 @@ public final class CatalogRequests {
             json.name("ServiceID"),
             json.name("Type"),
             status(json, orElse(json.name("Status"), Status.CRITICAL.label())),
-            json.text("Output", DefinitionLimits.TEXT_CHARS_MAX),
-            json.text("Notes", DefinitionLimits.TEXT_CHARS_MAX),
+            json.text("Output", Integer.MAX_VALUE),
+            json.text("Notes", DefinitionLimits.BODY_CHARS_MAX),
             0);
-    if (json.take("Definition") instanceof Map<?, ?> definition
-        && !definition.values().stream()
-            .allMatch(each -> Fields.isZero(each) || "0s".equals(each))) {
+    if (json.take("Definition") instanceof Map<?, ?> definition && !Fields.isZero(definition)) {
       throw new InvalidDefinitionException(
           json.pathOf("Definition")
               + " is not supported: nothing runs the checks of an external node; register the"
@@ -149,7 +154,7 @@ public final class CatalogRequests {
     }
     json.rejectIfSet("there is no service mesh", "ExposedPort");
     skipDerived(json, "ServiceName", "ServiceTags");
-    rejectOthers(json);
+    ignoreOthers(json, onIgnored);
     return check;
   }
 
@@ -170,14 +175,11 @@ public final class CatalogRequests {
     }
   }
 
-  private static void rejectOthers(Fields json) throws InvalidDefinitionException {
-    json.rejectIfSet(
-        "there are no namespaces, partitions or cluster peering",
-        "Namespace",
-        "Partition",
-        "PeerName");
-    json.rejectIfSet("send the token in the header X-Consul-Token", "WriteRequest");
-    json.rejectUnknown();
+  private static void ignoreOthers(Fields json, Runnable onIgnored)
+      throws InvalidDefinitionException {
+    json.requireDefaultScope();
+    json.rejectIfSet("there is no cluster peering", "PeerName");
+    json.ignoreUnknown(onIgnored);
   }
 
   private static String orElse(String value, String absent) {

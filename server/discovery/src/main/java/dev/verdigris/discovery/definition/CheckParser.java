@@ -5,7 +5,6 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,14 +14,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Reads the definition of a check.
 final class CheckParser {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration DEFAULT_SCRIPT_TIMEOUT = Duration.ofSeconds(30);
-  private static final int THRESHOLD_MAX = 1000;
-  private static final int TEXT_MAX = DefinitionLimits.TEXT_CHARS_MAX;
+  private static final int THRESHOLD_MAX = 1_000_000_000;
+  private static final int TEXT_MAX = DefinitionLimits.BODY_CHARS_MAX;
   private static final Pattern HTTP_TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(?:\\[([\\p{XDigit}:.]+)]|([\\w.-]*)):(\\d{1,5})");
@@ -45,10 +43,7 @@ final class CheckParser {
       Fields json, Service service, String defaultId, boolean allowScripts)
       throws InvalidDefinitionException {
     String name = json.name("Name", DefinitionLimits.CHECK_NAME_CHARS_MAX);
-    String serviceId = json.name("ServiceID");
-    if (!serviceId.isEmpty() && !serviceId.equals(service.id())) {
-      throw json.invalid("ServiceID", "the ID of the enclosing service", serviceId);
-    }
+    json.take("ServiceID"); // As in Consul, the check belongs to the enclosing service.
     return read(
         json,
         id(json, defaultId),
@@ -83,7 +78,7 @@ final class CheckParser {
         "DockerContainerID",
         "OSService");
     json.rejectIfSet("list the program and its arguments in Args", "Script");
-    json.rejectIfSet("there are no namespaces or partitions", "Namespace", "Partition");
+    json.requireDefaultScope();
     // These affect only unsupported check types, Consul's ACLs, or a limit that is fixed here.
     List.of("Shell", "H2PingUseTLS", "Token", "OutputMaxSize").forEach(json::take);
     var definition =
@@ -102,9 +97,9 @@ final class CheckParser {
 
   private static CheckDefinition.Thresholds thresholds(Fields json)
       throws InvalidDefinitionException {
-    int passing = Math.max(1, json.integer("SuccessBeforePassing", 0, THRESHOLD_MAX, 0));
-    int critical = Math.max(1, json.integer("FailuresBeforeCritical", 0, THRESHOLD_MAX, 0));
-    int warning = json.integer("FailuresBeforeWarning", 0, THRESHOLD_MAX, 0);
+    int passing = Math.max(1, threshold(json, "SuccessBeforePassing"));
+    int critical = Math.max(1, threshold(json, "FailuresBeforeCritical"));
+    int warning = Math.max(0, threshold(json, "FailuresBeforeWarning"));
     if (warning > critical) {
       throw json.invalid("FailuresBeforeWarning", "at most FailuresBeforeCritical", warning);
     }
@@ -113,6 +108,11 @@ final class CheckParser {
         : new CheckDefinition.Thresholds(passing, warning == 0 ? critical : warning, critical);
   }
 
+  private static int threshold(Fields json, String key) throws InvalidDefinitionException {
+    return json.integer(key, -THRESHOLD_MAX, THRESHOLD_MAX, 0);
+  }
+
+  /// Of several targets, Consul uses the first in the order HTTP, TCP, gRPC and program.
   private static Probe probe(Fields json, String id, boolean allowScripts)
       throws InvalidDefinitionException {
     String http = json.text("HTTP", TEXT_MAX);
@@ -123,26 +123,23 @@ final class CheckParser {
     arguments.addAll(json.texts("ScriptArgs", DefinitionLimits.ELEMENTS_MAX, TEXT_MAX));
     Duration interval = json.duration("Interval");
     Duration timeout = json.duration("Timeout");
-    var tls = new Probe.Tls(host(json, "TLSServerName"), json.flag("TLSSkipVerify"));
+    var tls = new Probe.Tls(json.name("TLSServerName"), json.flag("TLSSkipVerify"));
     boolean tcpUsesTls = json.flag("TCPUseTLS");
     boolean grpcUsesTls = json.flag("GRPCUseTLS");
-    String method = method(json);
+    String method = json.name("Method");
     Map<String, List<String>> headers = headers(json);
     String body = json.text("Body", DefinitionLimits.BODY_CHARS_MAX);
     boolean followRedirects = !json.flag("DisableRedirects");
 
-    long kinds =
-        Stream.of(http.isEmpty(), tcp.isEmpty(), grpc.isEmpty(), ttl.isZero(), arguments.isEmpty())
-            .filter(isAbsent -> !isAbsent)
-            .count();
-    if (kinds != 1) {
+    boolean hasTarget = !(http + tcp + grpc).isEmpty() || !arguments.isEmpty();
+    if (hasTarget != ttl.isZero()) {
       json.take("SuccessBeforePassing");
       json.take("FailuresBeforeCritical");
       json.take("FailuresBeforeWarning");
       json.take("DeregisterCriticalServiceAfter");
       json.rejectUnknown(); // a misspelled field is the more likely cause
       throw new InvalidDefinitionException(
-          "check " + id + " must have exactly one of HTTP, TCP, GRPC, TTL and Args");
+          "check " + id + " must have either a TTL, or one of HTTP, TCP, GRPC and Args");
     }
     if (!ttl.isZero()) {
       if (!interval.isZero()) {
@@ -166,7 +163,8 @@ final class CheckParser {
             Collections.max(List.of(interval, DefinitionLimits.INTERVAL_MIN)),
             timeout.isZero() ? defaultTimeout : timeout);
     if (!http.isEmpty()) {
-      return new Probe.Http(schedule, url(json, http), method, headers, body, followRedirects, tls);
+      return new Probe.Http(
+          schedule, url(json, http), method(json, method), headers, body, followRedirects, tls);
     }
     if (!tcp.isEmpty()) {
       InetSocketAddress target = target(json, "TCP", tcp);
@@ -186,16 +184,7 @@ final class CheckParser {
     return new Probe.Script(schedule, List.copyOf(arguments));
   }
 
-  private static String host(Fields json, String key) throws InvalidDefinitionException {
-    String host = json.name(key);
-    if (!host.isEmpty() && !Names.isHost(host)) {
-      throw json.invalid(key, "a host name", host);
-    }
-    return host;
-  }
-
-  private static String method(Fields json) throws InvalidDefinitionException {
-    String method = json.name("Method");
+  private static String method(Fields json, String method) throws InvalidDefinitionException {
     if (!method.isEmpty() && !HTTP_TOKEN.matcher(method).matches()) {
       throw json.invalid("Method", "an HTTP method", method);
     }
@@ -209,6 +198,9 @@ final class CheckParser {
         throw json.invalid("Header", "keyed by HTTP header names", header.getKey());
       }
       String path = json.pathOf("Header." + header.getKey());
+      if (header.getValue().equals("")) {
+        continue; // null in the JSON
+      }
       if (!(header.getValue() instanceof List<?> list)
           || list.size() > DefinitionLimits.ELEMENTS_MAX) {
         throw new InvalidDefinitionException(
@@ -228,15 +220,11 @@ final class CheckParser {
   }
 
   private static URI url(Fields json, String text) throws InvalidDefinitionException {
-    try {
-      var url = new URI(text);
-      if (HttpTarget.of(url) != null) {
-        return url;
-      }
-    } catch (URISyntaxException _) {
-      // Reported below.
+    URI url = HttpUrl.parse(text);
+    if (url == null) {
+      throw json.invalid("HTTP", "a URL such as \"http://127.0.0.1:8080/health\"", text);
     }
-    throw json.invalid("HTTP", "a URL such as \"http://127.0.0.1:8080/health\"", text);
+    return url;
   }
 
   private static InetSocketAddress target(Fields json, String key, String text)

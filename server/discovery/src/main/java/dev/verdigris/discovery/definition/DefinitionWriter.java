@@ -50,7 +50,9 @@ public final class DefinitionWriter {
     }
     put(json, "Ports", ports);
     put(json, "SocketPath", extras.socketPath());
-    put(json, "Locality", sorted("Region", extras.region(), "Zone", extras.zone()));
+    if (!extras.region().isEmpty() || !extras.zone().isEmpty()) {
+      json.put("Locality", sorted("Region", extras.region(), "Zone", extras.zone()));
+    }
     put(json, "EnableTagOverride", extras.enableTagOverride());
     return json;
   }
@@ -114,7 +116,7 @@ public final class DefinitionWriter {
   }
 
   private static void put(Map<String, Object> json, String key, Object value) {
-    if (!Fields.isZero(value)) {
+    if (value instanceof String text ? !text.isEmpty() : !Fields.isZero(value)) {
       json.put(key, value);
     }
   }

@@ -59,8 +59,9 @@ public record Definitions(List<ServiceDefinition> services, List<CheckDefinition
     }
   }
 
-  /// Parses a definition file: an object with `service`, `services`, `check` or `checks`, or one
-  /// service as the API accepts it.
+  /// Parses a definition file in JSON: an object with `service`, `services`, `check` or `checks`, or
+  /// one service as the API accepts it. The [settings of Consul's agent][FileSyntax#agentSettings]
+  /// are skipped.
   public static Definitions parseFile(String text, boolean allowScripts)
       throws InvalidDefinitionException {
     requireSize(text.length());
@@ -72,7 +73,8 @@ public record Definitions(List<ServiceDefinition> services, List<CheckDefinition
       throws InvalidDefinitionException {
     var json = new Fields(document, "");
     if (json.has("Name")) {
-      return new Definitions(List.of(ServiceParser.read(json, allowScripts)), List.of());
+      var service = new Fields(FileSyntax.toRequest(document), "");
+      return new Definitions(List.of(ServiceParser.read(service, allowScripts)), List.of());
     }
     var services = new ArrayList<ServiceDefinition>();
     for (Fields each : objects(json, "service", "services")) {
@@ -82,12 +84,12 @@ public record Definitions(List<ServiceDefinition> services, List<CheckDefinition
     for (Fields each : objects(json, "check", "checks")) {
       checks.add(CheckParser.standalone(each, allowScripts));
     }
+    FileSyntax.agentSettings(document).forEach(json::take);
     try {
       json.rejectUnknown();
     } catch (InvalidDefinitionException unknown) {
       throw new InvalidDefinitionException(
-          unknown.getMessage()
-              + " (a definition file has only service, services, check and checks)");
+          unknown.getMessage() + " (definitions belong in service, services, check or checks)");
     }
     return new Definitions(services, checks);
   }
@@ -100,16 +102,16 @@ public record Definitions(List<ServiceDefinition> services, List<CheckDefinition
       Object value = json.take(key);
       if (value instanceof List<?> list) {
         for (int i = 0; i < list.size(); i++) {
-          objects.add(new Fields(list.get(i), key + "[" + i + "]"));
+          objects.add(new Fields(FileSyntax.toRequest(list.get(i)), key + "[" + i + "]"));
         }
       } else if (value != null) {
-        objects.add(new Fields(value, key));
+        objects.add(new Fields(FileSyntax.toRequest(value), key));
       }
     }
     return objects;
   }
 
-  private static void requireSize(int size) throws InvalidDefinitionException {
+  static void requireSize(int size) throws InvalidDefinitionException {
     if (size > DefinitionLimits.DOCUMENT_BYTES_MAX) {
       throw new InvalidDefinitionException(
           "the document is larger than " + (DefinitionLimits.DOCUMENT_BYTES_MAX >> 20) + " MiB");

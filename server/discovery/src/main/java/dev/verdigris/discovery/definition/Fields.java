@@ -2,6 +2,7 @@ package dev.verdigris.discovery.definition;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the fields of one JSON object as Consul does: keys match in any case, with or without
-/// underscores, and null counts as absent. Errors name the field as the user wrote it.
+/// underscores, null counts as absent, and of two spellings the later one that is set counts. Errors
+/// name the field as the user wrote it.
 final class Fields {
   private static final int SHOWN_CHARS_MAX = 60;
 
@@ -28,16 +30,15 @@ final class Fields {
     for (Map.Entry<?, ?> each : map.entrySet()) {
       String written = String.valueOf(each.getKey());
       if (each.getValue() != null) {
-        Field other = unread.put(normalize(written), new Field(written, each.getValue()));
-        if (other != null) {
-          throw new InvalidDefinitionException(
-              pathOf(written) + " is also set as " + shown(other.written()) + "; remove one");
-        }
+        unread.merge(
+            normalize(written),
+            new Field(written, each.getValue()),
+            (earlier, later) -> isZero(later.value()) ? earlier : later);
       }
     }
   }
 
-  private static String normalize(String key) {
+  static String normalize(String key) {
     return key.replace("_", "").toLowerCase(Locale.ROOT);
   }
 
@@ -45,7 +46,7 @@ final class Fields {
   static boolean isZero(@Nullable Object value) {
     return switch (value) {
       case null -> true;
-      case String text -> text.isEmpty();
+      case String text -> text.isEmpty() || text.equals("0s");
       case Boolean flag -> !flag;
       case Number number -> number.doubleValue() == 0;
       case List<?> list -> list.isEmpty();
@@ -81,8 +82,8 @@ final class Fields {
 
   String name(String key, int charsMax) throws InvalidDefinitionException {
     String name = text(key, charsMax);
-    if (name.chars().anyMatch(Character::isISOControl) || !name.equals(name.strip())) {
-      throw invalid(key, "free of control characters and surrounding spaces", name);
+    if (name.chars().anyMatch(Character::isISOControl)) {
+      throw invalid(key, "free of control characters", name);
     }
     return name;
   }
@@ -124,21 +125,22 @@ final class Fields {
     throw invalid(key, "an integer from " + min + " to " + max, value);
   }
 
-  /// Returns a duration, which is zero if the field is absent. A number counts nanoseconds.
+  /// Returns a duration, which is zero if it is absent or negative. A number counts nanoseconds.
   Duration duration(String key) throws InvalidDefinitionException {
     Object value = take(key);
     Duration duration =
         switch (value) {
           case null -> Duration.ZERO;
           case String text -> text.isEmpty() ? Duration.ZERO : GoDuration.parse(text);
-          // A small number is almost certainly meant as seconds, so it is not guessed.
-          case Long nanos when nanos == 0 || nanos >= 1_000_000 -> Duration.ofNanos(nanos);
+          case Number nanos -> Duration.ofNanos(nanos.longValue());
           default -> null;
         };
-    if (duration == null || duration.compareTo(DefinitionLimits.DURATION_MAX) > 0) {
-      throw invalid(key, "a duration with a unit, such as \"10s\", of at most a year", value);
+    if (duration == null) {
+      throw invalid(key, "a duration with a unit, such as \"10s\"", value);
     }
-    return duration;
+    return duration.isNegative()
+        ? Duration.ZERO
+        : Collections.min(List.of(duration, DefinitionLimits.DURATION_MAX));
   }
 
   List<?> list(String key, int sizeMax) throws InvalidDefinitionException {
@@ -154,7 +156,7 @@ final class Fields {
   List<String> texts(String key, int sizeMax, int charsMax) throws InvalidDefinitionException {
     var texts = new ArrayList<String>();
     for (Object each : list(key, sizeMax)) {
-      texts.add(text(pathOf(key) + "[" + texts.size() + "]", each, charsMax));
+      texts.add(each == null ? "" : text(pathOf(key) + "[" + texts.size() + "]", each, charsMax));
     }
     return List.copyOf(texts);
   }
@@ -195,6 +197,21 @@ final class Fields {
         throw new InvalidDefinitionException(pathOf(key) + " is not supported: " + reason);
       }
     }
+  }
+
+  /// Rejects a namespace or partition other than the default one.
+  void requireDefaultScope() throws InvalidDefinitionException {
+    for (String key : List.of("Namespace", "Partition")) {
+      String scope = name(key);
+      if (!scope.isEmpty() && !scope.equals("default")) {
+        throw invalid(key, "\"default\", because there are no namespaces or partitions", scope);
+      }
+    }
+  }
+
+  /// Calls `onIgnored` for each field that is set and has not been read.
+  void ignoreUnknown(Runnable onIgnored) {
+    unread.values().stream().filter(each -> !isZero(each.value())).forEach(_ -> onIgnored.run());
   }
 
   /// Rejects any field that has not been read.

@@ -15,8 +15,10 @@ public final class GoDuration {
 
   private GoDuration() {}
 
-  /// Returns null if `text` is malformed, negative or longer than 292 years.
-  public static @Nullable Duration parse(String text) {
+  /// Returns null if `signed` is malformed or longer than 292 years.
+  public static @Nullable Duration parse(String signed) {
+    boolean isNegative = signed.startsWith("-");
+    String text = isNegative || signed.startsWith("+") ? signed.substring(1) : signed;
     if (text.equals("0")) {
       return Duration.ZERO;
     }
@@ -32,7 +34,7 @@ public final class GoDuration {
     }
     BigInteger whole = nanos.toBigInteger();
     return end == text.length() && whole.bitLength() < Long.SIZE
-        ? Duration.ofNanos(whole.longValue())
+        ? Duration.ofNanos(isNegative ? -whole.longValue() : whole.longValue())
         : null;
   }
 

@@ -11,7 +11,6 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
 
@@ -20,13 +19,12 @@ public final class Json {
   private static final int DEPTH_MAX = 32;
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
           .build();
 
   private Json() {}
 
-  /// Parses exactly one value.
+  /// Parses exactly one value. Of two equal keys the later one counts, as in Go.
   public static @Nullable Object parse(String text) throws InvalidDefinitionException {
     try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       if (in.nextToken() == null) {

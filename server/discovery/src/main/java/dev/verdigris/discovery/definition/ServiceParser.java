@@ -30,22 +30,24 @@ final class ServiceParser {
       }
     }
     Service service = service(json);
+    json.rejectUnknown();
+    if (service.name().isEmpty()) {
+      throw new InvalidDefinitionException(json.pathOf("Name") + " is required");
+    }
     var checks = new LinkedHashMap<String, CheckDefinition>();
+    int number = 0;
     for (Map.Entry<String, Object> each : listed.entrySet()) {
-      String defaultId =
-          "service:" + service.id() + (listed.size() == 1 ? "" : ":" + (checks.size() + 1));
+      number++;
+      String defaultId = "service:" + service.id() + (listed.size() == 1 ? "" : ":" + number);
       CheckDefinition check =
           CheckParser.embedded(
               new Fields(each.getValue(), each.getKey()), service, defaultId, allowScripts);
-      if (checks.put(check.id(), check) != null) {
-        throw new InvalidDefinitionException(
-            "service " + service.id() + " has two checks with the ID " + check.id());
-      }
+      checks.put(check.id(), check); // As in Consul, the last one with an ID counts.
     }
     return new ServiceDefinition(service, List.copyOf(checks.values()));
   }
 
-  /// Reads the fields other than the checks, and rejects any that remain.
+  /// Reads the fields other than the checks. The name is empty if it is missing.
   static Service service(Fields json) throws InvalidDefinitionException {
     String name = json.name("Name");
     String id = json.name("ID");
@@ -57,13 +59,7 @@ final class ServiceParser {
           connect.pathOf("SidecarService") + " is not supported: " + NO_MESH);
     }
     connect.rejectUnknown();
-    for (String key : List.of("Namespace", "Partition")) {
-      String scope = json.name(key);
-      if (!scope.isEmpty() && !scope.equals("default")) {
-        throw json.invalid(
-            key, "\"default\", because there are no namespaces or partitions", scope);
-      }
-    }
+    json.requireDefaultScope();
     json.take("Token"); // Consul's agent uses it to write to its servers
     var service =
         new Service(
@@ -76,10 +72,7 @@ final class ServiceParser {
             weights(json.object("Weights")),
             extras(json));
     int port = json.integer("Port", 0, Names.PORT_MAX, 0);
-    json.rejectUnknown();
-    if (name.isEmpty()) {
-      throw new InvalidDefinitionException(json.pathOf("Name") + " is required");
-    }
+
     for (Service.NamedPort each : service.extras().ports()) {
       port = port == 0 && each.isDefault() ? each.port() : port;
     }
@@ -94,19 +87,18 @@ final class ServiceParser {
         service.extras());
   }
 
+  /// An address need not be a host: programs also store URLs and socket paths in it.
   private static String address(Fields json) throws InvalidDefinitionException {
     String written = json.name("Address");
-    String address = written.replaceFirst("^\\[(.*:.*)]$", "$1");
-    if (!address.isEmpty() && !Names.isHost(address)) {
-      throw json.invalid(
-          "Address",
-          "an IP address or host name that clients can connect to, without a port",
-          written);
+    String address = written.replaceFirst("^\\[([\\p{XDigit}.]*:[\\p{XDigit}:.]*)]$", "$1");
+    if (address.equals("0.0.0.0") || address.equals("::")) {
+      throw json.invalid("Address", "an address that clients can connect to", written);
     }
     return address;
   }
 
-  static Map<String, String> meta(Fields json, String key) throws InvalidDefinitionException {
+  private static Map<String, String> meta(Fields json, String key)
+      throws InvalidDefinitionException {
     var meta = new HashMap<String, String>();
     for (var each : json.map(key, DefinitionLimits.META_ENTRIES_MAX).entrySet()) {
       if (!Names.isMetaKey(each.getKey())) {
@@ -135,10 +127,14 @@ final class ServiceParser {
   static Service.Extras extras(Fields json) throws InvalidDefinitionException {
     var addresses = new HashMap<String, Service.TaggedAddress>();
     for (var each : json.map("TaggedAddresses", DefinitionLimits.ELEMENTS_MAX).entrySet()) {
-      var entry = new Fields(each.getValue(), json.pathOf("TaggedAddresses." + each.getKey()));
+      var entry =
+          new Fields(
+              "".equals(each.getValue()) ? Map.of() : each.getValue(),
+              json.pathOf("TaggedAddresses." + each.getKey()));
       addresses.put(
           each.getKey(),
-          new Service.TaggedAddress(address(entry), entry.integer("Port", 0, Names.PORT_MAX, 0)));
+          new Service.TaggedAddress(
+              entry.name("Address"), entry.integer("Port", 0, Names.PORT_MAX, 0)));
       entry.rejectUnknown();
     }
     var ports = new ArrayList<Service.NamedPort>();

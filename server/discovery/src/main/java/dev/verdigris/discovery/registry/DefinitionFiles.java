@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.discovery.concurrent.Worker;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.FileSyntax;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.node.files.FileWatcher;
@@ -18,18 +19,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Applies the definitions in the configuration and in `discovery.service_paths`, at startup and
 /// whenever the files change. A file that is invalid keeps its previous definitions, and does not
-/// affect the others. Thread-safe.
+/// affect the others. Of two definitions with the same ID, the later one counts. Thread-safe.
 public final class DefinitionFiles implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(DefinitionFiles.class);
 
@@ -47,6 +51,7 @@ public final class DefinitionFiles implements AutoCloseable {
   private FileWatcher watcher = new FileWatcher(List.of());
   private Map<Path, Definitions> applied = Map.of();
   private List<String> errors = List.of();
+  private List<String> notices = List.of();
   private boolean isPolling;
 
   private record Listing(List<Path> files, List<String> errors) {}
@@ -70,6 +75,19 @@ public final class DefinitionFiles implements AutoCloseable {
             worker.repeat(POLL_INTERVAL, this::poll);
           }
         });
+  }
+
+  /// Reads and applies the files now, and returns the errors.
+  public List<String> reload() {
+    var found = new ArrayList<String>();
+    worker.run(
+        () -> {
+          listing = list();
+          watcher = new FileWatcher(listing.files());
+          apply();
+          found.addAll(errors);
+        });
+    return found;
   }
 
   private void poll() {
@@ -107,17 +125,9 @@ public final class DefinitionFiles implements AutoCloseable {
     return found;
   }
 
-  /// Reads a definition file. The message of the exception starts with the file's name.
-  public static Definitions read(Path file, boolean allowScripts)
-      throws InvalidDefinitionException {
-    return parse(file.toString(), text(file), allowScripts);
-  }
-
   /// Returns the text of a definition file.
   public static String text(Path file) throws InvalidDefinitionException {
-    if (file.toString().toLowerCase(Locale.ROOT).endsWith(".hcl")) {
-      throw new InvalidDefinitionException(file + ": HCL is not supported; convert it to JSON");
-    }
+
     try {
       return TextFile.read(file);
     } catch (TextFileException unreadable) {
@@ -125,11 +135,17 @@ public final class DefinitionFiles implements AutoCloseable {
     }
   }
 
+  /// A valid definition file.
+  ///
+  /// @param document its content as JSON values
+  public record Parsed(@Nullable Object document, Definitions definitions) {}
+
   /// Parses the text of a definition file. The message of the exception starts with `name`.
-  public static Definitions parse(String name, String text, boolean allowScripts)
+  public static Parsed parse(String name, String text, boolean allowScripts)
       throws InvalidDefinitionException {
     try {
-      return Definitions.parseFile(text, allowScripts);
+      Object document = FileSyntax.parse(name, text);
+      return new Parsed(document, Definitions.file(document, allowScripts));
     } catch (InvalidDefinitionException invalid) {
       throw new InvalidDefinitionException(name + ": " + invalid.getMessage());
     }
@@ -137,29 +153,33 @@ public final class DefinitionFiles implements AutoCloseable {
 
   private void apply() {
     var found = new ArrayList<>(listing.errors());
-    var definedBy = new HashMap<String, String>();
-    ids(configured).forEach(id -> definedBy.put(id, "the configuration"));
+    var reserved = new HashSet<>(ids(configured));
+    var skipped = new TreeSet<String>();
     var next = new LinkedHashMap<Path, Definitions>();
     for (Path file : new LinkedHashSet<>(listing.files())) {
       try {
-        next.put(file, claim(file, read(file, true), definedBy));
+        Parsed parsed = parse(file.toString(), text(file), true);
+        requireUnreserved(file, parsed.definitions(), reserved);
+        skipped.addAll(FileSyntax.agentSettings(parsed.document()));
+        next.put(file, parsed.definitions());
       } catch (InvalidDefinitionException invalid) {
         found.add(String.valueOf(invalid.getMessage()));
         Definitions previous = applied.getOrDefault(file, Definitions.NONE);
-        if (ids(previous).stream().noneMatch(definedBy::containsKey)) {
-          ids(previous).forEach(id -> definedBy.put(id, file.toString()));
+        if (Collections.disjoint(reserved, ids(previous))) {
           next.put(file, previous);
         }
       }
     }
-    var services = new ArrayList<>(configured.services());
+    logNotices(skipped, next);
+    var services = new LinkedHashMap<String, ServiceDefinition>();
+    Stream.concat(Stream.of(configured), next.values().stream())
+        .flatMap(each -> each.services().stream())
+        .forEach(each -> services.put(each.service().id(), each));
     var checks = new ArrayList<CheckDefinition>();
     next.forEach(
         (file, definitions) -> {
-          services.addAll(definitions.services());
           for (CheckDefinition check : definitions.checks()) {
-            if (check.serviceId().isEmpty()
-                || definedBy.containsKey("service " + check.serviceId())) {
+            if (check.serviceId().isEmpty() || services.containsKey(check.serviceId())) {
               checks.add(check);
             } else {
               found.add(
@@ -169,7 +189,8 @@ public final class DefinitionFiles implements AutoCloseable {
           }
         });
     try {
-      registry.replaceFiles(new Definitions(services, checks), found.isEmpty());
+      registry.replaceFiles(
+          new Definitions(List.copyOf(services.values()), checks), found.isEmpty());
       applied = next;
     } catch (RegistryException rejected) {
       found.add(String.valueOf(rejected.getMessage()));
@@ -178,19 +199,37 @@ public final class DefinitionFiles implements AutoCloseable {
     report(found);
   }
 
-  private static Definitions claim(
-      Path file, Definitions definitions, Map<String, String> definedBy)
+  private static void requireUnreserved(Path file, Definitions definitions, Set<String> reserved)
       throws InvalidDefinitionException {
-    var own = new HashSet<String>();
     for (String id : ids(definitions)) {
-      if (definedBy.containsKey(id) || !own.add(id)) {
+      if (reserved.contains(id)) {
         throw new InvalidDefinitionException(
-            "%s: %s is already defined in %s; give each its own ID"
-                .formatted(file, id, definedBy.getOrDefault(id, "this file")));
+            "%s: %s is already defined in the configuration; give each its own ID"
+                .formatted(file, id));
       }
     }
-    own.forEach(id -> definedBy.put(id, file.toString()));
-    return definitions;
+  }
+
+  /// Logs once what the files contain without effect.
+  private void logNotices(Set<String> skipped, Map<Path, Definitions> files) {
+    var current = new ArrayList<String>();
+    if (!skipped.isEmpty()) {
+      current.add(
+          "skipped the settings of Consul's agent in discovery.service_paths keys=" + skipped);
+    }
+    var seen = new HashSet<String>();
+    files.forEach(
+        (file, definitions) ->
+            ids(definitions).stream()
+                .filter(id -> !seen.add(id))
+                .forEach(
+                    id ->
+                        current.add(
+                            "a definition replaces an earlier one with the same ID file=%s definition=%s"
+                                .formatted(file, id))));
+    var logged = new HashSet<>(notices);
+    current.stream().filter(logged::add).forEach(each -> LOG.log(Level.WARNING, "{0}", each));
+    notices = current;
   }
 
   private static List<String> ids(Definitions definitions) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +29,6 @@ class DefinitionsTest {
           []                                                     | must be a JSON object
           {'name':'a',}                                          | invalid JSON at line 1
           {'name':'a'} {}                                        | more text follows
-          {'name':'a','name':'b'}                                | Duplicate
-          {'name':'a','Name':'b'}                                | is also set as
           {'service':{'name':'a'}}                               | format of a definition file
           {'services':[{'name':'a'}]}                            | format of a definition file
           {'port':1}                                             | Name is required
@@ -37,8 +36,6 @@ class DefinitionsTest {
           {'name':'a','port':70000}                              | Port must be an integer from 0 to 65535, not 70000
           {'name':'a','port':'80'}                               | Port must be an integer
           {'name':'a','address':'0.0.0.0'}                       | Address must be
-          {'name':'a','address':'10.0.0.1:80'}                   | without a port
-          {'name':'a','address':'10.0.0.256'}                    | Address must be
           {'name':'a','tags':'x'}                                | Tags must be a list
           {'name':'a','meta':{'a b':'x'}}                        | a key of Meta
           {'name':'a','meta':{'consul-x':'x'}}                   | a key of Meta
@@ -47,19 +44,16 @@ class DefinitionsTest {
           {'name':'a','connect':{'sidecar_service':{}}}          | no service mesh
           {'name':'a','check':{'tcp':'h:1'}}                     | needs an Interval
           {'name':'a','check':{'tcp':'h:1','interval':'10'}}     | with a unit
-          {'name':'a','check':{'tcp':'h:1','interval':10}}       | with a unit
-          {'name':'a','check':{'tcp':'h:1','interval':'-1s'}}    | with a unit
           {'name':'a','check':{'tcp':'h:70000','interval':'1s'}} | a host and a port
           {'name':'a','check':{'http':'h/x','interval':'1s'}}    | must be a URL
           {'name':'a','check':{'http':'file:///x','interval':'1s'}} | must be a URL
           {'name':'a','check':{'htpp':'http://h','interval':'1s'}}  | unknown field "htpp"
-          {'name':'a','check':{'ttl':'1s','tcp':'h:1'}}          | exactly one of
+          {'name':'a','check':{'ttl':'1s','tcp':'h:1'}}          | either a TTL, or one of
           {'name':'a','check':{'ttl':'1s','status':'ok'}}        | passing, warning or critical
           {'name':'a','check':{'ttl':'1s','id':'serfHealth'}}    | not reserved
           {'name':'a','check':{'udp':'h:1','interval':'1s'}}     | UDP is not supported
           {'name':'a','check':{'args':['x'],'interval':'1s'}}    | runs a program
           {'name':'a','check':{'http':'http://h','interval':'1s','header':{'A':['x\\r\\nB: y']}}} | control characters
-          {'name':'a','checks':[{'id':'c','ttl':'1s'},{'id':'c','ttl':'1s'}]} | two checks with the ID c
           """)
   void rejectsInvalidDefinitionWithTheCause(String json, String message) {
     assertThatThrownBy(() -> parse(Objects.toString(json, "")))
@@ -73,6 +67,38 @@ class DefinitionsTest {
             parse(
                 "{'Kind':'','ID':null,'Name':'a','Tags':null,'Check':{},'Checks':null,'Connect':{},'Proxy':null,'Namespace':'default'}"))
         .isEqualTo(new ServiceDefinition(Service.of("a", "a", "", 0), List.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'name':'b','Name':'a'                                 | 'name':'a'
+          'name':'a','check':{'ttl':'0s','interval':'0s'}       | 'name':'a'
+          'name':'a','check':{'ttl':'+1s','timeout':'-1s','success_before_passing':-1} | 'name':'a','check':{'ttl':'1s'}
+          'name':'a','check':{'tcp':'h:1','grpc':'h:2','interval':10} | 'name':'a','check':{'tcp':'h:1','interval':'1s'}
+          'name':'a','checks':[{'id':'c','ttl':'1s'},{'id':'c','ttl':'2s'}] | 'name':'a','check':{'id':'c','ttl':'2s'}
+          """)
+  void readsOddDefinitionsAsConsulDoes(String odd, String plain) throws Exception {
+    assertThat(parse("{" + odd + "}")).isEqualTo(parse("{" + plain + "}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      textBlock =
+          """
+          http://h/a/b?x http://:80/é?p=a|b&q=10%&r=%20#f http://localhost:80/%C3%A9?p=a%7Cb&q=10%25&r=%20
+          http://h/a/b?x http://u:p@ss@[::1]:/ http://u:p%40ss@[::1]/
+          http://h/a/b?x ?moved=1 http://h/a/b?moved=1
+          http://h/a/b?x ../c[0] http://h/c%5B0%5D
+          https://my_host //other/x https://other/x
+          http://my_host x http://my_host/x
+          """)
+  void resolvesUrlsAsGoDoes(String base, String reference, String expected) {
+    assertThat(HttpUrl.resolve(URI.create(base), reference)).hasToString(expected);
   }
 
   @Test
@@ -130,8 +156,8 @@ class DefinitionsTest {
   void rejectsDefinitionsBeyondTheLimits() {
     assertThatThrownBy(() -> parse("{'name':'" + "n".repeat(256) + "'}"))
         .hasMessageContaining("the limit is 255");
-    assertThatThrownBy(() -> parse("{'name':'a','tags':[" + "'t',".repeat(256) + "'t']}"))
-        .hasMessageContaining("the limit is 256");
+    assertThatThrownBy(() -> parse("{'name':'a','tags':[" + "'t',".repeat(4096) + "'t']}"))
+        .hasMessageContaining("the limit is 4096");
     assertThatThrownBy(() -> parse("[".repeat(10_000)))
         .isInstanceOf(InvalidDefinitionException.class);
   }

@@ -3,14 +3,14 @@ package dev.verdigris.http.component;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
+import dev.verdigris.component.ListenerCertificate;
+import dev.verdigris.component.ListenerTls;
 import dev.verdigris.component.Metric;
 import dev.verdigris.http.HttpConfig;
 import dev.verdigris.http.HttpLimits;
 import dev.verdigris.http.HttpServer;
 import dev.verdigris.http.RequestListener;
-import dev.verdigris.http.transport.ListenerTls;
 import dev.verdigris.http.transport.OriginPolicy;
-import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -29,7 +29,7 @@ final class HttpComponent implements Component<ApiSettings> {
   private final ApiSettings settings;
   private final ListenerTls tls = new ListenerTls();
   private final OriginPolicy origins = new OriginPolicy();
-  private final ApiCertificate certificate = new ApiCertificate(tls);
+  private final ListenerCertificate certificate = new ListenerCertificate("api.tls", tls);
   private volatile @Nullable HttpServer server;
 
   HttpComponent(ComponentContext context, ApiSettings settings) {
@@ -41,7 +41,7 @@ final class HttpComponent implements Component<ApiSettings> {
   public void start() throws IOException, TlsException {
     ApiSettings latest = context.latestConfig(ApiSettings.class);
     origins.setAllowed(latest.corsOrigins());
-    startTls(latest.tls());
+    certificate.start(settings.tls(), latest.tls());
     var config =
         new HttpConfig(
             settings.bindAddresses(),
@@ -63,23 +63,6 @@ final class HttpComponent implements Component<ApiSettings> {
             new ObserverAdapter(context.clientObserver()));
   }
 
-  /// Unusable files in a reloaded configuration must neither stop a restart as a new actor nor
-  /// bring back plain HTTP. The reload that follows every restart reports them.
-  private void startTls(@Nullable KeyFiles latest) throws TlsException {
-    try {
-      certificate.use(latest);
-    } catch (TlsException unusable) {
-      if (latest == null || latest.equals(settings.tls())) {
-        throw unusable;
-      }
-      if (settings.tls() == null) {
-        certificate.rejectUntilUsable(latest);
-      } else {
-        certificate.use(settings.tls());
-      }
-    }
-  }
-
   private HttpServer server() {
     return Objects.requireNonNull(server);
   }
@@ -88,14 +71,7 @@ final class HttpComponent implements Component<ApiSettings> {
   public void reload(ApiSettings next) throws ReloadFailedException {
     server().setEndpointName(next.endpointName());
     origins.setAllowed(next.corsOrigins());
-    try {
-      certificate.use(next.tls());
-    } catch (TlsException problem) {
-      throw new ReloadFailedException(
-          "the certificate of api.tls cannot be used, so the previous one remains in effect: "
-              + problem.getMessage(),
-          problem);
-    }
+    certificate.reconfigure(next.tls());
   }
 
   @Override

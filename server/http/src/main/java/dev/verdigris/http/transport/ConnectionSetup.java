@@ -1,5 +1,6 @@
 package dev.verdigris.http.transport;
 
+import dev.verdigris.component.ListenerTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -48,7 +49,8 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
       var _ = connection.close();
       return;
     }
-    TlsSniffer tlsSniffer = tls.newHandler();
+    TlsSniffer tlsSniffer =
+        tls.isRequired() ? new TlsSniffer(tls.newEngine("h2", "http/1.1", "http/1.0")) : null;
     if (tlsSniffer != null) {
       connection.pipeline().addLast(tlsSniffer);
     }

@@ -15,6 +15,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Status;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 
 /// The reads of `/v1/agent` and `/v1/status`, which describe this node.
 record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent agent) {
+  /// The release of Consul whose API this is. Programs such as Nomad enable features by it.
+  private static final String API_VERSION = "1.17.0";
+
   /// The codes of Serf's member states.
   private static final int ALIVE = 1;
 
@@ -50,13 +54,22 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
           .string("Addr", each -> each.node().address())
           .integer("Port", Member::port)
           .field("Tags", ConsulJson.STRING_MAP, Member::tags)
-          .integer("Status", each -> each.isAlive() ? ALIVE : FAILED);
+          .integer("Status", each -> each.isAlive() ? ALIVE : FAILED)
+          // Typed clients require the versions of Serf's protocols. These are Consul's values.
+          .integer("ProtocolMin", _ -> 1)
+          .integer("ProtocolMax", _ -> 5)
+          .integer("ProtocolCur", _ -> 2)
+          .integer("DelegateMin", _ -> 2)
+          .integer("DelegateMax", _ -> 5)
+          .integer("DelegateCur", _ -> 4);
 
   List<Route> routes() {
     return List.of(
         new Route("GET", "status/leader", Route.Permission.NONE, this::leader),
         new Route("GET", "status/peers", Route.Permission.NONE, this::peers),
         Route.get("agent/self", this::self),
+        Route.get("agent/version", _ -> version()),
+        new Route("PUT", "agent/reload", Route.Permission.ADMIN, _ -> reload()),
         Route.get("agent/members", this::members),
         Route.get("agent/services", this::services),
         Route.get("agent/checks", this::checks),
@@ -66,12 +79,12 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   }
 
   private Reply leader(Request request) {
-    acceptLocal(request);
+    reader.datacenter(request);
     return Response.json(JsonType.STRING, catalog.isReady() ? ownAddress() : "");
   }
 
   private Reply peers(Request request) {
-    acceptLocal(request);
+    reader.datacenter(request);
     return Response.json(ConsulJson.STRINGS, catalog.isReady() ? List.of(ownAddress()) : List.of());
   }
 
@@ -80,21 +93,55 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   }
 
   private Reply self(Request request) {
-    acceptLocal(request);
     var config =
         new ObjectType<Node>()
             .string("Datacenter", Node::datacenter)
             .string("NodeName", Node::name)
             .string("NodeID", Node::id)
             .field("Server", JsonType.BOOLEAN, _ -> false)
-            .string("Version", _ -> agent.version());
+            .string("PrimaryDatacenter", Node::datacenter)
+            .string("Revision", _ -> revision())
+            .string("Version", _ -> API_VERSION)
+            .string("VerdigrisVersion", _ -> agent.version());
+    // Nomad reads from these that there is no service mesh.
+    var debug =
+        config
+            .field("ConnectEnabled", JsonType.BOOLEAN, _ -> false)
+            .field("ACLsEnabled", JsonType.BOOLEAN, _ -> false)
+            .integer("GRPCPort", _ -> -1)
+            .integer("GRPCTLSPort", _ -> -1)
+            .string("AdvertiseAddrLAN", Node::address);
     var self =
         new ObjectType<Node>()
             .field("Config", config, node -> node)
+            .field("DebugConfig", debug, node -> node)
             .field("Member", MEMBER, node -> member(node, true))
             .field("Meta", ConsulJson.STRING_MAP, Node::meta)
             .field("Stats", JsonType.mapOf(ConsulJson.STRING_MAP), _ -> stats());
     return Response.json(self, catalog.localNode());
+  }
+
+  private String revision() {
+    return "verdigris-" + agent.version();
+  }
+
+  private Reply version() {
+    var version =
+        new ObjectType<String>()
+            .string("SHA", _ -> revision())
+            .string("BuildDate", _ -> Instant.EPOCH.toString())
+            .string("HumanVersion", _ -> API_VERSION)
+            .string("FIPS", _ -> "")
+            .string("VerdigrisVersion", own -> own);
+    return Response.json(version, agent.version());
+  }
+
+  private Reply reload() {
+    return new Reply.Write(
+        () -> {
+          List<String> errors = agent.reload().get();
+          return errors.isEmpty() ? Response.OK : Response.text(500, String.join("\n", errors));
+        });
   }
 
   /// Returns the sections that `consul info` prints.
@@ -102,7 +149,12 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     var counts = new TreeMap<String, String>();
     counts.put("checks", Long.toString(localChecks().count()));
     counts.put("services", Long.toString(localInstances().count()));
-    return new TreeMap<>(Map.of("agent", counts, "build", Map.of("version", agent.version())));
+    return new TreeMap<>(
+        Map.of(
+            "agent",
+            counts,
+            "build",
+            new TreeMap<>(Map.of("version", API_VERSION, "revision", revision()))));
   }
 
   private Reply members(Request request) {
@@ -110,11 +162,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     if (!segment.isEmpty() && !segment.equals("_all")) {
       throw Request.invalid("segment", "_all, because there are no network segments", segment);
     }
-    boolean isAllDatacenters = request.flag("wan");
+    boolean isAllDatacenters = Boolean.TRUE.equals(request.bool("wan"));
     Selector<Member> selector = Selector.parse(request, MEMBER);
     String datacenter = catalog.localNode().datacenter();
     return read(
-        request,
         () ->
             Response.json(
                 JsonType.listOf(MEMBER),
@@ -129,20 +180,20 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
                     .toList()));
   }
 
-  /// The catalog has no gossip ports or versions, so only this node's are known.
+  /// The catalog has no gossip ports or revisions, so only this node's are known.
   private Member member(Node node, boolean isAlive) {
     var tags = new TreeMap<>(Map.of("role", "node", "dc", node.datacenter(), "id", node.id()));
     boolean isLocal = node.name().equals(localName());
     // Without these tags, `consul members` prints the version "< 0.3" and no protocol.
     tags.put("vsn", "2");
-    tags.put("build", isLocal ? agent.version() : "unknown");
+    tags.put("build", API_VERSION + (isLocal ? ":" + revision() : ""));
+    tags.put("segment", "");
     return new Member(node, isLocal ? agent.gossipPort() : 0, isAlive, tags);
   }
 
   private Reply services(Request request) {
     Selector<Instance> selector = Selector.parse(request, ConsulJson.AGENT_SERVICE);
     return read(
-        request,
         () ->
             Response.json(
                 JsonType.mapOf(ConsulJson.AGENT_SERVICE),
@@ -152,7 +203,6 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   private Reply checks(Request request) {
     Selector<CheckEntry> selector = Selector.parse(request, ConsulJson.CHECK);
     return read(
-        request,
         () -> {
           var byId = new TreeMap<String, CheckEntry>();
           localChecks().filter(selector.start()).forEach(each -> byId.put(each.check().id(), each));
@@ -171,7 +221,6 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     Duration timeout = request.timeout();
     Reply.Read read =
         read(
-            request,
             () -> {
               Instance instance = localInstance(id);
               String hash = contentHash(instance);
@@ -216,13 +265,9 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
       Request request,
       Supplier<List<Instance>> instances,
       Function<List<Instance>, Response> json) {
-    String format = request.text("format");
-    if (!List.of("", "json", "text").contains(format)) {
-      throw Request.invalid("format", "json or text", format);
-    }
+    boolean isText = request.text("format").equals("text") || request.acceptsText();
     String name = request.argument();
     return read(
-        request,
         () -> {
           List<Instance> found = instances.get();
           Status worst =
@@ -238,21 +283,15 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
                 case CRITICAL -> 503;
               };
           boolean isInMaintenance = found.stream().anyMatch(Instance::isInMaintenance);
-          return format.equals("text")
+          return isText
               ? Response.text(code, isInMaintenance ? "maintenance" : worst.label())
               : json.apply(found).withStatus(code);
         });
   }
 
-  private Reply.Read read(Request request, Supplier<Response> render) {
-    acceptLocal(request);
+  private Reply.Read read(Supplier<Response> render) {
     reader.requireReady();
     return new Reply.Read(render);
-  }
-
-  private void acceptLocal(Request request) {
-    CatalogReader.acceptLocalRead(request);
-    reader.requireLocalDatacenter(request);
   }
 
   private Instance localInstance(String id) {

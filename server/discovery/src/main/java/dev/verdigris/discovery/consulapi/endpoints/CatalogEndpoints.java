@@ -46,7 +46,7 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
   }
 
   private Reply datacenters(Request request) {
-    reader.requireLocalDatacenter(request);
+
     return reader.read(
         request,
         Topic.Listing.NODES,

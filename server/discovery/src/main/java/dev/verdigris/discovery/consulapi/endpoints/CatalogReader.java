@@ -27,8 +27,10 @@ final class CatalogReader {
   private static final int SMALL_VALUES_MAX = 200;
 
   private final Catalog catalog;
+  private final SharedSync sync;
 
-  CatalogReader(Catalog catalog) {
+  CatalogReader(Catalog catalog, SharedSync sync) {
+    this.sync = sync;
     this.catalog = catalog;
   }
 
@@ -39,39 +41,33 @@ final class CatalogReader {
     }
   }
 
-  /// Reads `stale`, `cached` and `consistent`. Every read is local, which the first two allow.
-  static void acceptLocalRead(Request request) {
-    request.flag("stale");
-    request.flag("cached");
-    if (request.flag("consistent")) {
-      throw ApiException.needsConsensus("a consistent read");
-    }
+  /// Reads `dc`, and returns the datacenter that the request concerns.
+  String datacenter(Request request) {
+    return requireKnown(request.text("dc"));
   }
 
-  /// Reads `dc` for an endpoint that is not specific to a datacenter or that concerns this node.
-  void requireLocalDatacenter(Request request) {
+  /// Returns a datacenter as the catalog spells it, or the local one for an empty name.
+  String requireKnown(String requested) {
     String local = catalog.localNode().datacenter();
-    String requested = request.text("dc");
-    if (!requested.isEmpty() && !requested.equalsIgnoreCase(local)) {
-      throw Request.invalid(
-          "dc", "this node's datacenter, " + local + ", for this endpoint", requested);
+    if (requested.isEmpty() || requested.equalsIgnoreCase(local)) {
+      return local;
     }
+    requireReady();
+    List<String> known = catalog.datacenters();
+    return known.stream()
+        .filter(requested::equalsIgnoreCase)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    500,
+                    "No path to datacenter " + requested + "; the known datacenters are " + known));
   }
 
   /// Reads `dc` and `node-meta`.
   Predicate<Node> nodes(Request request) {
     requireReady();
-    String requested = request.text("dc");
-    if (!requested.isEmpty()
-        && catalog.datacenters().stream().noneMatch(requested::equalsIgnoreCase)) {
-      throw new ApiException(
-          500,
-          "No path to datacenter "
-              + requested
-              + "; the known datacenters are "
-              + catalog.datacenters());
-    }
-    String datacenter = requested.isEmpty() ? catalog.localNode().datacenter() : requested;
+    String datacenter = datacenter(request);
     List<String> meta = request.values("node-meta");
     return node ->
         node.datacenter().equalsIgnoreCase(datacenter)
@@ -145,16 +141,11 @@ final class CatalogReader {
 
   private boolean isNearestFirst(Request request) {
     String near = request.text("near");
-    if (near.isEmpty()) {
-      return false;
+    boolean isLocal = near.equals("_agent") || near.equalsIgnoreCase(catalog.localNode().name());
+    if (!isLocal && !near.isEmpty()) {
+      request.countIgnored(); // Consul does not sort either if it has no coordinates of that node.
     }
-    if (!near.equals("_agent") && !near.equalsIgnoreCase(catalog.localNode().name())) {
-      throw Request.invalid(
-          "near",
-          "_agent or this node's name, because a node measures only its own round-trip times",
-          near);
-    }
-    return true;
+    return isLocal;
   }
 
   /// Replies with data that depends only on `topic`, and reads `index`, `wait` and the consistency
@@ -185,14 +176,22 @@ final class CatalogReader {
       BooleanSupplier isSmall,
       Supplier<Response> render) {
     requireReady();
-    acceptLocalRead(request);
-    long known = request.unsigned("index");
+    boolean isConsistent = request.flag("consistent");
+    boolean isStale = request.flag("stale");
+    boolean isCached = request.flag("cached");
+    if (isConsistent && (isStale || isCached)) {
+      throw ApiException.badRequest(
+          "the parameter consistent cannot be combined with stale or cached");
+    }
+    long known = request.index();
     Duration timeout = request.timeout();
     var read = new Reply.Read(index, isCacheable, isSmall, render);
     // An index that this node has not issued comes from Consul, another node or a clock that was
     // wrong. Waiting for it would hide changes, so the client gets a valid index at once.
-    return known <= 0 || known > catalog.lastIndex()
-        ? read
-        : new Reply.Blocking(watch, () -> index.getAsLong() > known, timeout, read);
+    Reply reply =
+        known <= 0 || known > catalog.lastIndex()
+            ? read
+            : new Reply.Blocking(watch, () -> index.getAsLong() > known, timeout, read);
+    return isConsistent ? new Reply.Delayed(sync::request, reply) : reply;
   }
 }

@@ -72,6 +72,7 @@ final class ConsulJson {
               STRINGS,
               each -> ofInstance(each, owner -> owner.service().tags(), List.<String>of()))
           .string("Type", each -> each.check().type())
+          .field("Definition", new ObjectType<CheckEntry>(), each -> each)
           .integer(
               "CreateIndex",
               each -> ofInstance(each, Instance::createIndex, each.node().createIndex()))
@@ -100,7 +101,7 @@ final class ConsulJson {
 
   private static ObjectType<Instance> serviceFields(
       ObjectType<Instance> type, String prefix, String nameField) {
-    return type.optional(prefix + "Kind", STRING, _ -> "", String::isEmpty)
+    return type.optional(prefix + "Kind", STRING, _ -> "", _ -> prefix.isEmpty())
         .string(prefix + "ID", each -> each.service().id())
         .string(nameField, each -> each.service().name())
         .field(prefix + "Tags", STRINGS, each -> each.service().tags())

@@ -1,22 +1,34 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.consulapi.http.Reply;
+import dev.verdigris.discovery.consulapi.http.Request;
+import dev.verdigris.discovery.consulapi.http.Response;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.registry.Registry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The list of all routes.
 public final class Endpoints {
-  /// What this node reports about itself.
-  public record Agent(String version, int gossipPort) {}
+  /// What the endpoints need of this node besides its catalog.
+  ///
+  /// @param version that of Verdigris
+  /// @param sync catches up with reachable peers, for a short time at most
+  /// @param reload reads the configuration and the definition files again, and returns the errors
+  public record Agent(
+      String version, int gossipPort, Runnable sync, Supplier<List<String>> reload) {}
 
   private Endpoints() {}
 
   public static List<Route> routes(Catalog catalog, Registry registry, KvStore kv, Agent agent) {
-    var reader = new CatalogReader(catalog);
+    var reader = new CatalogReader(catalog, new SharedSync(agent.sync()));
     var routes = new ArrayList<Route>();
     routes.addAll(new HealthEndpoints(catalog, reader).routes());
     routes.addAll(new CatalogEndpoints(catalog, reader).routes());
@@ -24,8 +36,32 @@ public final class Endpoints {
     routes.addAll(new RegistrationEndpoints(catalog, registry, reader).routes());
     routes.addAll(new KvEndpoints(kv, reader).routes());
     routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
+    routes.addAll(emptyLists(reader));
     routes.addAll(rejectedRoutes());
     return routes;
+  }
+
+  /// Returns the lists of things that cannot be created here, and that are therefore empty.
+  private static List<Route> emptyLists(CatalogReader reader) {
+    Function<Request, Reply> empty =
+        request -> {
+          reader.datacenter(request);
+          return reader.read(
+              request,
+              Topic.Listing.NODES,
+              true,
+              () -> Response.json(ConsulJson.STRINGS, List.of()));
+        };
+    return Stream.of(
+            "session/list",
+            "session/node/",
+            "session/info/",
+            "coordinate/nodes",
+            "coordinate/datacenters",
+            "event/list",
+            "query/")
+        .map(path -> Route.get(path, empty))
+        .toList();
   }
 
   /// Returns the endpoints of Consul that have no equivalent, with the reason for each.
@@ -45,7 +81,11 @@ public final class Endpoints {
         "catalog/connect/",
         "catalog/gateway-services/",
         "exported-services/");
-    reject(routes, "users and tokens are defined in the [access] section", "acl/", "agent/token/");
+    // Programs recognize this status and text, and then continue without ACLs.
+    var noAcls =
+        new ApiException(401, "ACL support disabled: define users in the [access] section");
+    routes.add(rejected("acl/", noAcls));
+    routes.add(rejected("agent/token/", noAcls));
     reject(routes, "there are no prepared queries; define a DNS zone with SQL", "query/");
     reject(routes, "there are no events; write a row and subscribe to a live query", "event/");
     reject(routes, "there are no network coordinates; sort with near=_agent", "coordinate/");
@@ -66,11 +106,9 @@ public final class Endpoints {
         "agent/join/",
         "agent/leave/",
         "agent/force-leave/",
-        "agent/reload/",
         "agent/monitor/",
         "agent/metrics/",
-        "agent/host/",
-        "agent/version/");
+        "agent/host/");
     return routes;
   }
 

@@ -3,13 +3,11 @@ package dev.verdigris.discovery.consulapi.endpoints;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
-import dev.verdigris.discovery.consulapi.http.ApiException;
 import dev.verdigris.discovery.consulapi.http.Reply;
 import dev.verdigris.discovery.consulapi.http.Request;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.model.Status;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,7 +26,7 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader) {
   private Reply service(Request request) {
     String name = request.argument("a service name");
     Predicate<Instance> instances = reader.instances(request);
-    boolean onlyPassing = request.flag("passing");
+    boolean onlyPassing = Boolean.TRUE.equals(request.bool("passing"));
     return reader.list(
         request,
         new Topic.OfService(name),
@@ -63,18 +61,15 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader) {
 
   private Reply checksInState(Request request) {
     String state = request.argument("a check state");
-    Status wanted = Status.parse(state);
-    if (wanted == null && !state.equals("any")) {
-      throw ApiException.badRequest(
-          "the state must be any, passing, warning or critical, not \"" + state + "\"");
-    }
+
     return checks(
         request,
         Topic.Listing.ALL,
         () ->
             catalog.nodes().stream()
                 .flatMap(node -> CheckEntry.allOn(node, catalog))
-                .filter(each -> wanted == null || each.check().status() == wanted));
+                .filter(
+                    each -> state.equals("any") || each.check().status().label().equals(state)));
   }
 
   private Reply checks(Request request, Topic topic, Supplier<Stream<CheckEntry>> checks) {

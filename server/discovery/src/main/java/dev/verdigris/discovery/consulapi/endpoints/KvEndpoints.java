@@ -104,6 +104,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   }
 
   private Reply put(Request request) {
+    rejectConditions(request, "cas", "acquire", "release");
     String key = range(request, false).key();
     long flags = request.unsigned("flags");
     if (kv.size() >= KEYS_MAX && !kv.contains(key)) {
@@ -114,8 +115,17 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   }
 
   private Reply delete(Request request) {
+    rejectConditions(request, "cas");
     KeyRange range = range(request, request.flag("recurse"));
     return write(() -> kv.delete(range));
+  }
+
+  private static void rejectConditions(Request request, String... names) {
+    for (String name : names) {
+      if (request.value(name) != null) {
+        throw ApiException.needsConsensus("the parameter " + name);
+      }
+    }
   }
 
   private static Reply write(Runnable change) {
@@ -128,7 +138,12 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   }
 
   private KeyRange range(Request request, boolean isPrefix) {
-    reader.requireLocalDatacenter(request);
+    String local = reader.requireKnown("");
+    String requested = reader.datacenter(request);
+    if (!requested.equals(local)) {
+      throw Request.invalid(
+          "dc", local + ", because all datacenters share one KV store", requested);
+    }
     reader.requireReady();
     if (!kv.isReady()) {
       throw new ApiException(503, "this node has not loaded the KV table yet; retry later");

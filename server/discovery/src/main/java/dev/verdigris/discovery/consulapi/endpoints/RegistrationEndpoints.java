@@ -42,57 +42,56 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
   private Reply registerService(Request request) {
     boolean replaceChecks = request.flag("replace-existing-checks");
     return agentWrite(
-        request, () -> registry.register(Definitions.parseService(request.body()), replaceChecks));
+        () -> registry.register(Definitions.parseService(request.body()), replaceChecks));
   }
 
   private Reply deregisterService(Request request) {
     String id = request.argument("a service ID");
-    return agentWrite(request, () -> registry.deregister(catalog.localNode().name(), id));
+    return agentWrite(() -> registry.deregister(catalog.localNode().name(), id));
   }
 
   private Reply serviceMaintenance(Request request) {
     String id = request.argument("a service ID");
     boolean enable = isEnabling(request);
     String reason = request.text("reason");
-    return agentWrite(request, () -> registry.setServiceMaintenance(id, enable, reason));
+    return agentWrite(() -> registry.setServiceMaintenance(id, enable, reason));
   }
 
   private Reply nodeMaintenance(Request request) {
     boolean enable = isEnabling(request);
     String reason = request.text("reason");
-    return agentWrite(request, () -> registry.setNodeMaintenance(enable, reason));
+    return agentWrite(() -> registry.setNodeMaintenance(enable, reason));
   }
 
   private static boolean isEnabling(Request request) {
-    String value = request.text("enable");
-    if (value.isEmpty()) {
+    Boolean enable = request.bool("enable");
+    if (enable == null) {
       throw ApiException.badRequest("the parameter enable is required; set it to true or false");
     }
-    return Request.parseFlag("enable", value);
+    return enable;
   }
 
   private Reply registerCheck(Request request) {
-    return agentWrite(
-        request, () -> registry.registerCheck(Definitions.parseCheck(request.body())));
+    return agentWrite(() -> registry.registerCheck(Definitions.parseCheck(request.body())));
   }
 
   private Reply deregisterCheck(Request request) {
     String id = request.argument("a check ID");
-    return agentWrite(request, () -> registry.deregisterCheck(id));
+    return agentWrite(() -> registry.deregisterCheck(id));
   }
 
   private Reply report(Request request, Status status) {
     String id = request.argument("a check ID");
     String note = request.text("note");
-    return agentWrite(request, () -> registry.updateTtl(id, status, note));
+    return agentWrite(() -> registry.updateTtl(id, status, note));
   }
 
   private Reply updateCheck(Request request) {
     String id = request.argument("a check ID");
     return agentWrite(
-        request,
         () -> {
-          CatalogRequests.CheckUpdate update = CatalogRequests.parseCheckUpdate(request.body());
+          CatalogRequests.CheckUpdate update =
+              CatalogRequests.parseCheckUpdate(request.body(), request::countIgnored);
           registry.updateTtl(id, update.status(), update.output());
         });
   }
@@ -104,7 +103,8 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
         TRUE,
         () -> {
           CatalogRequests.Registration entry =
-              CatalogRequests.parseRegistration(request.body(), datacenter);
+              CatalogRequests.parseRegistration(request.body(), datacenter, request::countIgnored);
+          reader.requireKnown(entry.node().datacenter());
           registry.registerExternal(
               entry.node(), entry.keepNode(), entry.service(), entry.checks());
         });
@@ -117,7 +117,8 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
         TRUE,
         () -> {
           CatalogRequests.Deregistration target =
-              CatalogRequests.parseDeregistration(request.body(), requested);
+              CatalogRequests.parseDeregistration(request.body(), requested, request::countIgnored);
+          reader.requireKnown(target.datacenter());
           var node = catalog.node(target.node());
           if (node == null
               || !(target.datacenter().isEmpty()
@@ -140,8 +141,7 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
         });
   }
 
-  private Reply agentWrite(Request request, Change change) {
-    reader.requireLocalDatacenter(request);
+  private static Reply agentWrite(Change change) {
     return write(Response.OK, change);
   }
 

@@ -81,8 +81,11 @@ public final class AccessPolicy {
     if (permission == Permission.REGISTER && !user.mayRegister()) {
       throw denied("the user " + user.name() + " needs register = true, or the role admin");
     }
+    if (permission == Permission.ADMIN && !user.hasRole(Role.ADMIN)) {
+      throw denied("the user " + user.name() + " needs the role admin");
+    }
     Grants grants = user.grants();
-    if (grants != null && permission != Permission.REGISTER) {
+    if (grants != null && (permission == Permission.READ || permission == Permission.WRITE)) {
       for (String table : route.path().startsWith("kv/") ? KV_TABLES : CATALOG_TABLES) {
         boolean writes = permission == Permission.WRITE;
         if (!(writes ? grants.mayWrite(table) : grants.mayRead(table))) {

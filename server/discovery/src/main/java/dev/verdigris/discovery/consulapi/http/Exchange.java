@@ -3,12 +3,14 @@ package dev.verdigris.discovery.consulapi.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One authorized request, from its head to its response. Owned by its connection's event loop.
@@ -24,11 +26,14 @@ final class Exchange {
   private @Nullable ByteArrayOutputStream body;
   private int reservedBytes;
   private @Nullable Watcher watcher;
+  private boolean isClosed;
 
   /// @throws ApiException if the head alone rejects the request
   Exchange(Listener.Shared shared, InetAddress address, HttpRequest head) {
     this.shared = shared;
-    request = new Request(head.uri());
+    request =
+        new Request(
+            head.uri(), head.headers().get(HttpHeaderNames.ACCEPT, ""), shared.stats().ignored);
     Router.Match match = shared.router().match(request.path());
     request.setArgument(match.argument());
     route = route(match, head.method().name());
@@ -45,9 +50,11 @@ final class Exchange {
       }
     }
     String allowed = match.allowedMethods();
-    throw new ApiException(
-        Response.text(405, "method " + method + " not allowed; use " + allowed)
-            .withHeader("Allow", allowed));
+    Response response =
+        method.equals("OPTIONS")
+            ? Response.OK
+            : Response.text(405, "method " + method + " not allowed; use " + allowed);
+    throw new ApiException(response.withHeader("Allow", allowed));
   }
 
   private static void requireBodySize(long size) {
@@ -79,10 +86,26 @@ final class Exchange {
       request.setBody(body.toByteArray());
       body = null;
     }
+    dispatch(
+        () -> {
+          Reply reply = route.handler().apply(request);
+          request.finishReading();
+          return reply;
+        },
+        eventLoop,
+        respond);
+  }
+
+  private void dispatch(Supplier<Reply> reply, EventLoop eventLoop, Consumer<Response> respond) {
+    if (isClosed) {
+      return;
+    }
     try {
-      Reply reply = route.handler().apply(request);
-      request.rejectUnread();
-      switch (reply) {
+      switch (reply.get()) {
+        case Reply.Delayed(var start, var next) -> {
+          var _ =
+              start.get().thenRunAsync(() -> dispatch(() -> next, eventLoop, respond), eventLoop);
+        }
         case Response response -> respond.accept(isPretty ? response.pretty() : response);
         case Reply.Write write -> deliver(shared.runner().write(write), respond);
         case Reply.Read read -> read(read, respond);
@@ -118,6 +141,7 @@ final class Exchange {
 
   /// Releases the request's memory, and stops waiting.
   void close() {
+    isClosed = true;
     if (reservedBytes > 0) {
       shared.memory().release(reservedBytes);
       reservedBytes = 0;

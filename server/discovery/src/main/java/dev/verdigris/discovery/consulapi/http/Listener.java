@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.component.ListenerTls;
 import dev.verdigris.net.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -10,16 +11,19 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Serves routes over HTTP/1.1. Thread-safe.
+/// Serves routes over HTTP/1.1, with or without TLS. Thread-safe.
 public final class Listener implements AutoCloseable {
   private static final int EVENT_LOOPS = 2;
   private static final int ACCEPT_BACKLOG = 4096;
@@ -44,6 +48,11 @@ public final class Listener implements AutoCloseable {
     }
   }
 
+  /// An address to listen on.
+  ///
+  /// @param tls null for plain HTTP
+  public record Binding(InetSocketAddress address, @Nullable ListenerTls tls) {}
+
   /// What the connections of a listener share.
   record Shared(
       Router router,
@@ -59,7 +68,7 @@ public final class Listener implements AutoCloseable {
 
   /// @throws IOException if an address cannot be bound
   public Listener(
-      List<InetSocketAddress> addresses,
+      List<Binding> bindings,
       List<Route> routes,
       AccessPolicy access,
       Limits limits,
@@ -73,12 +82,13 @@ public final class Listener implements AutoCloseable {
             new MemoryBudget(limits.bodyMemoryBytes()),
             limits,
             stats);
-    for (InetSocketAddress each : addresses) {
+    for (Binding each : bindings) {
       listen(each);
     }
   }
 
-  private void listen(InetSocketAddress address) throws IOException {
+  private void listen(Binding binding) throws IOException {
+    InetSocketAddress address = binding.address();
     ChannelFuture bound =
         new ServerBootstrap()
             .group(eventLoops)
@@ -87,7 +97,7 @@ public final class Listener implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(new Initializer())
+            .childHandler(new Initializer(binding.tls()))
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -99,15 +109,28 @@ public final class Listener implements AutoCloseable {
               + address.getPort()
               + ": "
               + bound.cause().getMessage()
-              + "; if Consul runs on this host, set discovery.consul_api_addr to another port",
+              + "; if Consul runs on this host, set discovery.consul_api_"
+              + (binding.tls() == null ? "addr" : "tls.addr")
+              + " to another port",
           bound.cause());
     }
     sockets.add(bound.channel());
   }
 
   private final class Initializer extends ChannelInitializer<Channel> {
+    private final @Nullable ListenerTls tls;
+
+    Initializer(@Nullable ListenerTls tls) {
+      this.tls = tls;
+    }
+
     @Override
     protected void initChannel(Channel channel) {
+      if (tls != null) {
+        channel
+            .pipeline()
+            .addLast(new SslHandler(Objects.requireNonNull(tls.newEngine("http/1.1", "http/1.0"))));
+      }
       var config =
           new HttpDecoderConfig()
               .setMaxInitialLineLength(LINE_BYTES_MAX)

@@ -11,6 +11,7 @@ public final class ListenerStats {
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger watchers = new AtomicInteger();
   final LongAdder wakeUps = new LongAdder();
+  final LongAdder ignored = new LongAdder();
   private final LongAdder successes = new LongAdder();
   private final LongAdder clientErrors = new LongAdder();
   private final LongAdder serverErrors = new LongAdder();
@@ -31,6 +32,10 @@ public final class ListenerStats {
             "verdigris_consul_api_wakeups_total",
             "Notifications of a change to a waiting blocking query.",
             wakeUps::sum),
+        Metric.counter(
+            "verdigris_consul_api_ignored_total",
+            "Parameters and fields of requests that were ignored because they have no effect.",
+            ignored::sum),
         responses("2xx", successes),
         responses("4xx", clientErrors),
         responses("5xx", serverErrors));

@@ -2,6 +2,7 @@ package dev.verdigris.discovery.consulapi.http;
 
 import dev.verdigris.discovery.catalog.Catalog;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -9,7 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What to do for a valid request. The suppliers may throw [ApiException].
-public sealed interface Reply permits Response, Reply.Write, Reply.Read, Reply.Blocking {
+public sealed interface Reply
+    permits Response, Reply.Write, Reply.Read, Reply.Blocking, Reply.Delayed {
   /// Runs on a virtual thread.
   record Write(Supplier<Response> action) implements Reply {}
 
@@ -36,6 +38,9 @@ public sealed interface Reply permits Response, Reply.Write, Reply.Read, Reply.B
       this(null, false, render);
     }
   }
+
+  /// Continues with `next` when the future that `start` returns has completed. No thread waits.
+  record Delayed(Supplier<CompletableFuture<Void>> start, Reply next) implements Reply {}
 
   /// Runs `read` when the client's copy is outdated, or after `timeout`. No thread waits.
   ///

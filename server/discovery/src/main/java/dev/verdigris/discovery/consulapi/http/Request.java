@@ -8,13 +8,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The path, parameters and body of a request.
 ///
-/// Reading a parameter removes it. A parameter that remains after the handler has returned rejects
-/// the request, so none can be ignored by accident. Only the event loop may read parameters.
+/// Reading a parameter removes it. As in Consul, one that remains after the handler has returned is
+/// ignored. Only the event loop may read parameters.
 public final class Request {
   private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
   private static final Duration WAIT_MAX = Duration.ofMinutes(10);
@@ -22,18 +25,30 @@ public final class Request {
   /// Up to this fraction is added to a wait, so that clients do not all return at the same time.
   private static final int WAIT_JITTER_DIVISOR = 16;
 
+  private static final Set<String> TRUE = Set.of("", "1", "t", "T", "true", "True", "TRUE");
+  private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "False", "FALSE");
   private static final byte[] NO_BODY = {};
+
+  /// How Lua and other languages print a large number. An unescaped plus sign arrives as a space.
+  private static final Pattern SCIENTIFIC =
+      Pattern.compile("\\d\\.?\\d{0,20}[eE][+ ]?\\d{1,3}|\\d{1,19}\\.0");
 
   private record Parameter(String name, String value) {}
 
   private final String path;
   private final String cacheKey;
+  private final String accept;
+  private final LongAdder ignored;
   private final List<Parameter> unread = new ArrayList<>();
   private String argument = "";
   private byte[] body = NO_BODY;
 
   /// @param target the request target, with one character for each byte
-  Request(String target) {
+  /// @param accept the `Accept` header
+  /// @param ignored counts what is ignored
+  Request(String target, String accept, LongAdder ignored) {
+    this.accept = accept;
+    this.ignored = ignored;
     int question = target.indexOf('?');
     String rawPath = question < 0 ? target : target.substring(0, question);
     path = decode(rawPath);
@@ -45,13 +60,22 @@ public final class Request {
       }
       String spaced = pair.replace('+', ' ');
       int equals = spaced.indexOf('=');
-      String name = decode(equals < 0 ? spaced : spaced.substring(0, equals));
-      unread.add(new Parameter(name, equals < 0 ? "" : decode(spaced.substring(equals + 1))));
+      String name = decodeOrKeep(equals < 0 ? spaced : spaced.substring(0, equals));
+      unread.add(new Parameter(name, equals < 0 ? "" : decodeOrKeep(spaced.substring(equals + 1))));
       if (!name.equals("index") && !name.equals("wait") && !name.equals("token")) {
         key.append(pair).append('&');
       }
     }
     cacheKey = key.toString();
+  }
+
+  /// Consul accepts a malformed parameter, such as `note=100%`.
+  private static String decodeOrKeep(String encoded) {
+    try {
+      return decode(encoded);
+    } catch (ApiException _) {
+      return encoded;
+    }
   }
 
   private static String decode(String encoded) {
@@ -107,12 +131,10 @@ public final class Request {
     return values == null ? List.of() : values;
   }
 
-  /// Returns the value of a parameter, or null if it is absent.
+  /// Returns the first value of a parameter, or null if it is absent.
   public @Nullable String value(String name) {
     List<String> values = values(name);
-    if (values.size() > 1 && values.stream().distinct().count() > 1) {
-      throw ApiException.badRequest("the parameter " + name + " has several values; send only one");
-    }
+
     return values.isEmpty() ? null : values.getFirst();
   }
 
@@ -122,23 +144,45 @@ public final class Request {
     return value == null ? "" : value;
   }
 
-  /// Returns whether a parameter is present without a value, or with a true one.
+  /// Returns whether a parameter is present with any value but a false one.
   public boolean flag(String name) {
     String value = value(name);
-    return value != null && parseFlag(name, value);
+    return value != null && !FALSE.contains(value);
   }
 
-  public static boolean parseFlag(String name, String value) {
-    return switch (value) {
-      case "", "1", "t", "T", "true", "True", "TRUE" -> true;
-      case "0", "f", "F", "false", "False", "FALSE" -> false;
-      default -> throw invalid(name, "true or false", value);
-    };
+  /// Returns a boolean parameter, which is true without a value, or null if it is absent.
+  public @Nullable Boolean bool(String name) {
+    String value = value(name);
+    if (value != null && !TRUE.contains(value) && !FALSE.contains(value)) {
+      throw invalid(name, "true or false", value);
+    }
+    return value == null ? null : TRUE.contains(value);
+  }
+
+  /// Returns whether the client prefers plain text to JSON.
+  public boolean acceptsText() {
+    return accept.startsWith("text/plain");
+  }
+
+  /// Counts a parameter or field that has no effect. Any thread may call this.
+  public void countIgnored() {
+    ignored.increment();
+  }
+
+  /// Returns the index that the client has seen, which is 0 if there is none.
+  public long index() {
+    String value = text("index");
+    return SCIENTIFIC.matcher(value).matches()
+        ? (long) Double.parseDouble(value.replace(' ', '+'))
+        : parseUnsigned("index", value);
   }
 
   /// Returns an unsigned 64-bit integer, which is 0 if the parameter is absent.
   public long unsigned(String name) {
-    String value = text(name);
+    return parseUnsigned(name, text(name));
+  }
+
+  private static long parseUnsigned(String name, String value) {
     try {
       return value.isEmpty() ? 0 : Long.parseUnsignedLong(value);
     } catch (NumberFormatException _) {
@@ -153,7 +197,7 @@ public final class Request {
     if (wait == null) {
       throw invalid("wait", "a duration with a unit, such as 30s", value);
     }
-    long nanos = Math.min((wait.isZero() ? WAIT_DEFAULT : wait).toNanos(), WAIT_MAX.toNanos());
+    long nanos = Math.min((wait.isPositive() ? wait : WAIT_DEFAULT).toNanos(), WAIT_MAX.toNanos());
     return Duration.ofNanos(
         nanos + ThreadLocalRandom.current().nextLong(nanos / WAIT_JITTER_DIVISOR + 1));
   }
@@ -180,26 +224,21 @@ public final class Request {
     body = newBody;
   }
 
-  /// Rejects the parameters that the handler has not read, unless they ask for the default.
-  void rejectUnread() {
+  /// Ignores the parameters that the handler has not read, unless they ask for other data.
+  void finishReading() {
     for (Parameter each : unread) {
-      String feature = "the parameter " + each.name();
       String reason =
           switch (each.name()) {
-            case "cas", "acquire", "release", "consistent" ->
-                throw ApiException.needsConsensus(feature);
             case "ns", "partition" ->
-                each.value().isEmpty() || each.value().equals("default")
-                    ? null
-                    : ": there are no namespaces or partitions";
-            case "peer", "sameness-group" ->
-                each.value().isEmpty() ? null : ": there is no cluster peering; use dc";
-            case "merge-central-config" -> ": there is no service mesh";
-            default -> " by " + path + "; correct or remove it";
+                each.value().equals("default") ? null : "there are no namespaces or partitions";
+            case "peer", "sameness-group" -> "there is no cluster peering; use dc";
+            default -> null;
           };
-      if (reason != null) {
-        throw ApiException.badRequest(feature + " is not supported" + reason);
+      if (reason != null && !each.value().isEmpty()) {
+        throw ApiException.badRequest(
+            "the parameter " + each.name() + " is not supported: " + reason);
       }
+      countIgnored();
     }
   }
 }

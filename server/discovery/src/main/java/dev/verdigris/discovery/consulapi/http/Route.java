@@ -17,7 +17,8 @@ public record Route(
     NONE,
     READ,
     WRITE,
-    REGISTER
+    REGISTER,
+    ADMIN
   }
 
   /// Returns a route that reads.

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class CatalogReadsTest {
   private final MemoryCatalog catalog = new MemoryCatalog(Node.of("b", "10.0.0.2"));
+  private volatile Runnable sync = () -> {};
   private TestListener listener;
   private TestConnection client;
 
@@ -48,10 +49,12 @@ class CatalogReadsTest {
                 .putService("c", Service.of("web-c", "web", "", 80))
                 .putService("far", Service.of("web-far", "web", "", 80))
                 .putService("a", Service.of("db-a", "db", "", 5432)));
-    var reader = new CatalogReader(catalog);
+    var reader = new CatalogReader(catalog, new SharedSync(() -> sync.run()));
     var routes = new ArrayList<Route>(new HealthEndpoints(catalog, reader).routes());
     routes.addAll(new CatalogEndpoints(catalog, reader).routes());
-    routes.addAll(new AgentEndpoints(catalog, reader, new Endpoints.Agent("1.0", 8787)).routes());
+    routes.addAll(
+        new AgentEndpoints(catalog, reader, new Endpoints.Agent("1.0", 8787, () -> {}, List::of))
+            .routes());
     routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
     var access = new AccessPolicy(new Identities(List.of()), true, AnonymousAccess.AUTO);
     listener = new TestListener(routes, access, Listener.Limits.forWatchers(100));
@@ -98,6 +101,15 @@ class CatalogReadsTest {
   }
 
   @Test
+  void onlyAConsistentReadSyncsFirst() throws IOException {
+    catalog.markReady();
+    sync = () -> catalog.edit(edit -> edit.putService("c", Service.of("web-new", "web", "", 80)));
+
+    assertThat(ids(client.get("health/service/web?stale"))).doesNotContain("new");
+    assertThat(ids(client.get("health/service/web?consistent"))).contains("new");
+  }
+
+  @Test
   void selectsByDatacenterAndNodeMetadata() throws IOException {
     catalog.markReady();
     assertThat(ids(client.get("health/service/web"))).containsExactly("a", "b", "c");
@@ -107,7 +119,7 @@ class CatalogReadsTest {
     assertThat(client.get("catalog/services?filter=x+in+ServiceTags").body())
         .isEqualTo("{\"web\":[\"x\",\"y\"]}");
     assertThat(client.get("catalog/node/far").body()).isEqualTo("null");
-    assertThat(client.get("agent/services?dc=dc2").status()).isEqualTo(400);
+    assertThat(client.get("agent/services?dc=dc2").body()).contains("web-b");
     assertThat(client.get("catalog/services?dc=dc2&pretty").body()).contains("{\n  \"web\"");
   }
 
@@ -118,7 +130,7 @@ class CatalogReadsTest {
     assertThat(ids(client.get("health/service/web?near=_agent"))).containsExactly("b", "c", "a");
     catalog.setRoundTrips(Map.of("a", 1L, "c", 5L));
     assertThat(ids(client.get("health/service/web?near=_agent"))).containsExactly("b", "a", "c");
-    assertThat(client.get("health/service/web?near=a").body()).contains("only its own round-trip");
+    assertThat(ids(client.get("health/service/web?near=c"))).containsExactly("a", "b", "c");
   }
 
   @Test

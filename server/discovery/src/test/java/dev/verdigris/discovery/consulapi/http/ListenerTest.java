@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,13 +111,10 @@ class ListenerTest {
           GET | echo/a%2Fb/../c+%C3%A9;é?v=1+%2B&&v | 200 | a/b/../c+é;é[1 +, ]
           GET | echo?ns=default&peer=               | 200 | []
           GET | echo/%FF                            | 400 | not valid percent-encoded UTF-8
-          GET | echo/?v=%4                          | 400 | not valid percent-encoded UTF-8
-          GET | echo/?pretty=maybe                  | 400 | must be true or false
+          GET | echo/?v=%4                          | 200 | [%4]
           GET | nothing                             | 404 | unknown endpoint /v1/nothing
           GET | store                               | 405 | use PUT
-          PUT | store?cas=0                         | 400 | needs consensus
           PUT | store?ns=team                       | 400 | no namespaces
-          PUT | store?flag=1                        | 400 | flag is not supported by /v1/store
           """)
   void decodesOrRejectsTheTarget(String method, String path, int status, String text)
       throws IOException {
@@ -125,6 +123,27 @@ class ListenerTest {
     assertThat(response.body()).contains(text);
     assertThat(response.headers()).containsEntry("X-Content-Type-Options", "nosniff");
     assertThat(writes).isEmpty();
+  }
+
+  @Test
+  void ignoresAndCountsParametersThatTheRouteDoesNotRead() throws IOException {
+    TestListener listener = start(DEFAULT);
+
+    assertThat(listener.connect().send("PUT", "store?wait=30s&dc=other").receive().status())
+        .isEqualTo(200);
+    assertThat(listener.ignored()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1798353504000100",
+    "1.7983535040001e%2B15",
+    "1.7983535040001E+15",
+    "1798353504000100.0"
+  })
+  void readsAnIndexThatWasPrintedAsAFloat(String printed) {
+    assertThat(new Request("/?index=" + printed, "", new LongAdder()).index())
+        .isEqualTo(1_798_353_504_000_100L);
   }
 
   @Test
@@ -305,7 +324,8 @@ class ListenerTest {
     TestConnection client = start(DEFAULT).connect();
     assertThat(client.send("PUT", "register", "Origin: http://localhost").receive().status())
         .isEqualTo(403);
-    assertThat(client.send("OPTIONS", "register").receive().status()).isEqualTo(405);
+    assertThat(client.send("OPTIONS", "register").receive().headers())
+        .doesNotContainKey("Access-Control-Allow-Origin");
     assertThat(client.send("POST", "register").receive().status()).isEqualTo(405);
     assertThat(writes).isEmpty();
     for (String host : List.of("page.example:8500", "127.0.0.1.example", "localhost.example")) {

@@ -19,7 +19,8 @@ public final class TestListener implements AutoCloseable {
   public TestListener(List<Route> routes, AccessPolicy access, Listener.Limits limits)
       throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener = new Listener(List.of(address), routes, access, limits, stats);
+    listener =
+        new Listener(List.of(new Listener.Binding(address, null)), routes, access, limits, stats);
   }
 
   public TestConnection connect() throws IOException {
@@ -41,6 +42,10 @@ public final class TestListener implements AutoCloseable {
         .pollInterval(Duration.ofMillis(2))
         .atMost(Duration.ofMinutes(1))
         .until(() -> actual.getAsInt() == count);
+  }
+
+  long ignored() {
+    return stats.ignored.sum();
   }
 
   public long wakeUps() {

@@ -1,4 +1,4 @@
-package dev.verdigris.http.transport;
+package dev.verdigris.component;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -48,18 +48,25 @@ public final class ListenerTls {
     state = new State(true, context);
   }
 
-  /// Returns the first handler of a new connection, or null for plain HTTP.
-  @Nullable TlsSniffer newHandler() {
+  /// Returns whether new connections need TLS.
+  public boolean isRequired() {
+    return state.isRequired();
+  }
+
+  /// Returns the engine for a new connection, or null if there is no certificate.
+  ///
+  /// @param protocols what to offer with ALPN
+  public @Nullable SSLEngine newEngine(String... protocols) {
     State current = state;
     if (current.context() == null) {
-      return current.isRequired() ? new TlsSniffer(null) : null;
+      return null;
     }
     SSLEngine engine = current.context().createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1", "http/1.0"});
+    parameters.setApplicationProtocols(protocols);
     engine.setSSLParameters(parameters);
-    return new TlsSniffer(engine);
+    return engine;
   }
 }
