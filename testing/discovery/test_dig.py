@@ -106,11 +106,11 @@ def test_truncated_answer_makes_dig_retry_over_tcp(cluster: Cluster) -> None:
     answers = register_many(cluster, 40)
     port = cluster.second.dns_port
 
-    partial = dig(port, "+noedns", "+ignore", "big.service.consul")
+    partial = dig(port, "+bufsize=512", "+ignore", "big.service.consul")
 
     assert "tc" in partial.flags
     assert len(partial.answers) == 29
-    assert dig(port, "+noedns", "big.service.consul").answers == answers
+    assert dig(port, "+bufsize=512", "big.service.consul").answers == answers
 
 
 @pytest.mark.verdigris_only

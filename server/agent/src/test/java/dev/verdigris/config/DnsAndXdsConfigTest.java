@@ -29,7 +29,8 @@ class DnsAndXdsConfigTest {
     var address = new InetSocketAddress("127.0.0.1", 8600);
 
     assertThat(dns(""))
-        .isEqualTo(new DnsConfig(List.of(address), "consul", 0, false, true, 8192, List.of()));
+        .isEqualTo(
+            new DnsConfig(List.of(address), "consul", 0, false, true, 8192, List.of(), List.of()));
     assertThat(xds("").address()).isNull();
     assertThat(dns("dns_addr = []").addresses()).isEmpty();
   }

@@ -2,6 +2,11 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Service;
+import io.netty.util.NetUtil;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -27,7 +32,9 @@ record CatalogRecords(Name origin) {
     if (instances.isEmpty()) {
       return Answer.NO_SUCH_NAME;
     }
-    boolean hasAddress = instances.stream().anyMatch(instance -> instance.ip() != null);
+    boolean hasAddress =
+        instances.stream()
+            .anyMatch(instance -> ip(instance, Type.A) != null || ip(instance, Type.AAAA) != null);
     if (type == Type.ANY && hasAddress) {
       Answer ipv4 = ofInstances(instances, Type.A);
       return ipv4 instanceof Answer.Records ? ipv4 : ofInstances(instances, Type.AAAA);
@@ -38,7 +45,7 @@ record CatalogRecords(Name origin) {
       if (type == Type.SRV) {
         record = location(instance);
       } else {
-        record = hasAddress ? address(instance.ip(), type) : alias(instance.address());
+        record = hasAddress ? address(ip(instance, type), type) : alias(instance.address());
       }
       if (record != null) {
         records.add(record.at(instance.node().name()));
@@ -47,6 +54,49 @@ record CatalogRecords(Name origin) {
     return type == Type.SRV || hasAddress || records.isEmpty()
         ? Answer.of(RecordSet.of(records))
         : new Answer.Alias(RecordSet.of(records));
+  }
+
+  /// Returns the main IP address, or the tagged one if only that has the family of `type`.
+  private static @Nullable InetAddress ip(Instance instance, int type) {
+    InetAddress main = instance.ip();
+    if (!lacksFamily(main, type)) {
+      return main;
+    }
+    Service.TaggedAddress tagged = instance.service().extras().taggedAddresses().get(tag(type));
+    if (tagged != null) {
+      return parseOrElse(tagged.address(), main);
+    }
+    return instance.service().address().isEmpty() ? ip(instance.host(), type) : main;
+  }
+
+  /// Does the same as [#ip(Instance, int)] for a node.
+  static @Nullable InetAddress ip(NodeView node, int type) {
+    return lacksFamily(node.ip(), type)
+        ? parseOrElse(node.node().taggedAddresses().get(tag(type)), node.ip())
+        : node.ip();
+  }
+
+  private static boolean lacksFamily(@Nullable InetAddress ip, int type) {
+    return type == Type.A
+        ? !(ip instanceof Inet4Address)
+        : type == Type.AAAA && !(ip instanceof Inet6Address);
+  }
+
+  private static String tag(int type) {
+    return type == Type.A ? "lan_ipv4" : "lan_ipv6";
+  }
+
+  private static @Nullable InetAddress parseOrElse(
+      @Nullable String text, @Nullable InetAddress other) {
+    InetAddress ip = text == null ? null : NetUtil.createInetAddressFromIpAddressString(text);
+    return ip == null ? other : ip;
+  }
+
+  /// Returns null for an address that is not a host name, such as a URL or the path of a socket.
+  private static @Nullable Name hostName(String address) {
+    return dev.verdigris.discovery.definition.Names.isNodeName(address)
+        ? Names.tryAbsolute(address)
+        : null;
   }
 
   /// Returns what the name of one host has.
@@ -94,7 +144,7 @@ record CatalogRecords(Name origin) {
   }
 
   private static @Nullable Rdata alias(String host) {
-    Name target = Names.tryAbsolute(host);
+    Name target = hostName(host);
     return target == null ? null : Rdata.alias(target);
   }
 
@@ -114,7 +164,7 @@ record CatalogRecords(Name origin) {
   private @Nullable Name target(Instance instance) {
     InetAddress ip = instance.ip();
     if (ip == null) {
-      return Names.tryAbsolute(instance.address());
+      return hostName(instance.address());
     }
     Node node = instance.node();
     Name nodeName = instance.service().address().isEmpty() ? nameOf(node) : null;

@@ -12,17 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Name;
-import org.xbill.DNS.Rcode;
 import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Type;
 
 /// The catalog under Consul's names, which `docs/reference/dns.md` lists. Not thread-safe.
 final class CatalogZone implements Zone {
-  private static final Answer UNKNOWN_DATACENTER =
-      new Answer.Failure(
-          Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, "no node is in that datacenter");
 
   private final Catalog catalog;
   private final Name origin;
@@ -74,7 +69,7 @@ final class CatalogZone implements Zone {
     if (isDatacenter(datacenter)) {
       return start == 0 ? Answer.NO_DATA : lookupIn(datacenter, labels.subList(0, start), type);
     } else if (start > 0) {
-      return end - start == 1 ? UNKNOWN_DATACENTER : Answer.NO_SUCH_NAME;
+      return Answer.NO_SUCH_NAME;
     } else if (labels.equals(List.of("ns"))) {
       return ofNode(catalog.localNode().name(), catalog.localNode().datacenter(), type);
     }
@@ -180,7 +175,7 @@ final class CatalogZone implements Zone {
     }
     return type == Type.TXT
         ? CatalogRecords.metadataOf(view.node())
-        : CatalogRecords.ofHost(view.ip(), view.node().address(), type);
+        : CatalogRecords.ofHost(CatalogRecords.ip(view, type), view.node().address(), type);
   }
 
   private Set<String> nodeParents() {

@@ -9,6 +9,7 @@ import java.util.List;
 /// @param domain the domain of the catalog, in lowercase and without a final dot
 /// @param onlyPassing whether to leave out instances with a warning
 /// @param udpBytesMax the size limit of a UDP response to a client with EDNS
+/// @param recursors the servers that resolve the host names of instances; may be empty
 public record DnsConfig(
     List<InetSocketAddress> addresses,
     String domain,
@@ -16,7 +17,8 @@ public record DnsConfig(
     boolean onlyPassing,
     boolean nearestFirst,
     int udpBytesMax,
-    List<SqlZone> zones) {
+    List<SqlZone> zones,
+    List<InetSocketAddress> recursors) {
 
   /// A zone that is defined by a query.
   ///
@@ -26,5 +28,6 @@ public record DnsConfig(
   public DnsConfig {
     addresses = List.copyOf(addresses);
     zones = List.copyOf(zones);
+    recursors = List.copyOf(recursors);
   }
 }

@@ -10,6 +10,7 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.node.runtime.NodeContext;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
 public final class DnsSection implements FrontEndType<DnsConfig> {
   private static final String ZONES = "discovery.dns_zones";
   private static final int ZONES_MAX = 64;
+  private static final int DNS_PORT = 53;
 
   /// Leaves room for the labels of a service, and for the SOA record in a response of 512 bytes.
   private static final int DOMAIN_CHARS_MAX = 128;
@@ -48,12 +50,21 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
       Key.of("discovery.dns_nearest_first", Types.FLAG).orElse(true).reloadable();
   private static final Key<Long> UDP_BYTES_MAX =
       Key.of("discovery.dns_udp_max_bytes", Types.number(512, LOOPBACK_UDP_BYTES)).reloadable();
+  private static final Key<List<InetSocketAddress>> RECURSORS =
+      Key.of("discovery.dns_recursors", Types.listOf(DnsSection::recursor))
+          .orElse(List.of())
+          .reloadable();
   private static final Key<String> ZONE_NAME =
       Key.of(ZONES + ".*.name", DnsSection::domain).required().reloadable();
   private static final Key<String> ZONE_QUERY =
       Key.of(ZONES + ".*.query", Types.TEXT).required().reloadable();
   private static final Key<Long> ZONE_TTL =
       Key.of(ZONES + ".*.ttl_secs", TTL_SECONDS).orElse(0L).reloadable();
+
+  private static InetSocketAddress recursor(Setting setting) throws InvalidValueException {
+    InetAddress ip = NetUtil.createInetAddressFromIpAddressString(Types.TEXT.read(setting));
+    return ip == null ? Types.ADDRESS.read(setting) : new InetSocketAddress(ip, DNS_PORT);
+  }
 
   private static String domain(Setting setting) throws InvalidValueException {
     if (setting.value() instanceof String text) {
@@ -89,6 +100,7 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         ONLY_PASSING,
         NEAREST_FIRST,
         UDP_BYTES_MAX,
+        RECURSORS,
         ZONE_NAME,
         ZONE_QUERY,
         ZONE_TTL);
@@ -145,7 +157,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         values.get(ONLY_PASSING),
         values.get(NEAREST_FIRST),
         Math.toIntExact(values.find(UDP_BYTES_MAX).orElse(udpBytesMax)),
-        values.names(ZONES).stream().map(zone -> zone(values, zone)).toList());
+        values.names(ZONES).stream().map(zone -> zone(values, zone)).toList(),
+        values.get(RECURSORS));
   }
 
   private static DnsConfig.SqlZone zone(Values values, String zone) {

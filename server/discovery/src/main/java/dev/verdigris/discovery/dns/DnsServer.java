@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// The UDP and TCP sockets of the DNS server, on one thread.
@@ -197,11 +198,26 @@ final class DnsServer implements AutoCloseable {
         stats.dropped.incrementAndGet();
         return;
       }
-      byte[] response = responder.respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP);
-      if (response != null) {
-        ByteBuf content = context.alloc().ioBuffer(response.length).writeBytes(response);
-        var _ = context.write(new DatagramPacket(content, packet.sender()), context.voidPromise());
+      CompletableFuture<byte[]> response =
+          responder.respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP);
+      InetSocketAddress client = packet.sender();
+      if (response != null && response.isDone()) {
+        write(context, client, response.join());
+      } else if (response != null) {
+        var _ =
+            response.thenAcceptAsync(
+                late -> {
+                  write(context, client, late);
+                  context.flush();
+                },
+                context.executor());
       }
+    }
+
+    private static void write(
+        ChannelHandlerContext context, InetSocketAddress client, byte[] response) {
+      ByteBuf content = context.alloc().ioBuffer(response.length).writeBytes(response);
+      var _ = context.write(new DatagramPacket(content, client), context.voidPromise());
     }
 
     @Override
@@ -217,7 +233,8 @@ final class DnsServer implements AutoCloseable {
     }
   }
 
-  /// Answers the queries of one connection in order, and stops reading while the client does.
+  /// Answers the queries of one connection, and stops reading while the client does. A response that
+  /// waits for a recursor is overtaken, as RFC 7766 allows.
   private final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
@@ -234,12 +251,17 @@ final class DnsServer implements AutoCloseable {
       if (!connections.containsKey(context.channel())) {
         return;
       }
-      byte[] response = responder.respond(ByteBufUtil.getBytes(frame), Transport.TCP);
+      CompletableFuture<byte[]> response =
+          responder.respond(ByteBufUtil.getBytes(frame), Transport.TCP);
       if (response == null) {
         disconnect(context.channel());
         return;
       }
       connections.putLast(context.channel(), System.nanoTime());
+      var _ = response.thenAccept(bytes -> send(context, bytes));
+    }
+
+    private static void send(ChannelHandlerContext context, byte[] response) {
       ByteBuf content = context.alloc().ioBuffer(Short.BYTES + response.length);
       var _ =
           context.writeAndFlush(

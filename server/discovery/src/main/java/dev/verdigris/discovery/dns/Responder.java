@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -42,6 +43,9 @@ final class Responder {
   /// The most CNAME records in a response. The client must continue a longer chain.
   private static final int ALIASES_MAX = 8;
 
+  /// The most host names in SRV records whose addresses are looked up for one response.
+  private static final int HOSTS_MAX = 32;
+
   private static final Answer.Failure NOT_READY =
       new Answer.Failure(
           Rcode.SERVFAIL,
@@ -67,6 +71,7 @@ final class Responder {
   private final List<Zone> mostSpecificFirst;
   private final boolean nearestFirst;
   private final int udpBytesMax;
+  private final @Nullable Recursors recursors;
   private final DnsStats stats;
   private final RandomGenerator random = new SplittableRandom();
   private boolean hasFailed;
@@ -81,11 +86,13 @@ final class Responder {
             .toList();
     this.nearestFirst = config.nearestFirst();
     this.udpBytesMax = config.udpBytesMax();
+    this.recursors = config.recursors().isEmpty() ? null : new Recursors(config.recursors());
     this.stats = stats;
   }
 
-  /// Returns the response to a message, or null if it must not be answered.
-  byte @Nullable [] respond(byte[] message, Transport transport) {
+  /// Returns the response to a message, or null if it must not be answered. The future is already
+  /// complete unless a recursor must be asked, and then completes on another thread.
+  @Nullable CompletableFuture<byte[]> respond(byte[] message, Transport transport) {
     Header header = header(message);
     // Answering a response could start an endless exchange with another server.
     if (header == null || header.getFlag(Flags.QR)) {
@@ -122,12 +129,12 @@ final class Responder {
     }
   }
 
-  private byte[] finish(ResponseWriter response, int rcode) {
+  private CompletableFuture<byte[]> finish(ResponseWriter response, int rcode) {
     stats.countResponse(rcode);
     if (response.isTruncated()) {
       stats.truncated.incrementAndGet();
     }
-    return response.finish(rcode);
+    return CompletableFuture.completedFuture(response.finish(rcode));
   }
 
   private @Nullable Zone zoneOf(Name name) {
@@ -191,11 +198,13 @@ final class Responder {
     private final Record question;
     private final @Nullable OPTRecord edns;
     private final int bytesMax;
+    private final boolean isPlainUdp;
 
     private Exchange(Header header, Query query, Transport transport) {
       this.header = header;
       this.question = query.question();
       this.edns = query.edns();
+      this.isPlainUdp = transport == Transport.UDP && edns == null;
       if (transport == Transport.TCP) {
         bytesMax = TCP_BYTES_MAX;
       } else if (edns == null) {
@@ -205,7 +214,7 @@ final class Responder {
       }
     }
 
-    private byte[] respond() {
+    private CompletableFuture<byte[]> respond() {
       if (edns != null && edns.getVersion() != 0) {
         return finish(writer(Rcode.BADVERS, null), Rcode.BADVERS);
       } else if (header.getOpcode() != Opcode.QUERY) {
@@ -224,7 +233,7 @@ final class Responder {
       return zone == null ? respondInReverse() : respondFrom(zone);
     }
 
-    private byte[] respondInReverse() {
+    private CompletableFuture<byte[]> respondInReverse() {
       Rdata pointer = catalogZone.pointer(question.getName());
       if (pointer == null) {
         return fail(Answer.NOT_AUTHORITATIVE);
@@ -237,7 +246,7 @@ final class Responder {
     }
 
     /// Follows aliases as long as they stay within the zones of this server.
-    private byte[] respondFrom(Zone first) {
+    private CompletableFuture<byte[]> respondFrom(Zone first) {
       ResponseWriter response = authoritativeWriter();
       var aliases = new ArrayList<Name>();
       Name name = question.getName();
@@ -247,8 +256,7 @@ final class Responder {
         int ttl = zone.ttlSeconds();
         switch (lookup(zone, owner, question.getType())) {
           case Answer.Records(var records) -> {
-            offer(records, record -> response.add(Section.ANSWER, owner, ttl, record));
-            return finish(response, Rcode.NOERROR);
+            return finishWith(response, owner, ttl, records);
           }
           case Answer.NoData() -> {
             return finishNegative(response, zone, Rcode.NOERROR);
@@ -264,9 +272,13 @@ final class Responder {
             aliases.add(owner);
             Name target = alias.target();
             Zone next = target == null ? null : zoneOf(target);
-            if (!response.add(Section.ANSWER, owner, ttl, alias)
-                || target == null
-                || next == null
+            if (!response.add(Section.ANSWER, owner, ttl, alias) || target == null) {
+              return finish(response, Rcode.NOERROR);
+            } else if (next == null && recursors != null && asksForAddresses()) {
+              return recursors
+                  .addresses(target, question.getType())
+                  .thenCompose(found -> finishWithAddresses(response, target, ttl, found));
+            } else if (next == null
                 || question.getType() == Type.CNAME
                 || question.getType() == Type.ANY
                 || aliases.contains(target)
@@ -280,6 +292,55 @@ final class Responder {
       }
     }
 
+    private boolean asksForAddresses() {
+      return question.getType() == Type.A || question.getType() == Type.AAAA;
+    }
+
+    private CompletableFuture<byte[]> finishWith(
+        ResponseWriter response, Name owner, int ttl, RecordSet records) {
+      var hosts = new ArrayList<Name>(0);
+      offer(
+          records,
+          record -> {
+            boolean fits = response.add(Section.ANSWER, owner, ttl, record);
+            Name target = recursors == null || record.glue() != null ? null : record.target();
+            if (fits && target != null && hosts.size() < HOSTS_MAX && zoneOf(target) == null) {
+              hosts.add(target);
+            }
+            return fits;
+          });
+      if (recursors == null || hosts.isEmpty()) {
+        return finishAnswer(response);
+      }
+      var glued = CompletableFuture.completedFuture(response);
+      for (Name host : hosts) {
+        glued =
+            glued.thenCombine(
+                recursors.addresses(host, Type.A),
+                (same, found) -> {
+                  found.forEach(address -> same.addGlue(host, ttl, address));
+                  return same;
+                });
+      }
+      return glued.thenCompose(this::finishAnswer);
+    }
+
+    /// May run on any thread.
+    private CompletableFuture<byte[]> finishWithAddresses(
+        ResponseWriter response, Name owner, int ttl, List<Rdata> addresses) {
+      addresses.forEach(each -> response.add(Section.ANSWER, owner, ttl, each));
+      return finishAnswer(response);
+    }
+
+    /// A client without EDNS gets the addresses that fit without the TC bit, as from Consul: dnsmasq
+    /// removes all records from a truncated response, and musl before 1.2.4 cannot retry over TCP.
+    private CompletableFuture<byte[]> finishAnswer(ResponseWriter response) {
+      if (isPlainUdp && asksForAddresses() && response.hasAddress()) {
+        response.clearTruncated();
+      }
+      return finish(response, Rcode.NOERROR);
+    }
+
     private Rdata first(RecordSet records) {
       var first = new ArrayList<Rdata>(1);
       offer(records, record -> !first.add(record));
@@ -290,12 +351,13 @@ final class Responder {
       records.offer(sink, Responder.this::tierOf, random, System.nanoTime());
     }
 
-    private byte[] finishNegative(ResponseWriter response, Zone zone, int rcode) {
+    private CompletableFuture<byte[]> finishNegative(
+        ResponseWriter response, Zone zone, int rcode) {
       response.add(Section.AUTHORITY, zone.origin(), 0, startOfAuthority(zone));
       return finish(response, rcode);
     }
 
-    private byte[] fail(Answer.Failure failure) {
+    private CompletableFuture<byte[]> fail(Answer.Failure failure) {
       var reason = new ExtendedErrorCodeOption(failure.extendedCode(), failure.reason());
       return finish(writer(failure.rcode(), reason), failure.rcode());
     }

@@ -12,6 +12,7 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
 
 /// Assembles one response from encoded records, within a size limit.
 ///
@@ -37,6 +38,7 @@ final class ResponseWriter {
   private final int recordsEnd;
   private final int[] counts = new int[Section.ADDITIONAL + 1];
   private final List<Glue> glue = new ArrayList<>();
+  private boolean hasAddress;
 
   /// @param question null if the request was not understood
   /// @param edns the OPT record to end the response with, or null
@@ -71,6 +73,7 @@ final class ResponseWriter {
       header.setFlag(Flags.TC);
       return false;
     }
+    hasAddress |= data.type() == Type.A || data.type() == Type.AAAA;
     Name target = data.target();
     Rdata address = data.glue();
     if (target != null && address != null) {
@@ -100,8 +103,22 @@ final class ResponseWriter {
     return true;
   }
 
+  /// Adds the address of a name that an answer points to.
+  void addGlue(Name name, int ttlSeconds, Rdata address) {
+    glue.add(new Glue(name, -1, address, ttlSeconds));
+  }
+
+  /// Presents the records that fit as the whole answer.
+  void clearTruncated() {
+    header.unsetFlag(Flags.TC);
+  }
+
   void setAuthoritative() {
     header.setFlag(Flags.AA);
+  }
+
+  boolean hasAddress() {
+    return hasAddress;
   }
 
   boolean isTruncated() {

@@ -48,7 +48,7 @@ class CatalogZoneTest {
           web.service.consul | ANY | A 10.0.0.1; A 10.1.0.2
           web.service.dc2.consul | A | A 10.9.0.1
           web.service.dc2.consul | SRV | SRV 1 1 82 far.node.dc2.consul.
-          web.service.dc3.consul | A | SERVFAIL
+          web.service.dc3.consul | A | NXDOMAIN
           web.service.consul | AAAA | NODATA
           web.service.consul | TXT | NODATA
           web.service.consul | SOA | NODATA
@@ -170,13 +170,13 @@ class CatalogZoneTest {
     dns.setStatus("a", "db", Status.WARNING);
     assertThat(dns.lookup("db.service.consul", "SRV")).isEqualTo("SRV 1 3 1 a.node.dc1.consul.");
 
-    configure(new DnsConfig(List.of(), "consul", 0, true, true, 512, List.of()));
+    configure(new DnsConfig(List.of(), "consul", 0, true, true, 512, List.of(), List.of()));
     assertThat(dns.lookup("db.service.consul", "SRV")).isEqualTo("NXDOMAIN");
   }
 
   @Test
   void usesTheConfiguredDomainAndTtl() {
-    configure(new DnsConfig(List.of(), "sd.example", 30, false, true, 512, List.of()));
+    configure(new DnsConfig(List.of(), "sd.example", 30, false, true, 512, List.of(), List.of()));
 
     assertThat(dns.send("web.service.sd.example", "A").getSection(Section.ANSWER))
         .map(Record::getTTL)
@@ -192,7 +192,8 @@ class CatalogZoneTest {
   })
   void putsANearerTierFirstAndShufflesWithinATier(
       long roundTripNanos, boolean nearestFirst, String expected) {
-    configure(new DnsConfig(List.of(), "consul", 0, false, nearestFirst, 512, List.of()));
+    configure(
+        new DnsConfig(List.of(), "consul", 0, false, nearestFirst, 512, List.of(), List.of()));
     dns.catalog.setRoundTrips(Map.of("b", roundTripNanos));
 
     var firsts = new HashSet<String>();

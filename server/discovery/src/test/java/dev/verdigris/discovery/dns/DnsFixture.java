@@ -29,7 +29,7 @@ final class DnsFixture {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   static final DnsConfig CONFIG =
-      new DnsConfig(List.of(ANY_PORT), "consul", 0, false, true, 4_096, List.of());
+      new DnsConfig(List.of(ANY_PORT), "consul", 0, false, true, 4_096, List.of(), List.of());
 
   final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
   final DnsStats stats = new DnsStats();
@@ -83,7 +83,7 @@ final class DnsFixture {
   }
 
   Message send(Message query, Transport transport) {
-    return parse(Objects.requireNonNull(responder.respond(query.toWire(), transport)));
+    return parse(Objects.requireNonNull(responder.respond(query.toWire(), transport)).join());
   }
 
   Message send(String name, String type) {

@@ -6,12 +6,14 @@ import static dev.verdigris.discovery.dns.DnsFixture.records;
 import static dev.verdigris.discovery.dns.DnsFixture.withEdns;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -39,7 +41,8 @@ class ResponderTest {
   @ParameterizedTest
   @CsvSource({
     "29, A, UDP, 0, 29, false",
-    "30, A, UDP, 0, 29, true",
+    "30, A, UDP, 0, 29, false",
+    "11, SRV, UDP, 0, 10, true",
     "100, A, UDP, 100, 29, true",
     "100, A, UDP, 1232, 74, true",
     "100, A, UDP, 4096, 100, false",
@@ -49,7 +52,7 @@ class ResponderTest {
     "1000, SRV, TCP, 512, 1000, false",
     "5000, A, TCP, 0, 4093, true"
   })
-  void sendsTheRecordsThatFitAndSetsTcIfAnswersAreMissing(
+  void sendsTheRecordsThatFitAndSetsTcUnlessAStubResolverAsksForAddresses(
       int instances, String type, Transport transport, int ednsBytes, int answers, boolean isCut) {
     dns.registerMany("big", instances);
     Message query = query("big.service.consul", type);
@@ -79,6 +82,41 @@ class ResponderTest {
                     .hasToString(
                         HexFormat.of().formatHex(record.rdataToWireCanonical())
                             + ".addr.dc1.consul."));
+  }
+
+  @Test
+  void taggedAddressesSupplyTheOtherFamily() {
+    var both =
+        Map.of(
+            "lan_ipv4",
+            new Service.TaggedAddress("10.0.0.9", 0),
+            "lan_ipv6",
+            new Service.TaggedAddress("fd00::9", 0));
+    var extras = new Service.Extras(both, List.of(), "", "", "", false);
+    dns.register(
+        "a",
+        new Service(
+            "own", "own", List.of(), "fd00::9", 0, Map.of(), Service.Weights.DEFAULT, extras));
+    dns.catalog.edit(
+        edit ->
+            edit.putNode(
+                new Node("c", "c", "10.0.0.3", "dc1", Map.of("lan_ipv6", "fd00::3"), Map.of())));
+    dns.register("c", Service.of("plain", "plain", "", 0));
+    dns.register("c", Service.of("apart", "apart", "10.0.0.8", 0));
+
+    assertThat(dns.lookup("own.service.consul", "A")).isEqualTo("A 10.0.0.9");
+    assertThat(dns.lookup("own.service.consul", "AAAA")).isEqualTo("AAAA fd00:0:0:0:0:0:0:9");
+    assertThat(dns.lookup("plain.service.consul", "AAAA")).isEqualTo("AAAA fd00:0:0:0:0:0:0:3");
+    assertThat(dns.lookup("c.node.consul", "AAAA")).isEqualTo("AAAA fd00:0:0:0:0:0:0:3");
+    assertThat(dns.lookup("apart.service.consul", "AAAA")).isEqualTo("NODATA");
+  }
+
+  @Test
+  void addressThatIsNoHostGivesNoRecord() {
+    dns.register("a", Service.of("app", "app", "/run/app.sock", 0));
+
+    assertThat(dns.lookup("app.service.consul", "A")).isEqualTo("NODATA");
+    assertThat(dns.lookup("app.service.consul", "SRV")).isEqualTo("NODATA");
   }
 
   @Test
@@ -160,9 +198,9 @@ class ResponderTest {
     "class CH, 1234 0000 0001 0000 0000 0000 06636f6e73756c00 00100003, REFUSED"
   })
   void rejectsAMessageThatIsNotAPlainQuery(String description, String hex, String rcode) {
-    byte[] response = dns.responder.respond(bytes(hex), Transport.UDP);
+    var response = dns.responder.respond(bytes(hex), Transport.UDP);
 
-    Message parsed = parse(Objects.requireNonNull(response));
+    Message parsed = parse(Objects.requireNonNull(response).join());
     assertThat(Rcode.string(parsed.getRcode())).as(description).isEqualTo(rcode);
     assertThat(parsed.getHeader().getID()).isEqualTo(0x1234);
   }
@@ -213,12 +251,13 @@ class ResponderTest {
   }
 
   private void checkResponse(byte[] message) {
-    byte[] bytes = dns.responder.respond(message, Transport.UDP);
+    var pending = dns.responder.respond(message, Transport.UDP);
     if (message.length < 12 || message[2] < 0) {
-      assertThat(bytes).isNull();
+      assertThat(pending).isNull();
       return;
     }
-    Message response = parse(Objects.requireNonNull(bytes));
+    byte[] bytes = Objects.requireNonNull(pending).join();
+    Message response = parse(bytes);
     assertThat(response.numBytes()).isEqualTo(bytes.length);
     assertThat(Arrays.copyOf(bytes, 2)).isEqualTo(Arrays.copyOf(message, 2));
     assertThat(response.getHeader().getFlag(Flags.QR)).isTrue();

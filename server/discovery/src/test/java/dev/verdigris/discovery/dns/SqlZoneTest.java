@@ -237,7 +237,7 @@ class SqlZoneTest {
   private static DnsConfig withZone(String name) {
     var zone = new DnsConfig.SqlZone(name, ALL, 0);
     return new DnsConfig(
-        List.of(DnsFixture.ANY_PORT), "consul", 0, false, true, 512, List.of(zone));
+        List.of(DnsFixture.ANY_PORT), "consul", 0, false, true, 512, List.of(zone), List.of());
   }
 
   private SqlZone serve(String name, String query, int rowsMax) {

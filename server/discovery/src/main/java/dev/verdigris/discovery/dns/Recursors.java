@@ -1,0 +1,100 @@
+package dev.verdigris.discovery.dns;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.ExtendedResolver;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Resolver;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+
+/// Looks up the host names that this server's own records point to. A client cannot choose the
+/// name, so the server is no open resolver. Only one thread may use it.
+final class Recursors {
+  /// Below the 2 to 5 seconds after which stub resolvers repeat a query.
+  private static final Duration TIMEOUT = Duration.ofMillis(1_500);
+
+  /// A result is reused for its TTL within these bounds, and a failure for the lower one.
+  private static final long CACHE_SECONDS_MIN = 1;
+
+  private static final long CACHE_SECONDS_MAX = 30;
+
+  /// Beyond this many results, the least recently used one is evicted.
+  private static final int CACHED_MAX = 4_096;
+
+  /// The most callers that wait. Further ones get no addresses.
+  private static final int WAITING_MAX = 512;
+
+  private record Key(Name host, int type) {}
+
+  private record Result(List<Rdata> addresses, long expiresAtNanos) {}
+
+  private final Resolver resolver;
+  private final SequencedMap<Key, CompletableFuture<Result>> cache =
+      new LinkedHashMap<>(16, 0.75f, true);
+  private final Semaphore waiting = new Semaphore(WAITING_MAX);
+
+  /// @param servers tried in order; at least one
+  Recursors(List<InetSocketAddress> servers) {
+    var each = new ArrayList<Resolver>();
+    for (InetSocketAddress server : servers) {
+      each.add(new SimpleResolver(server));
+      each.getLast().setTimeout(TIMEOUT.dividedBy(servers.size()));
+    }
+    resolver = new ExtendedResolver(each);
+    resolver.setTimeout(TIMEOUT);
+  }
+
+  /// Returns the addresses of a host, or none if the lookup fails. The future may complete on any
+  /// thread.
+  ///
+  /// @param type A or AAAA
+  CompletableFuture<List<Rdata>> addresses(Name host, int type) {
+    var key = new Key(host, type);
+    CompletableFuture<Result> result = cache.get(key);
+    Result known = result == null ? null : result.getNow(null);
+    if (known != null && known.expiresAtNanos() - System.nanoTime() > 0) {
+      return CompletableFuture.completedFuture(known.addresses());
+    }
+    if (!waiting.tryAcquire()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    if (result == null || known != null) {
+      result = query(key);
+      cache.put(key, result);
+      if (cache.size() > CACHED_MAX) {
+        cache.pollFirstEntry();
+      }
+    }
+    return result.thenApply(Result::addresses).whenComplete((_, _) -> waiting.release());
+  }
+
+  private CompletableFuture<Result> query(Key key) {
+    return resolver
+        .sendAsync(Message.newQuery(Record.newRecord(key.host(), key.type(), DClass.IN)))
+        .toCompletableFuture()
+        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (response, failure) ->
+                result(
+                    failure == null ? response.getSection(Section.ANSWER) : List.of(), key.type()));
+  }
+
+  private static Result result(List<Record> answers, int type) {
+    long ttl = answers.stream().mapToLong(Record::getTTL).min().orElse(0);
+    return new Result(
+        answers.stream().filter(each -> each.getType() == type).map(Rdata::of).toList(),
+        System.nanoTime()
+            + TimeUnit.SECONDS.toNanos(Math.clamp(ttl, CACHE_SECONDS_MIN, CACHE_SECONDS_MAX)));
+  }
+}

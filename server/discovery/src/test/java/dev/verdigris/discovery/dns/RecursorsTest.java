@@ -1,0 +1,73 @@
+package dev.verdigris.discovery.dns;
+
+import static dev.verdigris.discovery.dns.DnsFixture.records;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.discovery.model.Service;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
+
+/// The recursor is a second server, whose domain is `test`.
+class RecursorsTest {
+  private final DnsFixture dns = DnsFixture.ready();
+  private final DnsFixture remote = DnsFixture.ready();
+  private DnsServer recursor;
+
+  @BeforeEach
+  void start() throws IOException {
+    recursor =
+        new DnsServer(
+            List.of(DnsFixture.ANY_PORT),
+            new Responder(remote.catalog, List.of(), config("test", List.of()), remote.stats),
+            DnsServer.TcpLimits.DEFAULT,
+            remote.stats);
+    use(recursor.addresses());
+    dns.register("a", Service.of("db", "db", "b.node.test", 5432));
+  }
+
+  private void use(List<InetSocketAddress> recursors) {
+    dns.responder = new Responder(dns.catalog, List.of(), config("consul", recursors), dns.stats);
+  }
+
+  private static DnsConfig config(String domain, List<InetSocketAddress> recursors) {
+    return new DnsConfig(List.of(), domain, 30, false, true, 512, List.of(), recursors);
+  }
+
+  @AfterEach
+  void stop() {
+    recursor.close();
+  }
+
+  @Test
+  void addsTheAddressOfAHostNameAndCachesIt() {
+    assertThat(dns.lookup("db.service.consul", "A")).isEqualTo("A 10.0.0.2; CNAME b.node.test.");
+    assertThat(records(dns.send("db.service.consul", "SRV"), Section.ADDITIONAL))
+        .containsExactly("A 10.0.0.2");
+    assertThat(remote.stats.responses(Rcode.NOERROR)).isEqualTo(1);
+  }
+
+  @Test
+  void refusesNamesThatAClientChooses() {
+    assertThat(dns.lookup("b.node.test", "A")).isEqualTo("REFUSED");
+    assertThat(remote.stats.responses(Rcode.NOERROR)).isZero();
+  }
+
+  @Test
+  void silentRecursorIsSkippedOrLeavesTheAliasAlone() throws IOException {
+    try (var silent = new DatagramSocket(DnsFixture.ANY_PORT)) {
+      var address = (InetSocketAddress) silent.getLocalSocketAddress();
+      use(List.of(address));
+      assertThat(dns.lookup("db.service.consul", "A")).isEqualTo("CNAME b.node.test.");
+
+      use(List.of(address, recursor.addresses().getFirst()));
+      DnsFixture.await().until(() -> dns.lookup("db.service.consul", "A").startsWith("A 10.0.0.2"));
+    }
+  }
+}
