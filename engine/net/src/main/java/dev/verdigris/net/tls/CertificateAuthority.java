@@ -64,6 +64,9 @@ public final class CertificateAuthority {
 
   private static final String CURVE = "secp384r1";
 
+  /// The curve of server and client certificates. It is the only one that Envoy accepts by default.
+  private static final String LEAF_CURVE = "secp256r1";
+
   private static final String SIGNATURE = "SHA384withECDSA";
   private static final int SERIAL_BITS = 159; // RFC 5280 4.1.2.2: at most 20 octets, positive
 
@@ -281,7 +284,7 @@ public final class CertificateAuthority {
       KeyPurposeId purpose,
       @Nullable GeneralNames alternativeNames,
       Instant now) {
-    KeyPair keys = newKeys();
+    KeyPair keys = newKeys(LEAF_CURVE);
     X509Certificate certificate =
         certify(subject, keys.getPublic(), new ExtendedKeyUsage(purpose), alternativeNames, now);
     return new Credentials(keys.getPrivate(), List.of(certificate));
@@ -366,12 +369,16 @@ public final class CertificateAuthority {
 
   /// Generates a key pair of the type that this CA issues certificates for.
   public static KeyPair newKeys() {
+    return newKeys(CURVE);
+  }
+
+  private static KeyPair newKeys(String curve) {
     try {
       var generator = KeyPairGenerator.getInstance("EC");
-      generator.initialize(new ECGenParameterSpec(CURVE), new SecureRandom());
+      generator.initialize(new ECGenParameterSpec(curve), new SecureRandom());
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + CURVE, e);
+      throw new IllegalStateException("every JDK has " + curve, e);
     }
   }
 

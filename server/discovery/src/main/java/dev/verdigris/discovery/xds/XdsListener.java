@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.interfaces.ECKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class XdsListener implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(XdsListener.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+  private static final int ENVOY_CURVE_BITS = 256;
 
   private final Catalog catalog;
   private final XdsStats stats;
@@ -147,6 +150,14 @@ final class XdsListener implements AutoCloseable {
       return null;
     }
     Credentials own = Credentials.load(files.own());
+    if (own.key() instanceof ECKey key
+        && key.getParams().getOrder().bitLength() > ENVOY_CURVE_BITS) {
+      LOG.log(
+          Level.WARNING,
+          "Envoy rejects the curve of the xDS certificate by default; create one with `verdigris"
+              + " tls server generate` file={0}",
+          files.own().certificate());
+    }
     SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain());
     if (files.caFile() != null) {
       var revocations = Revocations.load(files.crlFiles());

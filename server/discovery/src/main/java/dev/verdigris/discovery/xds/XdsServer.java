@@ -37,8 +37,6 @@ final class XdsServer implements AutoCloseable {
   /// The time allowed for the handshake, for a connection without a stream, and between pings.
   private static final int TIMEOUT_SECONDS = 30;
 
-  private static final int STREAMS_PER_CONNECTION_MAX = 16;
-
   /// Passes messages through, because [XdsMessages] encodes and decodes them.
   private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
     @Override
@@ -88,7 +86,8 @@ final class XdsServer implements AutoCloseable {
             .directExecutor()
             .sslContext(tls)
             .maxInboundMessageSize(XdsLimits.REQUEST_BYTES_MAX)
-            .maxConcurrentCallsPerConnection(STREAMS_PER_CONNECTION_MAX)
+            // At this limit a client waits silently, so it must reach the node's limit first.
+            .maxConcurrentCallsPerConnection(limits.streamsMax() + 1)
             .handshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .maxConnectionIdle(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .keepAliveTime(TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -130,11 +129,11 @@ final class XdsServer implements AutoCloseable {
     if (!catalog.isReady()) {
       // An error makes the client keep its endpoints and retry, or use another server.
       status = Status.UNAVAILABLE.withDescription("this node has not caught up with its cluster");
-    } else if (resources.streamCount() >= limits.clientsMax()) {
+    } else if (resources.streamCount() >= limits.streamsMax()) {
       stats.rejections.incrementAndGet();
       status =
           Status.RESOURCE_EXHAUSTED.withDescription(
-              "this node has reached its limit of " + limits.clientsMax() + " xDS streams");
+              "this node has reached its limit of " + limits.streamsMax() + " xDS streams");
     } else {
       return AdsStream.open(call, resources, stats);
     }
@@ -152,7 +151,7 @@ final class XdsServer implements AutoCloseable {
               @Override
               public void channelRead(ChannelHandlerContext context, Object accepted) {
                 var connection = (Channel) accepted;
-                if (connections >= limits.clientsMax()) {
+                if (connections >= limits.connectionsMax()) {
                   stats.rejections.incrementAndGet();
                   connection.unsafe().closeForcibly();
                   return;

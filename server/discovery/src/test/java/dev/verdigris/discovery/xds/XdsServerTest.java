@@ -55,7 +55,7 @@ class XdsServerTest {
     catalog.setRoundTrips(Map.of("b", 1_000_000L));
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var config = new XdsConfig(address, false, true, false, null);
-    server = new XdsServer(address, catalog, config, null, new XdsLimits(3, 4, 6), stats);
+    server = new XdsServer(address, catalog, config, null, new XdsLimits(3, 3, 4, 6), stats);
     channel =
         NettyChannelBuilder.forAddress(server.address())
             .proxyDetector(_ -> null)
