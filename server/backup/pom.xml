@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-access</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-component</artifactId>
     </dependency>
     <dependency>

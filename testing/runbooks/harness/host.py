@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import ssl
 import subprocess
 from dataclasses import dataclass
@@ -241,6 +242,12 @@ class Host:
         """Returns whether the HTTP API authenticates a token."""
         response = self.api("POST", "/v1/queries", "SELECT 1", token)
         return response.status != 401 and bool(response.ok())
+
+    def add_user(self, name: str) -> str:
+        """Adds an admin to the cluster, and returns its token."""
+        match = re.search(r"verdigris_[\w-]{20,}", self.run("user", "add", name, "--role", "admin"))
+        assert match
+        return match[0]
 
     def register(self, service: str) -> None:
         """Registers an instance at this host's address."""

@@ -2,16 +2,21 @@ package dev.verdigris.cli.db;
 
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.ClusterAuthorities;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.node.storage.ClusterGuard;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ClusterIdentity;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.types.CheckReport;
 import dev.verdigris.store.types.Finding;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -57,12 +62,32 @@ public final class DbCheckCommand implements Callable<Integer> {
     DatabaseFile.requireReadable(file, "--db-path");
     var progress = new StageProgress(spec.commandLine().getErr());
     try {
-      return DatabaseCheck.run(file, progress::update);
+      return withClusterCheck(file, DatabaseCheck.run(file, progress::update));
     } catch (SqliteException | IllegalStateException e) {
       throw new CommandFailedException("cannot check " + file + ": " + e.getMessage());
     } finally {
       progress.end();
     }
+  }
+
+  private CheckReport withClusterCheck(Path file, CheckReport report) {
+    List<String> trusted = ClusterAuthorities.of(GlobalOptions.of(spec).target());
+    boolean isDamaged =
+        report.findings().stream().anyMatch(each -> each.part() == Finding.Part.FILE);
+    if (isDamaged || !ClusterIdentity.of(file).isForeignTo(trusted)) {
+      return report;
+    }
+    var findings = new ArrayList<>(report.findings());
+    findings.addFirst(
+        new Finding(Finding.Part.FILE, null, null, null, null, ClusterGuard.describeForeign(file)));
+    return new CheckReport(
+        findings,
+        report.notShown(),
+        report.tables(),
+        report.clocks(),
+        report.rows(),
+        report.logged(),
+        report.sites());
   }
 
   private static String summary(CheckReport report) {

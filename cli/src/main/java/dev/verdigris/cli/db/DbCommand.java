@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
     name = "db",
     description = "Inspect and maintain a node's database.",
     subcommands = {
+      DbAcceptNewCaCommand.class,
       DbBlameCommand.class,
       DbCheckCommand.class,
       DbLockCommand.class,

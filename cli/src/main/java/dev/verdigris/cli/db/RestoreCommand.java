@@ -4,6 +4,7 @@ import dev.verdigris.backup.Restore;
 import dev.verdigris.backup.Restore.Identity;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Interruption;
@@ -19,6 +20,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,17 +45,20 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Use this actor ID. Takes precedence over --self-actor-id.")
   private @Nullable UUID actor;
 
+  @Mixin private RestoreOptions options = new RestoreOptions();
+
   @Spec private CommandSpec spec;
 
   RestoreCommand() {}
 
   @Override
   public Integer call() throws IOException {
-    restore(spec, backup, identity());
+    restore(spec, backup, identity(), options);
     return ExitCode.OK;
   }
 
-  static void restore(CommandSpec spec, Path backup, Identity identity) throws IOException {
+  static void restore(CommandSpec spec, Path backup, Identity identity, RestoreOptions options)
+      throws IOException {
     DatabaseFile.requireReadableBackup(backup);
     Target target = GlobalOptions.of(spec).target();
     Path database = target.database();
@@ -62,13 +67,19 @@ public final class RestoreCommand implements Callable<Integer> {
     var progress = new StageProgress(spec.commandLine().getErr());
     try (DatabaseLock lock = DatabaseLock.acquireForReplacement(database);
         Interruption interruption = Interruption.install()) {
-      report = Restore.run(backup, database, identity, interruptible(interruption, progress));
+      report =
+          Restore.run(
+              backup,
+              database,
+              identity,
+              options.policy(target),
+              interruptible(interruption, progress));
       lock.databaseReplaced(subscriptions);
     } finally {
       progress.end();
     }
     PrintWriter out = spec.commandLine().getOut();
-    report.notes().forEach(note -> out.print("Note: " + note + "\n"));
+    report.notes().forEach(note -> out.print("Note: " + TerminalText.visible(note) + "\n"));
     InfoLine.print(
         out, GlobalOptions.of(spec).programName(), "restored " + backup + " to " + database);
     out.flush();

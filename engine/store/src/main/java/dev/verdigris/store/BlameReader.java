@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
+import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableSql;
@@ -37,7 +38,7 @@ final class BlameReader {
   private final Sites sites;
   private final Tables tables;
 
-  private BlameReader(EngineSql sql, Tables tables) {
+  BlameReader(EngineSql sql, Tables tables) {
     this.tables = tables;
     this.sql = sql;
     this.sites = new Sites(sql);
@@ -112,6 +113,14 @@ final class BlameReader {
       return affinity.stored(sql, SqlValue.of(quoted.group(1).replace("''", "'")));
     }
     return (affinity == Affinity.NONE ? Affinity.NUMERIC : affinity).stored(sql, SqlValue.of(text));
+  }
+
+  /// Returns the write of a protected record's value, or null if there is no such record.
+  RowBlame.@Nullable Write writeOfProtectedRecord(String space, String name) {
+    List<SqlValue> key = List.of(SqlValue.of(space), SqlValue.of(name));
+    ReplicatedTable table = tables.find(ProtectedTable.NAME, key.size());
+    RowBlame row = table == null ? null : read(table, table.normalizeKey(key));
+    return row == null || row.cells().isEmpty() ? null : row.cells().getFirst().write();
   }
 
   private @Nullable RowBlame read(ReplicatedTable table, PackedKey key) {

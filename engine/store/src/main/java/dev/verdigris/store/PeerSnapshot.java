@@ -106,8 +106,8 @@ public final class PeerSnapshot {
     }
   }
 
-  /// Copies into the snapshot the member list, the idempotency keys, and the versions that the node received or wrote
-  /// during the download.
+  /// Copies into the snapshot the member list, the cluster identity, the idempotency keys, and the
+  /// versions that the node received or wrote during the download.
   ///
   /// @param replica the replica opened on the snapshot
   /// @param previousDatabase the database that the node has used until now
@@ -124,6 +124,9 @@ public final class PeerSnapshot {
                     (actor, versions) ->
                         SnapshotFile.copyMissingVersions(replica, sql, actor, versions));
                 new IdempotencyTable(replica.sql()).replaceWith(new IdempotencyTable(sql));
+                ClusterIdentity.load(replica.connection())
+                    .plus(ClusterIdentity.load(connection).authorities())
+                    .save(replica.connection());
                 return new MemberTable(sql).load();
               }
             });

@@ -44,18 +44,20 @@ public final class ProtectedRecords {
   ///     must not block. If it throws, nothing is written
   public void update(String space, Consumer<SortedMap<String, String>> edit) {
     writer.transactUngrouped(
-        Deadline.after(WRITE_TIMEOUT),
-        session -> {
-          ((WriteSession) session)
-              .writeProtected(
-                  connection -> {
-                    SortedMap<String, String> before = read(connection, space);
-                    var after = new TreeMap<>(before);
-                    edit.accept(after);
-                    writeDifference(connection, space, before, after);
-                  });
-          return true;
-        });
+        Deadline.after(WRITE_TIMEOUT), session -> update(session, space, edit));
+  }
+
+  static boolean update(
+      LocalSession session, String space, Consumer<SortedMap<String, String>> edit) {
+    ((WriteSession) session)
+        .writeProtected(
+            connection -> {
+              SortedMap<String, String> before = read(connection, space);
+              var after = new TreeMap<>(before);
+              edit.accept(after);
+              writeDifference(connection, space, before, after);
+            });
+    return true;
   }
 
   /// Registers a listener that runs after each local or remote change may have been committed. It
@@ -81,7 +83,7 @@ public final class ProtectedRecords {
     listeners.forEach(Runnable::run);
   }
 
-  private static SortedMap<String, String> read(Connection connection, String space) {
+  static SortedMap<String, String> read(Connection connection, String space) {
     var records = new TreeMap<String, String>();
     try (Statement table = connection.cached("SELECT 1 FROM sqlite_schema WHERE name = ?1")) {
       if (!table.bindText(1, ProtectedTable.NAME).step()) {

@@ -6,6 +6,7 @@ import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.EpochTable;
@@ -24,8 +25,10 @@ import dev.verdigris.store.types.IncompatibleDatabaseException;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -176,6 +179,19 @@ public final class SnapshotFile {
   /// @param shouldStop as for [#removeActorId]
   /// @return the ID of the new cluster, which differs from the previous one
   public static int resetForNewCluster(Path copy, BooleanSupplier shouldStop) {
+    return reset(copy, Set.of(), shouldStop);
+  }
+
+  /// Like [#resetForNewCluster], for a copy from another cluster: it also erases all protected
+  /// records, and the rows of `emptiedTables`.
+  public static int resetForImport(Path copy, Set<String> emptiedTables) {
+    var emptied = new HashSet<>(emptiedTables);
+    emptied.add(ProtectedTable.NAME);
+    return reset(copy, emptied, () -> false);
+  }
+
+  private static int reset(Path copy, Set<String> emptiedTables, BooleanSupplier shouldStop) {
+    ClusterIdentity identity = ClusterIdentity.of(copy);
     List<String> tables = new ArrayList<>();
     var cluster = new AtomicInteger();
     DatabaseFiles.rewrite(
@@ -191,6 +207,10 @@ public final class SnapshotFile {
                 .filter(name -> !name.equals(Identities.TABLE))
                 .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
           }
+          sql.connection().exec("PRAGMA secure_delete = ON");
+          tables.stream()
+              .filter(emptiedTables::contains)
+              .forEach(name -> sql.connection().exec("DELETE FROM " + Names.quoted(name)));
         });
     ContentDigest content;
     var clock = new HybridClock(() -> NEW_CLUSTER_UNIX_NANOS);
@@ -205,6 +225,7 @@ public final class SnapshotFile {
         shouldStop,
         (sql, replicated) -> {
           NewIdentity.makeUnowned(sql, replicated);
+          identity.save(sql.connection());
           sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
               .bindBlob(1, deriveActorId(content).toBytes())
               .bindBlob(2, TEMPORARY_AUTHOR.toBytes())

@@ -342,6 +342,14 @@ public final class Store
     writer.runLocal(replica -> replica.setClusterId(id));
   }
 
+  public ClusterIdentity clusterIdentity() {
+    return reads.readInternal(reader -> ClusterIdentity.load(reader.connection()));
+  }
+
+  public void saveClusterIdentity(ClusterIdentity identity) {
+    writer.runLocal(replica -> replica.writeLocalState(identity::save));
+  }
+
   @Override
   public TombstoneGcState loadGcState() {
     return writer.callLocal(Deadline.NONE, replica -> replica.tombstones().loadState());

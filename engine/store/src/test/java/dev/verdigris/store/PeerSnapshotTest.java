@@ -116,11 +116,15 @@ class PeerSnapshotTest {
       write(sender, "INSERT INTO t VALUES (8, 'sender')");
       Peers.sendMissing(sender, joiner);
     }
+    new ClusterIdentity(List.of("sender's CA"), false).saveTo(snapshot);
+    new ClusterIdentity(List.of("joiner's CA"), false).saveTo(before);
     try (Replica fresh = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
       PeerSnapshot.copyMissingState(fresh, before);
       assertThat(rows(fresh)).isEqualTo("1sender 2other 8sender 9later");
       assertThat(fresh.versionVector().get(JOINER)).isNotNull();
     }
+    assertThat(ClusterIdentity.of(snapshot).authorities())
+        .containsExactly("joiner's CA", "sender's CA");
     assertConsistent(snapshot);
   }
 

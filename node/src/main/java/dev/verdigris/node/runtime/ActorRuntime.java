@@ -22,6 +22,7 @@ import dev.verdigris.node.peers.SyncSessions;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
+import dev.verdigris.node.storage.ClusterGuard;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.node.storage.NativeLibraries;
 import dev.verdigris.node.storage.SchemaReconciler;
@@ -122,13 +123,20 @@ final class ActorRuntime implements NodeContext {
         IntegrityMonitor.start(store, database, problems, IntegrityMonitor.Schedule.DEFAULT));
 
     TransportPreloader.Prepared preloaded = preloader.get();
+    var guard = ClusterGuard.start(store, database, preloaded.identity().authorities());
     transport = resources.add("transport", preloaded.start().listen());
     gossipAddress = Transports.advertised(gossip, transport);
     certificates =
         resources.add(
             "certificates",
             Certificates.watch(
-                gossip.tls(), preloaded.identity(), gossipAddress.getAddress(), transport));
+                gossip.tls(),
+                preloaded.identity(),
+                gossipAddress.getAddress(),
+                next -> {
+                  guard.trust(next.authorities());
+                  transport.setIdentity(next);
+                }));
 
     snapshotReceiver =
         new SnapshotReceiver(

@@ -6,6 +6,7 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ClusterIdentity;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalWriteReplayer;
 import dev.verdigris.store.Replica;
@@ -89,6 +90,17 @@ public final class RetiredDatabases {
   /// Returns whether any retired database still has to be replayed.
   public boolean hasPendingReplay() {
     return nextPending().isPresent();
+  }
+
+  /// Returns whether the database that would be replayed next is from another cluster.
+  boolean isForeignTo(ClusterIdentity identity) {
+    try {
+      return nextPending()
+          .filter(retired -> ClusterIdentity.of(retired).isForeignTo(identity.authorities()))
+          .isPresent();
+    } catch (SqliteException _) {
+      return false; // The replay fails too, and logs the reason.
+    }
   }
 
   /// Resumes [#replayWrites] if the node stopped before the replay was complete.

@@ -1,6 +1,5 @@
 package dev.verdigris.node.transport;
 
-import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
@@ -39,7 +38,8 @@ public final class Certificates implements AutoCloseable {
   /// @param identity the content of the files at startup
   /// @param advertised the address at which peers reach this node, which the certificate must
   ///     contain
-  /// @param listener receives each reloaded identity
+  /// @param listener receives each reloaded identity, and may reject it with an
+  ///     [IllegalArgumentException]
   Certificates(
       @Nullable TlsFiles files,
       TlsIdentity identity,
@@ -59,10 +59,8 @@ public final class Certificates implements AutoCloseable {
       @Nullable TlsFiles files,
       TlsIdentity identity,
       InetAddress advertised,
-      QuicTransport listener) {
-    return new Certificates(
-            files, identity, advertised, listener::setIdentity, InstantSource.system())
-        .start();
+      Consumer<TlsIdentity> listener) {
+    return new Certificates(files, identity, advertised, listener, InstantSource.system()).start();
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
@@ -113,8 +111,9 @@ public final class Certificates implements AutoCloseable {
 
   private void reload() throws ReloadFailedException {
     try {
-      identity = read(files);
-      listener.accept(identity);
+      TlsIdentity next = read(files);
+      listener.accept(next);
+      identity = next;
       nextWarningAt = Instant.MIN;
       LOG.log(
           Level.INFO,

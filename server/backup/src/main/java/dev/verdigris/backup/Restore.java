@@ -10,6 +10,7 @@ import dev.verdigris.node.storage.DatabaseFiles;
 import dev.verdigris.node.storage.DatabaseReplacer;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ClusterIdentity;
 import dev.verdigris.store.SnapshotFile;
 import dev.verdigris.store.types.Finding;
 import dev.verdigris.store.types.IncompatibleDatabaseException;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// Replaces a node's database with a snapshot. The caller must ensure that the node is stopped.
@@ -27,6 +29,11 @@ import java.util.function.BooleanSupplier;
 /// The snapshot is not modified. The replacement is atomic: if the process dies at any point, the
 /// node has either the previous database or the new one.
 public final class Restore {
+  /// The service catalog, which describes the hosts of the cluster that made a backup.
+  private static final Set<String> CATALOG_TABLES =
+      Set.of(
+          "discovery_nodes", "discovery_services", "discovery_checks", "discovery_deregistrations");
+
   private final Path snapshot;
   private final Path database;
   private final BackupProgress progress;
@@ -51,6 +58,30 @@ public final class Restore {
     /// The node gets a new actor ID in a new cluster that starts with the snapshot's rows. All
     /// nodes that restore the same snapshot this way join the same cluster.
     record NewCluster() implements Identity {}
+
+    /// Like [NewCluster], with the snapshot of any cluster, but without its users and its service
+    /// catalog.
+    record Import() implements Identity {}
+  }
+
+  /// What happens to the snapshot's users if the node's database does not show whether they were
+  /// removed later.
+  public enum UnverifiedUsers {
+    REJECT,
+    KEEP,
+    REMOVE
+  }
+
+  /// Decides which snapshots and users a restore accepts.
+  ///
+  /// @param trusted the fingerprints of the CAs that the node trusts; empty if unknown
+  /// @param isSameCluster whether the snapshot is this cluster's even if it has another CA
+  public record Policy(List<String> trusted, boolean isSameCluster, UnverifiedUsers users) {
+    public static final Policy DEFAULT = new Policy(List.of(), false, UnverifiedUsers.REJECT);
+
+    public Policy {
+      trusted = List.copyOf(trusted);
+    }
   }
 
   /// The result of a restore.
@@ -62,37 +93,40 @@ public final class Restore {
     }
   }
 
+  /// Restores a snapshot with [Policy#DEFAULT].
+  public static Report run(Path snapshot, Path database, Identity identity, BackupProgress progress)
+      throws IOException {
+    return run(snapshot, database, identity, Policy.DEFAULT, progress);
+  }
+
   /// Restores a snapshot. Must be called on a platform thread.
   ///
   /// @param snapshot a Verdigris or Corrosion backup, or a copy of a stopped node's database
   /// @throws BackupRejectedException if the restore is not possible; nothing was changed
   /// @throws IOException if a file could not be read or written; the previous database is intact
-  public static Report run(Path snapshot, Path database, Identity identity, BackupProgress progress)
+  public static Report run(
+      Path snapshot, Path database, Identity identity, Policy policy, BackupProgress progress)
       throws IOException {
     Path target =
         Files.exists(database) // preserves a symbolic link
             ? database.toRealPath()
             : database.toAbsolutePath();
-    return new Restore(snapshot, target, progress).run(identity);
+    return new Restore(snapshot, target, progress).run(identity, policy);
   }
 
-  private Report run(Identity identity) throws IOException {
+  private Report run(Identity identity, Policy policy) throws IOException {
     Snapshots.requireReplaceable(database);
     rejectCorrosionDatabase();
     ActorId actor =
         switch (identity) {
-          case Identity.Fresh(), Identity.NewCluster() -> null;
+          case Identity.Fresh(), Identity.NewCluster(), Identity.Import() -> null;
           case Identity.Own() -> currentActor();
           case Identity.Of(var given) -> given;
         };
     Files.createDirectories(Objects.requireNonNull(database.getParent()));
     try (StagingDirectory staging = StagingDirectory.createFor(database, ".restoring")) {
       Path staged = staging.file("restored.db");
-      boolean isReseed = identity instanceof Identity.NewCluster;
-      if (!prepare(staged) && (isReseed || actor != null)) {
-        DatabaseFiles.copy(snapshot, staged);
-      }
-      Path from = Files.exists(staged) ? staged : snapshot;
+      Path from = prepare(staged) ? staged : snapshot;
       List<Finding> findings = Snapshots.verify(from, "the backup " + snapshot, progress);
       if (!findings.isEmpty()) {
         notes.add(
@@ -100,17 +134,66 @@ public final class Restore {
                 + " has: "
                 + findings.getFirst());
       }
+      boolean isImport = identity instanceof Identity.Import;
+      boolean isReseed = isImport || identity instanceof Identity.NewCluster;
+      ClusterIdentity own = ownCluster(policy.trusted());
+      ClusterIdentity source = ClusterIdentity.of(from);
+      ClusterIdentity cluster = isImport ? own : requireSameCluster(source, own, policy);
+      UserRollback users =
+          isImport
+              ? UserRollback.withoutUsers(database)
+              : UserRollback.plan(from, database, policy.users());
+      boolean isModified = isReseed || actor != null || !users.isEmpty() || !cluster.equals(source);
+      if (isModified && !from.equals(staged)) {
+        DatabaseFiles.copy(snapshot, staged);
+        from = staged;
+      }
+      if (isReseed) {
+        reset(staged, isImport);
+      }
+      users.applyTo(staged, notes);
       if (actor != null) {
         resume(staged, actor);
       }
-      if (isReseed) {
-        progress.report("resetting the CRDT metadata", 0);
-        addClusterNotes(SnapshotFile.resetForNewCluster(staged, () -> false));
+      if (isModified) {
+        cluster.saveTo(staged);
       }
       new DatabaseReplacer(staging, database, progress).replaceWith(from, notes);
       return new Report(notes);
     } catch (SqliteException e) {
       throw new BackupRejectedException("cannot restore " + snapshot + ": " + e.message());
+    }
+  }
+
+  /// Returns the CAs that the node trusts, and the earlier ones that its database has recorded.
+  private ClusterIdentity ownCluster(List<String> trusted) {
+    boolean isOwn =
+        currentDatabaseMatches(() -> !ClusterIdentity.of(database).isForeignTo(trusted));
+    return (isOwn ? ClusterIdentity.of(database) : ClusterIdentity.NONE).plus(trusted);
+  }
+
+  /// Returns the identity of the restored database.
+  private ClusterIdentity requireSameCluster(
+      ClusterIdentity source, ClusterIdentity own, Policy policy) {
+    if (source.acceptingNewAuthority(false).isForeignTo(own.authorities())
+        && !policy.isSameCluster()) {
+      throw new BackupRejectedException(
+          "the backup "
+              + snapshot
+              + " is from another cluster, which has a different CA. To import its rows without its"
+              + " users, use `verdigris db recover` or `verdigris reseed --import`. Only if this"
+              + " cluster made it before its CA was replaced, add --same-cluster");
+    }
+    return source.plus(own.authorities()).acceptingNewAuthority(own.acceptsNewAuthority());
+  }
+
+  private void reset(Path staged, boolean isImport) {
+    progress.report("resetting the CRDT metadata", 0);
+    if (isImport) {
+      addClusterNotes(SnapshotFile.resetForImport(staged, CATALOG_TABLES));
+      notes.add("the cluster has no users now; create them with `verdigris user add`");
+    } else {
+      addClusterNotes(SnapshotFile.resetForNewCluster(staged, () -> false));
     }
   }
 

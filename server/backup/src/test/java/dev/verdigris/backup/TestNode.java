@@ -45,6 +45,10 @@ final class TestNode implements AutoCloseable {
     store.transact(Deadline.NONE, session -> session.execute(sql));
   }
 
+  Store store() {
+    return store;
+  }
+
   ActorId actor() {
     return store.actor();
   }

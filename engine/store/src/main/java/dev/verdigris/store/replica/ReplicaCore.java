@@ -12,6 +12,7 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.Difference;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /// The connection that writes a database, and the components that operate on it.
 ///
@@ -110,6 +111,11 @@ public final class ReplicaCore implements AutoCloseable {
   /// Replaces the stored list of cluster members.
   public void saveMembers(List<PersistedMember> members) {
     transactions.inTransaction(() -> engine.saveMembers(members));
+  }
+
+  /// Commits changes to internal tables that are not replicated.
+  public void writeLocalState(Consumer<Connection> work) {
+    transactions.inTransaction(() -> work.accept(connection()));
   }
 
   /// Stores the cluster ID, 0 to 65,535.

@@ -5,6 +5,7 @@ import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
+import dev.verdigris.access.UserRecordNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// | `ID/password`, `ID/token/RANDOM` | a hash |
 /// | `ID/certificate/COMMON_NAME` | `true` |
 final class UserRecords {
-  static final String SPACE = "users";
+  static final String SPACE = UserRecordNames.SPACE;
 
   /// Limits the work of each change, which reads all records.
   private static final int RECORDS_MAX = 50_000;
 
-  private static final String ENABLED = "enabled";
-  private static final String NAME = "name/";
+  private static final String ENABLED = UserRecordNames.ENABLED;
+  private static final String NAME = UserRecordNames.NAME;
   private static final String ALL_TABLES = "all";
   private static final String READ = "read ";
   private static final String WRITE = "write ";
