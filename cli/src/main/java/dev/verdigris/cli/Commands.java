@@ -30,6 +30,7 @@ import dev.verdigris.cli.query.QueryCommand;
 import dev.verdigris.cli.security.AccessCommand;
 import dev.verdigris.cli.security.TlsCommand;
 import dev.verdigris.cli.security.UserCommand;
+import dev.verdigris.cli.setup.CaCommand;
 import dev.verdigris.cli.setup.InitCommand;
 import dev.verdigris.cli.setup.JoinCommand;
 import dev.verdigris.cli.setup.JoinTokenCommand;
@@ -70,6 +71,7 @@ final class Commands {
               Map.entry("cluster", ClusterCommand.class),
               Map.entry("join-token", JoinTokenCommand.class),
               Map.entry("node", NodeCommand.class),
+              Map.entry("ca", CaCommand.class),
               Map.entry("sync", SyncCommand.class),
               Map.entry("subs", SubsCommand.class),
               Map.entry("statements", StatementsCommand.class),

@@ -70,11 +70,14 @@ final class Examples {
               "join",
               List.of(
                   "verdigris join \"$TOKEN\"",
-                  "verdigris join --advertise db2.example - < token.txt")),
+                  "verdigris join --advertise db2.example --token-file token.txt")),
           Map.entry(
               "join-token",
               List.of("verdigris join-token create --uses 1", "verdigris join-token list")),
           Map.entry("node", List.of("verdigris node list", "verdigris node revoke web-3")),
+          Map.entry(
+              "ca",
+              List.of("verdigris ca status", "verdigris ca rotate --ca-key /media/key/ca.key")),
           Map.entry("reload", List.of("verdigris reload", "verdigris reload --allow-destructive")),
           Map.entry("cluster", List.of("verdigris cluster members", "verdigris cluster set-id 7")),
           Map.entry("sync", List.of("verdigris sync lag", "verdigris sync generate | jq .heads")),

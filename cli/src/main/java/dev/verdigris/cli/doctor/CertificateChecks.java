@@ -31,16 +31,22 @@ public final class CertificateChecks {
       "generate a new certificate with `verdigris tls` and replace the file; a running node"
           + " reloads it automatically (docs/operations/certificates.md)";
 
-  /// The remedies for a certificate that expires soon, and for one that has expired.
-  private record Remedies(String expiring, String expired) {}
+  /// The remedies for a certificate that is not valid yet, expires soon, or has expired.
+  private record Remedies(String early, String expiring, String expired) {}
 
-  private static final Remedies MANUAL = new Remedies(REPLACE_FILE, REPLACE_FILE);
+  private static final Remedies MANUAL =
+      new Remedies(
+          "correct this host's clock, or wait until the certificate is valid",
+          REPLACE_FILE,
+          REPLACE_FILE);
 
   private static final Remedies MANAGED_NODE =
       new Remedies(
-          "run `verdigris node renew`, which needs the signer to be running and reachable"
+          "this host's clock is behind, or the signer's was ahead when it issued the certificate;"
+              + " the running node replaces the certificate once its clock agrees with a signer's",
+          "run `verdigris node renew`, which needs a signer to be running and reachable"
               + " (docs/operations/certificates.md)",
-          "create a token on the signer, and run `verdigris join --force TOKEN` on this host"
+          "create a token on a signer, and run `verdigris join --force TOKEN` on this host"
               + " (docs/operations/certificates.md)");
 
   private final Instant now;
@@ -143,10 +149,7 @@ public final class CertificateChecks {
     Instant from = certificate.getNotBefore().toInstant();
     Instant until = certificate.getNotAfter().toInstant();
     if (from.isAfter(now)) {
-      findings.add(
-          Finding.fault(
-              subject + " is not valid until " + from,
-              "correct this host's clock, or wait until the certificate is valid"));
+      findings.add(Finding.fault(subject + " is not valid until " + from, remedies.early()));
     } else if (until.isBefore(now)) {
       findings.add(
           Finding.fault(

@@ -5,13 +5,22 @@ import dev.verdigris.pki.Endpoint;
 import dev.verdigris.pki.PkiFiles;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The configuration file that `init` and `join` write.
 ///
 /// @param bind the local gossip address, which differs from the node's behind NAT
 /// @param api the address of the HTTP API
-record ConfigText(NodeLayout layout, Applicant node, String bind, String api) {
+/// @param datacenter null to leave it unset
+record ConfigText(
+    NodeLayout layout, Applicant node, String bind, String api, @Nullable String datacenter) {
+  /// A TOML string, or an array of strings.
+  private static final String VALUE = "\"[^\"]*\"|'[^']*'|\\[(?:\"[^\"]*\"|'[^']*'|#.*|[\\s,])*+]";
+
   /// The settings of the packages' configuration file.
   private static final List<String> PACKAGED =
       List.of(
@@ -35,8 +44,75 @@ record ConfigText(NodeLayout layout, Applicant node, String bind, String api) {
     return settings.isEmpty() || settings.equals(PACKAGED);
   }
 
-  /// Returns the file's text. The node is the signer if it has the signer's address.
-  String render(Endpoint signer, List<Endpoint> bootstrap) {
+  /// Returns whether a file was written for this layout, so that [#update] can keep its other settings.
+  static boolean isGenerated(String text, NodeLayout layout) {
+    return text.contains("directory = " + quote(layout.pki().directory()))
+        && Stream.of("api", "gossip", "pki", "discovery")
+            .allMatch(name -> header(name).matcher(text).find());
+  }
+
+  /// Returns a generated file with the settings that depend on the host and its cluster. The node is a
+  /// signer if it has the signer's address.
+  ///
+  /// @param bootstrap peers to add to the present ones
+  String update(String text, Endpoint signer, List<Endpoint> bootstrap) {
+    Matcher present = key("bootstrap").matcher(text);
+    String list = present.find() && present.group(1).startsWith("[") ? present.group(1) : "[]";
+    String added =
+        bootstrap.stream()
+            .map(ConfigText::quote)
+            .filter(peer -> !list.contains(peer))
+            .collect(Collectors.joining(", "));
+    String result =
+        set(
+            text,
+            "gossip",
+            "bootstrap",
+            "[" + added + (added.isEmpty() || list.equals("[]") ? "" : ", ") + list.substring(1));
+    result = set(result, "pki", "signer", quote(signer));
+    result = set(result, "pki", "bind_addr", signer.equals(node.endpoint()) ? quote(bind) : null);
+    return datacenter == null ? result : set(result, "discovery", "datacenter", quote(datacenter));
+  }
+
+  /// Returns a generated file with this node's name and gossip addresses.
+  String withIdentity(String text) {
+    String result = set(text, "gossip", "bind_addr", quote(bind));
+    result =
+        set(
+            result,
+            "gossip",
+            "external_addr",
+            bind.equals(node.endpoint().toString()) ? null : quote(node.endpoint()));
+    return set(result, "discovery", "node_name", quote(node.name()));
+  }
+
+  String withApi(String text) {
+    return set(text, "api", "bind_addr", quote(api));
+  }
+
+  /// Replaces or adds a key in a section, or removes it if `value` is null.
+  private static String set(String text, String section, String name, @Nullable String value) {
+    Matcher header = header(section).matcher(text);
+    int start = header.find() ? header.end() : text.length();
+    Matcher next = header("[^]\"']+]?").matcher(text);
+    int end = next.find(start) ? next.start() : text.length();
+    String line = value == null ? "" : name + " = " + value;
+    Matcher present = key(name).matcher(text).region(start, end);
+    return present.find()
+        ? text.substring(0, present.start()) + line + text.substring(present.end())
+        : text.substring(0, start) + (value == null ? "" : line + "\n") + text.substring(start);
+  }
+
+  private static Pattern header(String section) {
+    return Pattern.compile("(?m)^\\x{feff}?\\h*\\[" + section + "].*\\R");
+  }
+
+  private static Pattern key(String name) {
+    return Pattern.compile("(?m)^\\h*" + name + "\\h*=\\h*(" + VALUE + ")");
+  }
+
+  /// Returns the text of a new file, which [#withIdentity] and [#update] complete.
+  String render() {
     PkiFiles pki = layout.pki();
     Path adminSocket = layout.adminSocket();
     return """
@@ -62,14 +138,14 @@ record ConfigText(NodeLayout layout, Applicant node, String bind, String api) {
     write_timeout_secs = 30
 
     [gossip]
-    bind_addr = %7$s
-    %8$sbootstrap = [%9$s]
+    bind_addr = ""
+    bootstrap = []
 
     [gossip.tls]
     cert_file = %5$s
     key_file = %5$s
     ca_file = %6$s
-    crl_file = %10$s
+    crl_file = %7$s
 
     [gossip.tls.client]
     cert_file = %5$s
@@ -77,12 +153,12 @@ record ConfigText(NodeLayout layout, Applicant node, String bind, String api) {
 
     # Renews the certificate above, and receives revocations.
     [pki]
-    directory = %11$s
-    signer = %12$s
-    %13$s
+    directory = %8$s
+    signer = ""
+
     [discovery]
-    node_name = %14$s
-    %15$s\
+    node_name = ""
+    %9$s\
     """
         .formatted(
             quote(layout.database()),
@@ -91,16 +167,8 @@ record ConfigText(NodeLayout layout, Applicant node, String bind, String api) {
             quote(layout.adminToken()),
             quote(pki.node()),
             quote(pki.authority()),
-            quote(bind),
-            bind.equals(node.endpoint().toString())
-                ? ""
-                : "external_addr = " + quote(node.endpoint()) + "\n",
-            bootstrap.stream().map(ConfigText::quote).collect(Collectors.joining(", ")),
             quote(pki.revocations()),
             quote(pki.directory()),
-            quote(signer),
-            signer.equals(node.endpoint()) ? "bind_addr = " + quote(bind) + "\n" : "",
-            quote(node.name()),
             adminSocket == null ? "" : "\n[admin]\nuds_path = " + quote(adminSocket) + "\n");
   }
 

@@ -1,6 +1,7 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
@@ -43,15 +44,30 @@ final class HostOptions {
               + " data next to that file).")
   @Nullable Path dataDirectory;
 
+  @Option(
+      names = "--datacenter",
+      paramLabel = "NAME",
+      description = "Datacenter of this node in the service catalog (default: dc1).")
+  private @Nullable String datacenter;
+
   @Option(names = "--no-start", description = "Write the files, but do not start the node.")
   boolean skipsStart;
 
+  @Nullable String datacenter() {
+    if (datacenter != null && !Names.isNodeName(datacenter)) {
+      throw new CommandFailedException(
+          "--datacenter must consist of letters, digits, - and _, not " + datacenter);
+    }
+    return datacenter;
+  }
+
   /// Returns this host's name and address.
   ///
-  /// @param signer the host whose route selects the default address; null on the first host
-  Applicant applicant(@Nullable Endpoint signer) throws IOException {
+  /// @param signers the hosts whose route selects the default address; empty on the first host
+  /// @throws SocketException if none of them has a route
+  Applicant applicant(List<Endpoint> signers) throws IOException {
     return applicant(
-        name == null ? hostName() : name, advertise == null ? detect(signer) : advertise);
+        name == null ? hostName() : name, advertise == null ? detect(signers) : advertise);
   }
 
   /// Returns `previous`, with the values that options replace.
@@ -81,18 +97,20 @@ final class HostOptions {
         : InetAddress.getLocalHost().getHostName();
   }
 
-  private static String detect(@Nullable Endpoint signer) throws IOException {
-    if (signer == null) {
+  private static String detect(List<Endpoint> signers) throws IOException {
+    if (signers.isEmpty()) {
       return onlyAddress(HostAddresses.current());
     }
-    try (var probe = new DatagramSocket()) {
-      probe.connect(
-          new InetSocketAddress(signer.host(), signer.port())); // selects a route, sends nothing
-      return probe.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
-    } catch (SocketException failure) {
-      throw new CommandFailedException(
-          "cannot find a route to the signer at " + signer + ": " + failure.getMessage());
+    for (Endpoint signer : signers) {
+      try (var probe = new DatagramSocket()) {
+        probe.connect(
+            new InetSocketAddress(signer.host(), signer.port())); // selects a route, sends nothing
+        return probe.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
+      } catch (SocketException _) {
+        // Try the next signer.
+      }
     }
+    throw new SocketException("cannot find a route to a signer at " + signers);
   }
 
   /// Returns the only address that is neither loopback nor link-local, preferring IPv4.

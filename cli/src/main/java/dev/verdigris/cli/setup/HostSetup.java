@@ -1,11 +1,14 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.support.ApiAddress;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Target;
+import dev.verdigris.client.AdminClient;
+import dev.verdigris.client.ClientException;
 import dev.verdigris.component.HttpUrls;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
@@ -27,16 +30,19 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The steps that `init` and `join` share: check the host, write the files and start the node.
@@ -48,12 +54,14 @@ final class HostSetup {
   private final Target target;
   private final NodeLayout layout;
   private final boolean skipsStart;
+  private final @Nullable String datacenter;
 
   HostSetup(CommandSpec spec, HostOptions options) {
     this.spec = spec;
     this.target = GlobalOptions.of(spec).target();
     this.layout = NodeLayout.of(target, options.dataDirectory);
     this.skipsStart = options.skipsStart;
+    this.datacenter = options.datacenter();
   }
 
   NodeLayout layout() {
@@ -70,6 +78,11 @@ final class HostSetup {
     }
   }
 
+  /// Returns the `pki` directory of the present configuration, or else that of a new node.
+  PkiFiles pki() {
+    return memberConfig().map(config -> config.get(PkiConfig.class).files()).orElse(layout.pki());
+  }
+
   /// Checks everything that can fail locally, before a token is used, and creates the directories.
   ConfigText prepare(Applicant node, boolean replacesConfig) throws IOException {
     if (!replacesConfig && isConfigEdited()) {
@@ -77,7 +90,7 @@ final class HostSetup {
           layout.config()
               + " has settings that would be lost; add --force to replace it and keep a copy");
     }
-    var text = new ConfigText(layout, node, bindAddress(node.endpoint()), apiAddress());
+    var text = new ConfigText(layout, node, bindAddress(node.endpoint()), apiAddress(), datacenter);
     Files.createDirectories(layout.schema());
     if (!Files.isDirectory(layout.data())) {
       Files.createDirectories(layout.data());
@@ -107,12 +120,22 @@ final class HostSetup {
   }
 
   private boolean isConfigEdited() throws IOException {
+    return !ConfigText.isUnedited(configText()) && !isConfigGenerated();
+  }
+
+  /// Returns whether `init` or `join` has written the configuration, which may since have been edited.
+  boolean isConfigGenerated() throws IOException {
+    return ConfigText.isGenerated(configText(), layout);
+  }
+
+  private String configText() throws IOException {
     return Files.exists(layout.config())
-        && !ConfigText.isUnedited(Files.readString(layout.config(), StandardCharsets.ISO_8859_1));
+        ? new String(Files.readAllBytes(layout.config()), StandardCharsets.UTF_8)
+        : "";
   }
 
   /// Returns the advertised address if it is local. Otherwise the host is behind NAT.
-  private static String bindAddress(Endpoint advertised) {
+  private static String bindAddress(Endpoint advertised) throws UnknownHostException {
     try {
       InetAddress address = InetAddress.getByName(advertised.host());
       if (address.isLoopbackAddress()
@@ -131,22 +154,36 @@ final class HostSetup {
           ? advertised.toString()
           : (address instanceof Inet4Address ? "0.0.0.0:" : "[::]:") + advertised.port();
     } catch (UnknownHostException _) {
-      throw new CommandFailedException(
+      throw new UnknownHostException(
           "the name "
               + advertised.host()
               + " does not resolve; correct --advertise, or wait for its DNS record");
     }
   }
 
-  /// Writes the admin token and, last, the configuration.
-  void writeConfig(String text) throws IOException, TlsException {
-    var secret = new byte[TOKEN_BYTES];
-    new SecureRandom().nextBytes(secret);
-    String token =
-        "verdigris_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret) + "\n";
-    CertificateFiles.writeSecret(layout.adminToken(), token.getBytes(StandardCharsets.UTF_8));
+  /// Writes the admin token if there is none and, last, the configuration. A file that `init` or `join`
+  /// has written before keeps its other settings.
+  ///
+  /// @param signer the one that admitted this node
+  /// @param keepsIdentity whether such a file already has the node's name and addresses
+  void writeConfig(ConfigText config, Endpoint signer, List<Endpoint> peers, boolean keepsIdentity)
+      throws IOException, TlsException {
+    if (!Files.exists(layout.adminToken())) {
+      var secret = new byte[TOKEN_BYTES];
+      new SecureRandom().nextBytes(secret);
+      String token =
+          "verdigris_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret) + "\n";
+      CertificateFiles.writeSecret(layout.adminToken(), token.getBytes(StandardCharsets.UTF_8));
+    }
     transferOwnership(layout.pki());
-    writePublic(layout.publicAuthority(), Files.readAllBytes(layout.pki().authority()));
+    publishAuthority(layout.pki());
+    boolean isGenerated = isConfigGenerated();
+    String text = isGenerated ? configText() : config.render();
+    text = isGenerated && keepsIdentity ? text : config.withIdentity(text);
+    text = target.apiAddress() == null ? text : config.withApi(text);
+    text =
+        config.update(
+            text, Files.exists(layout.pki().signer()) ? config.node().endpoint() : signer, peers);
     if (isConfigEdited()) {
       Path copy =
           layout
@@ -156,8 +193,28 @@ final class HostSetup {
       Files.copy(layout.config(), copy, StandardCopyOption.COPY_ATTRIBUTES);
       report("Kept the previous configuration in " + copy + ".");
     }
-    writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
+    if (isGenerated) { // keeps the file's owner and mode, because it may now contain secrets
+      Path next = layout.config().resolveSibling("." + layout.config().getFileName() + ".new");
+      Files.copy(
+          layout.config(),
+          next,
+          StandardCopyOption.COPY_ATTRIBUTES,
+          StandardCopyOption.REPLACE_EXISTING);
+      Files.writeString(next, text, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+      Files.move(next, layout.config(), StandardCopyOption.ATOMIC_MOVE);
+    } else {
+      writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
+    }
     report("Wrote " + layout.config() + ". The admin token is in " + layout.adminToken() + ".");
+  }
+
+  /// Updates the clients' copy of the trusted roots.
+  void publishAuthority(PkiFiles pki) throws IOException, TlsException {
+    byte[] roots = Files.readAllBytes(pki.authority());
+    Path copy = layout.publicAuthority();
+    if (!Files.exists(copy) || !Arrays.equals(roots, Files.readAllBytes(copy))) {
+      writePublic(copy, roots);
+    }
   }
 
   private static void writePublic(Path file, byte[] content) throws IOException, TlsException {
@@ -188,8 +245,12 @@ final class HostSetup {
     return "root".equals(System.getProperty("user.name"));
   }
 
-  /// Restarts the systemd service if there is one. Otherwise runs the node until the process ends.
-  void start() throws IOException, InterruptedException, AgentException {
+  /// Starts the systemd service if there is one. Otherwise runs the node until the process ends.
+  ///
+  /// @param restarts whether a running node must restart, because its files have changed
+  /// @param confirmation waits until the node works, and reports that
+  void start(boolean restarts, Runnable confirmation)
+      throws IOException, InterruptedException, AgentException {
     String agent =
         "verdigris agent" + (layout.isSystemWide() ? "" : " --config " + layout.config());
     if (skipsStart) {
@@ -198,13 +259,16 @@ final class HostSetup {
         && Files.isDirectory(Path.of("/run/systemd/system"))
         && systemctl("cat", Redirect.DISCARD)) {
       if (!systemctl("enable", Redirect.DISCARD)
-          || !systemctl("restart", Redirect.INHERIT)
+          || !systemctl(restarts ? "restart" : "start", Redirect.INHERIT)
           || !systemctl("is-active", Redirect.DISCARD)) {
         throw new CommandFailedException(
             "the files are complete, but the service did not start; see `journalctl -u verdigris`,"
                 + " then run `systemctl enable --now verdigris`");
       }
+      confirmation.run();
       report("The service is running. Check it with: verdigris status");
+    } else if (!restarts && members().isPresent()) {
+      confirmation.run();
     } else if (isRoot() && !Files.getOwner(layout.data()).getName().equals("root")) {
       // As root, the node would create files that this user cannot open later.
       report(
@@ -214,8 +278,25 @@ final class HostSetup {
               + agent);
     } else {
       report("Running the node. Press Ctrl-C to stop it, and start it again with: " + agent);
+      Thread.startVirtualThread(
+          () -> {
+            try {
+              confirmation.run();
+            } catch (CommandFailedException failure) {
+              report("verdigris: " + failure.getMessage());
+            }
+          });
       var node = new NodeLauncher(target, false, false, null);
       node.run(node.config(), spec.commandLine().getOut());
+    }
+  }
+
+  /// Returns the running node's members, or empty if it does not respond.
+  Optional<List<@Nullable Object>> members() {
+    try (AdminClient admin = target.admin()) {
+      return Optional.of(BasicCommand.MEMBERS.send(admin));
+    } catch (ClientException _) {
+      return Optional.empty();
     }
   }
 

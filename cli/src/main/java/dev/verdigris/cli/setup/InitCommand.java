@@ -7,7 +7,6 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.JoinToken;
-import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import dev.verdigris.pki.TokenLimits;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Sets up and starts the first node of a cluster, which is also its signer.
+/// Sets up and starts the first node of a cluster, which is also its first signer.
 @Command(
     name = "init",
     description =
@@ -44,11 +43,7 @@ public final class InitCommand implements Callable<Integer> {
   public Integer call()
       throws IOException, TlsException, PkiException, AgentException, InterruptedException {
     var setup = new HostSetup(spec, host);
-    PkiFiles pki =
-        setup
-            .memberConfig()
-            .map(config -> config.get(PkiConfig.class).files())
-            .orElse(setup.layout().pki());
+    PkiFiles pki = setup.pki();
     if (Files.exists(pki.authority()) || Files.exists(pki.authorityKey())) {
       throw new CommandFailedException(
           "this host already belongs to a cluster; add hosts with `verdigris join-token create`, or"
@@ -57,10 +52,10 @@ public final class InitCommand implements Callable<Integer> {
               + " to give up its keys and create another cluster");
     }
     TokenLimits limits = token.limits();
-    Applicant first = host.applicant(null);
+    Applicant first = host.applicant(List.of());
     ConfigText config = setup.prepare(first, force);
     JoinToken created = Enrollment.init(setup.layout().pki(), first, limits);
-    setup.writeConfig(config.render(first.endpoint(), List.of()));
+    setup.writeConfig(config, first.endpoint(), List.of(), false);
     setup.report(
         "The web console is at https://"
             + config.api().replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:")
@@ -72,14 +67,14 @@ public final class InitCommand implements Callable<Integer> {
             + " at "
             + first.endpoint()
             + ". Back up "
-            + setup.layout().pki().directory()
-            + ", which has the CA's key.\n"
+            + setup.layout().pki().authorityKey()
+            + ", the CA's key.\n"
             + token.describe()
             + " To add a host, run this command on it:");
     PrintWriter out = spec.commandLine().getOut();
     out.print("verdigris join " + created.text() + "\n");
     out.flush();
-    setup.start();
+    setup.start(true, () -> {});
     return ExitCode.OK;
   }
 }

@@ -2,22 +2,31 @@ package dev.verdigris.cli.setup;
 
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
 import dev.verdigris.pki.Enrollment;
+import dev.verdigris.pki.Enrollment.Membership;
 import dev.verdigris.pki.JoinToken;
-import dev.verdigris.pki.PkiConfig;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -26,17 +35,45 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// Sets up and starts a further node of a cluster.
-@Command(name = "join", description = "Join a cluster with a token, and start the node.")
+/// Sets up and starts a further node of a cluster. Idempotent, so that it can run at every boot.
+@Command(
+    name = "join",
+    description =
+        "Join a cluster with a token, unless this host is already a member, and start the node.")
 public final class JoinCommand implements Callable<Integer> {
-  private static final int INPUT_BYTES_MAX = 4_096;
+  private static final String TOKEN_VARIABLE = "VERDIGRIS_JOIN_TOKEN";
+  private static final long RETRY_MILLIS_MIN = 500;
+  private static final long RETRY_MILLIS_MAX = 8_000;
 
   @Parameters(
       paramLabel = "TOKEN",
+      arity = "0..1",
       description =
-          "The token from `init` or `join-token create`. With -, it is read from standard input,"
-              + " which hides it from other users of the host.")
-  private String tokenText = "";
+          "The token from `init` or `join-token create` (default: the variable "
+              + TOKEN_VARIABLE
+              + "). With -, it is read from standard input. As an argument, other users of the host"
+              + " can see it.")
+  private @Nullable String tokenText;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "Read the token from this file.")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--via",
+      paramLabel = "HOST[:PORT]",
+      description =
+          "Look for a signer here, before the addresses in the token. Repeatable. All addresses of"
+              + " a DNS name are tried.")
+  private List<String> via = new ArrayList<>();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "How long to wait for a signer, and then for a peer (default: 10m).")
+  private String timeout = "10m";
 
   @Mixin private HostOptions host = new HostOptions();
 
@@ -44,7 +81,7 @@ public final class JoinCommand implements Callable<Integer> {
       names = "--force",
       description =
           "Replace an edited configuration file, and keep a copy. On a node that has joined before,"
-              + " replace only its certificate.")
+              + " replace its certificate and keep its settings.")
   private boolean force;
 
   @Spec private CommandSpec spec;
@@ -54,56 +91,160 @@ public final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call()
       throws IOException, TlsException, PkiException, AgentException, InterruptedException {
-    JoinToken token = JoinToken.parse(tokenText.equals("-") ? readInput() : tokenText);
+    Duration limit = TokenOptions.duration("--timeout", timeout);
     var setup = new HostSetup(spec, host);
-    Optional<Config> member = setup.memberConfig();
-    PkiFiles pki =
-        member.map(config -> config.get(PkiConfig.class).files()).orElse(setup.layout().pki());
-    if (Files.exists(pki.authorityKey())) {
+    PkiFiles pki = setup.pki();
+    Membership membership = Enrollment.membership(pki);
+    if (membership == Membership.REVOKED && !force) {
       throw new CommandFailedException(
-          "this host is the signer of a cluster, because it has "
-              + pki.authorityKey()
-              + "; run `verdigris join` on another host");
+          "this host's node was revoked; add --force to join as a new node");
     }
-    if (member.isPresent() && Files.exists(pki.node())) {
-      rejoin(setup, member.get().gossip(), pki, token);
+    Optional<Config> config = setup.memberConfig();
+    Applicant previous =
+        membership == Membership.NONE ? null : Enrollment.applicantOf(pki, gossipPort(config));
+    boolean isMember = membership == Membership.VALID && config.isPresent() && !force;
+    if (isMember) {
+      confirmMembership(setup, pki, Objects.requireNonNull(previous));
     } else {
-      Applicant node = host.applicant(token.signer());
-      if (node.endpoint().equals(token.signer())) {
-        throw new CommandFailedException(
-            node.endpoint() + " is the signer's address; specify another with --advertise");
-      }
-      ConfigText config = setup.prepare(node, force);
-      List<Endpoint> peers = Enrollment.join(setup.layout().pki(), node, token);
-      setup.writeConfig(config.render(token.signer(), peers));
-      setup.report(
-          "Joined the cluster as the node " + node.name() + " at " + node.endpoint() + ".");
+      JoinToken token =
+          token()
+              .orElseThrow(
+                  () ->
+                      new CommandFailedException(
+                          "specify a join token as the argument, with --token-file or in "
+                              + TOKEN_VARIABLE));
+      enrollWithRetries(setup, token, previous, limit);
     }
-    setup.start();
+    setup.start(!isMember, () -> awaitPeer(setup, limit));
     return ExitCode.OK;
   }
 
-  private void rejoin(HostSetup setup, Config.Gossip gossip, PkiFiles pki, JoinToken token)
-      throws IOException, TlsException, PkiException {
-    if (!force) {
-      throw new CommandFailedException(
-          "this host has already joined a cluster; add --force to replace its certificate");
-    }
-    int port = Objects.requireNonNullElse(gossip.externalAddr(), gossip.bindAddr()).getPort();
-    Applicant node = host.applicantLike(Enrollment.applicantOf(pki, port));
-    Enrollment.join(pki, node, token);
-    HostSetup.transferOwnership(pki);
-    setup.report(
-        "Replaced the certificate of "
-            + node.name()
-            + " at "
-            + node.endpoint()
-            + ". The configuration is unchanged.");
+  private static int gossipPort(Optional<Config> config) {
+    return config
+        .map(Config::gossip)
+        .map(
+            gossip ->
+                Objects.requireNonNullElse(gossip.externalAddr(), gossip.bindAddr()).getPort())
+        .orElse(Endpoint.DEFAULT_PORT);
   }
 
-  private static String readInput() throws IOException {
-    byte[] input = System.in.readNBytes(INPUT_BYTES_MAX);
-    boolean isUtf16 = input.length > 1 && (input[0] & 0xfe) == 0xfe; // a byte-order mark
-    return new String(input, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+  /// Returns the token, with the addresses of `--via` in front of its own.
+  private Optional<JoinToken> token() throws PkiException {
+    String variable =
+        GlobalOptions.of(spec).target().context().environment().getOrDefault(TOKEN_VARIABLE, "");
+    JoinToken token;
+    if (tokenText != null && tokenFile != null) {
+      throw new CommandFailedException("specify either a token or --token-file");
+    } else if (tokenText != null) {
+      token = tokenText.equals("-") ? SecretInput.token(Path.of("-")) : JoinToken.parse(tokenText);
+    } else if (tokenFile != null) {
+      token = SecretInput.token(tokenFile);
+    } else if (variable.isBlank()) {
+      return Optional.empty();
+    } else {
+      token = JoinToken.parse(variable);
+    }
+    try {
+      List<Endpoint> signers =
+          Stream.concat(via.stream().map(Endpoint::parse), token.signers().stream()).toList();
+      return Optional.of(new JoinToken(signers, token.pin(), token.secret()));
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailedException("--via: " + invalid.getMessage());
+    }
+  }
+
+  /// A member needs neither a token nor a signer, but must not pass for a member of another cluster.
+  private void confirmMembership(HostSetup setup, PkiFiles pki, Applicant node)
+      throws IOException, TlsException, PkiException {
+    String member = "the node " + node.name() + " at " + node.endpoint();
+    if (!host.applicantLike(node).equals(node)) {
+      throw new CommandFailedException(
+          "this host has already joined as "
+              + member
+              + "; add --force to change its name or address");
+    }
+    Optional<JoinToken> token = Optional.empty();
+    try {
+      token = token();
+      if (token.isPresent()) {
+        Enrollment.requireSameCluster(pki, token.get());
+      }
+    } catch (PkiException | CommandFailedException failure) {
+      if (token.isPresent() && failure instanceof PkiException known && known.isRejection()) {
+        throw known;
+      }
+      setup.report("Ignoring the token: " + failure.getMessage());
+    }
+    HostSetup.transferOwnership(pki);
+    setup.publishAuthority(pki);
+    setup.report("This host is already " + member + ".");
+  }
+
+  private void enrollWithRetries(
+      HostSetup setup, JoinToken token, @Nullable Applicant previous, Duration limit)
+      throws IOException, TlsException, PkiException, InterruptedException {
+    long start = System.nanoTime();
+    String reported = null;
+    for (long delay = RETRY_MILLIS_MIN; ; delay = Math.min(2 * delay, RETRY_MILLIS_MAX)) {
+      try {
+        enroll(setup, token, previous);
+        return;
+      } catch (PkiException | SocketException | UnknownHostException failure) {
+        if (failure instanceof PkiException known && !known.isTemporary()) {
+          throw known;
+        }
+        if (Duration.ofNanos(System.nanoTime() - start).plusMillis(delay).compareTo(limit) > 0) {
+          throw new CommandFailedException(
+              "could not join within " + timeout + ": " + failure.getMessage());
+        }
+        if (!Objects.equals(failure.getMessage(), reported)) {
+          reported = failure.getMessage();
+          setup.report("Retrying: " + reported);
+        }
+        Thread.sleep(ThreadLocalRandom.current().nextLong(delay / 2, delay));
+      }
+    }
+  }
+
+  private void enroll(HostSetup setup, JoinToken token, @Nullable Applicant previous)
+      throws IOException, TlsException, PkiException {
+    Applicant node =
+        previous == null ? host.applicant(token.signers()) : host.applicantLike(previous);
+    if (token.signers().equals(List.of(node.endpoint()))) {
+      throw new CommandFailedException(
+          node.endpoint()
+              + " is the address of the token's only signer; specify another address with"
+              + " --advertise, or another signer with --via");
+    }
+    PkiFiles pki = setup.pki();
+    if (previous != null && setup.memberConfig().isPresent() && !setup.isConfigGenerated()) {
+      Enrollment.join(pki, node, token);
+      HostSetup.transferOwnership(pki);
+      setup.report("The configuration is unchanged.");
+    } else {
+      ConfigText config = setup.prepare(node, force);
+      Enrollment.Admission admission = Enrollment.join(setup.layout().pki(), node, token);
+      setup.writeConfig(config, admission.signer(), admission.peers(), node.equals(previous));
+    }
+    setup.report(
+        "Received a certificate for the node " + node.name() + " at " + node.endpoint() + ".");
+  }
+
+  private void awaitPeer(HostSetup setup, Duration limit) {
+    long start = System.nanoTime();
+    // A node lists the members of its previous run at once, but has measured only those that
+    // responded.
+    while (setup.members().orElse(List.of()).stream()
+        .noneMatch(each -> each instanceof Map<?, ?> member && member.get("rtts") != null)) {
+      if (Duration.ofNanos(System.nanoTime() - start).compareTo(limit) > 0) {
+        throw new CommandFailedException(
+            "the node has met no peer within "
+                + timeout
+                + ", and keeps trying; check that UDP traffic to the"
+                + " gossip port is allowed, and run `verdigris doctor`");
+      }
+      LockSupport.parkNanos(Duration.ofMillis(RETRY_MILLIS_MIN).toNanos());
+    }
+    setup.report("Joined the cluster.");
   }
 }

@@ -13,9 +13,7 @@ import picocli.CommandLine.Parameters;
 public final class NodeCommand extends CommandGroup {
   NodeCommand() {}
 
-  @Command(
-      name = "list",
-      description = "List the nodes with unexpired certificates. Run it on the signer.")
+  @Command(name = "list", description = "List the nodes with unexpired certificates.")
   void list() {
     send(new PkiRequest.ListNodes());
   }
@@ -23,7 +21,8 @@ public final class NodeCommand extends CommandGroup {
   @Command(
       name = "revoke",
       description =
-          "Disconnect a node from the whole cluster, and stop its renewals. Run it on the signer.")
+          "Disconnect a node from the whole cluster, and stop its renewals. Unless the node is"
+              + " down, run it on a signer.")
   void revoke(
       @Parameters(paramLabel = "NODE", description = "The node's name or ID.") String node) {
     send(new PkiRequest.RevokeNode(node));

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 /// The limits of a new join token.
 final class TokenOptions {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9})([smhd])");
+  private static final String UNLIMITED = "unlimited";
 
   @Option(
       names = "--ttl",
@@ -20,14 +21,39 @@ final class TokenOptions {
   @Option(
       names = "--uses",
       paramLabel = "COUNT",
-      description = "How many hosts may join with the token (default: 10).")
-  private long uses = 10;
+      description =
+          "How many hosts may join with the token, or unlimited (default: 10). Only an unlimited"
+              + " token works at every signer.")
+  private String uses = "10";
+
+  @Option(
+      names = "--replace",
+      description = "Let a host take the name of a node that is down, which revokes that node.")
+  private boolean replaces;
+
+  @Option(names = "--signer", description = "Make each host that joins with the token a signer.")
+  private boolean addsSigners;
 
   TokenLimits limits() {
-    Matcher parts = DURATION.matcher(ttl);
+    if (!uses.equals(UNLIMITED) && !uses.matches("\\d{1,9}")) {
+      throw new CommandFailedException("--uses must be a number or unlimited, not " + uses);
+    }
+    try {
+      return new TokenLimits(
+          duration("--ttl", ttl),
+          uses.equals(UNLIMITED) ? TokenLimits.UNLIMITED : Long.parseLong(uses),
+          replaces,
+          addsSigners);
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  static Duration duration(String option, String text) {
+    Matcher parts = DURATION.matcher(text);
     if (!parts.matches()) {
       throw new CommandFailedException(
-          "--ttl must be a number followed by s, m, h or d, not " + ttl);
+          option + " must be a number followed by s, m, h or d, not " + text);
     }
     Duration unit =
         switch (parts.group(2)) {
@@ -36,17 +62,13 @@ final class TokenOptions {
           case "h" -> Duration.ofHours(1);
           default -> Duration.ofDays(1);
         };
-    try {
-      return new TokenLimits(unit.multipliedBy(Long.parseLong(parts.group(1))), uses);
-    } catch (IllegalArgumentException invalid) {
-      throw new CommandFailedException(String.valueOf(invalid.getMessage()));
-    }
+    return unit.multipliedBy(Long.parseLong(parts.group(1)));
   }
 
   String describe() {
     return "The token is valid for "
         + ttl
         + " and admits "
-        + (uses == 1 ? "one host." : uses + " hosts.");
+        + (uses.equals("1") ? "one host." : uses.replace(UNLIMITED, "any number of") + " hosts.");
   }
 }

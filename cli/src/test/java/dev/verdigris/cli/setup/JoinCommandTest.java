@@ -66,7 +66,7 @@ class JoinCommandTest {
     insert("c", "before");
     awaitRow("a", "before");
     awaitRow("b", "before");
-    assertThat(failure("b", "node", "revoke", "c")).contains("this node is not the signer");
+    assertThat(failure("b", "node", "revoke", "c")).contains("c is not down");
     assertThat(failure("a", "node", "revoke", "a")).contains("cannot revoke itself");
 
     Path certificate = directory.resolve("c/data/pki/node.pem");
@@ -103,15 +103,68 @@ class JoinCommandTest {
     assertThat(failure("c", "node", "renew")).contains("was revoked");
 
     requireNonNull(agents.remove("c")).close();
-    String before = Files.readString(config("c"));
+    Files.writeString(config("c"), Files.readString(config("c")) + "[log]\nlevel = 'info'\n");
     String another = run("a", "join-token", "create", "--uses", "1");
-    assertThat(failure("c", "join", another)).contains("has already joined");
+    assertThat(failure("c", "join", another)).contains("was revoked; add --force");
     run("c", "join", "--force", "--no-start", another);
-    assertThat(config("c")).hasContent(before);
+    assertThat(config("c")).content().contains("level = 'info'", port("b"));
     start("c");
     awaitRow("b", "after");
     insert("c", "of a member again");
     awaitRow("b", "of a member again");
+  }
+
+  @Test
+  void joinWaitsForASignerHandsOutItsClusterAndCanBeRepeated() throws Exception {
+    Path token =
+        Files.writeString(
+            directory.resolve("token"), "\ufeff" + setUp("a", "init", "--uses", "2") + "\r\n");
+    String file = "--token-file=" + token;
+    assertThat(failure("b", "join", file, "--timeout", "2s"))
+        .contains("Retrying: no response", "could not join within 2s");
+    start("a");
+    run("a", "cluster", "set-id", "7");
+    setUp("gone", "join", file);
+    setUp("b", "join", file, "--datacenter", "ams", "--via", "127.0.0.1:" + freePort());
+    String written = Files.readString(config("b"));
+    assertThat(written)
+        .contains("datacenter = \"ams\"", "bootstrap = [\"127.0.0.1" + port("a") + "]");
+    start("b");
+
+    assertThat(execute("b", 0, "join", file).err())
+        .contains("already the node b", "Joined the cluster");
+    assertThat(config("b")).hasContent(written);
+    assertThat(run("b", "cluster", "members")).contains("\"cluster_id\": 7");
+    assertThat(failure("b", "join", "--name", "other")).contains("already joined as the node b");
+
+    run("b", "node", "remove", "gone");
+    assertThat(revocationCount("a")).isOne();
+    requireNonNull(agents.remove("b")).close();
+    await().until(() -> run("a", "cluster", "members").isBlank());
+    assertThat(failure("a", "join", "--timeout", "1s")).contains("has met no peer");
+
+    String foreign = setUp("other", "init").strip().replace("verdigris join ", "");
+    start("other");
+    assertThat(failure("b", "join", "--no-start", foreign)).contains("another cluster");
+  }
+
+  @Test
+  void newCaKeepsTheOtherSettings() throws Exception {
+    setUp("a", "init", "--datacenter", "ams");
+    String edited =
+        Files.readString(config("a"))
+                .replace("bootstrap = []", "bootstrap = [\n  '[::1]:1', # a [peer]\n]")
+                .replace("\n", "\r\n")
+            + "[log]\nlevel = 'debug'";
+    Files.writeString(config("a"), edited);
+    Files.move(directory.resolve("a/data/pki"), directory.resolve("previous"));
+
+    run("a", "init", "--no-start", "--name", "renamed", "--advertise", "127.0.0.1:9");
+
+    Config config = Config.load(config("a"), Map.of());
+    assertThat(config.gossip().bindAddr().getPort()).isEqualTo(9);
+    assertThat(config.gossip().bootstrap()).containsExactly("[::1]:1");
+    assertThat(config("a")).content().contains("\"ams\"", "'debug'", "\"renamed\"");
   }
 
   @Test

@@ -2,11 +2,13 @@ package dev.verdigris.pki;
 
 import dev.verdigris.net.tls.CertificateNames;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The address of a node, as its peers know it.
 ///
@@ -64,6 +66,19 @@ public record Endpoint(String host, int port) {
             ? names.dnsNames().getFirst()
             : names.addresses().getFirst().getHostAddress(),
         port);
+  }
+
+  static Endpoint of(InetAddress address, int port) {
+    return new Endpoint(address.getHostAddress().replaceFirst("%.*", ""), port);
+  }
+
+  /// Returns an endpoint for each address of the host, or none if its name does not resolve.
+  List<Endpoint> resolve() {
+    try {
+      return Stream.of(InetAddress.getAllByName(host)).map(each -> of(each, port)).toList();
+    } catch (UnknownHostException | IllegalArgumentException _) {
+      return List.of();
+    }
   }
 
   private static Optional<InetAddress> literal(String host) {

@@ -5,74 +5,158 @@ import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.files.FileProblem;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Predicate;
 
-/// Creates the keys and certificates of a new node. Each private key is generated on the host that
-/// uses it, and is never sent.
+/// Creates the keys and certificates of a new node. Each node's keys are generated on its host, and
+/// are never sent.
 public final class Enrollment {
   static final Duration AUTHORITY_LIFETIME = Duration.ofDays(20 * 365);
 
+  /// @param signer the one that admitted the node
+  /// @param peers running members
+  public record Admission(Endpoint signer, List<Endpoint> peers) {}
+
+  /// The state of the certificate in a directory.
+  public enum Membership {
+    NONE,
+    VALID,
+    EXPIRED,
+    REVOKED
+  }
+
   private Enrollment() {}
 
-  /// Creates a CA and the first node's certificate in an existing directory, and returns a token for
+  /// Creates a CA and the first node's certificates in an existing directory, and returns a token for
   /// further nodes. They reach the signer on the TCP port with the number of its gossip port.
   public static JoinToken init(PkiFiles files, Applicant first, TokenLimits limits)
       throws PkiException, TlsException {
     Instant now = Instant.now();
-    var authority = CertificateAuthority.create(now, AUTHORITY_LIFETIME);
+    var authority =
+        CertificateAuthority.create(
+            CertificateAuthority.ROOT_NAME, TrustStore.VALID_FROM, now.plus(AUTHORITY_LIFETIME));
     authority
         .credentials()
         .save(files.authority(), files.authorityKey(), CertificateFiles.Existing.FAIL);
     CertificateFiles.writeRevocations(
         files.revocations(), authority.issuingFor(AUTHORITY_LIFETIME).revoke(null, List.of(), now));
-    var signer = new Signer(files, RevocationStore.open(files), InstantSource.system());
+    NodePki pki = NodePki.open(files, new Cluster.Unstarted(first.endpoint()));
+    var self = new NodeSubject(first.name(), Digests.random(Signer.ID_BYTES));
+    var signer = new Signer(pki, self, InstantSource.system(), () -> {});
+    pki.keys().createIntermediate(pki.keys().requireRoot(), self);
     KeyPair keys = CertificateAuthority.newKeys();
-    Grant grant = signer.admitSelf(first, keys.getPublic());
-    CertificateFiles.writeCertificateAndKey(files.node(), grant.certificate(), keys.getPrivate());
-    return signer.createToken(first.endpoint(), limits);
+    CertificateFiles.writeChainAndKey(
+        files.node(), signer.certifySelf(first.endpoint(), keys.getPublic()), keys.getPrivate());
+    return signer.createToken(first.endpoint(), limits, null);
+  }
+
+  public static Membership membership(PkiFiles files) throws PkiException, TlsException {
+    if (!Files.exists(files.node())) {
+      return Membership.NONE;
+    }
+    X509Certificate certificate = files.loadNode().certificate();
+    if (new RevocationStore(files).isRevoked(subjectOf(files, certificate).id())) {
+      return Membership.REVOKED;
+    }
+    return certificate.getNotAfter().toInstant().isBefore(Instant.now())
+        ? Membership.EXPIRED
+        : Membership.VALID;
   }
 
   /// Returns the name and host in a node's present certificate.
   public static Applicant applicantOf(PkiFiles files, int gossipPort)
       throws PkiException, TlsException {
-    X509Certificate certificate = CertificateFiles.readCertificates(files.node()).getFirst();
-    NodeSubject subject =
-        NodeSubject.of(certificate)
-            .orElseThrow(
-                () -> new PkiException(files.node() + " is not the certificate of a joined node"));
-    return new Applicant(subject.name(), Endpoint.of(CertificateNames.of(certificate), gossipPort));
+    X509Certificate certificate = files.loadNode().certificate();
+    return new Applicant(
+        subjectOf(files, certificate).name(),
+        Endpoint.of(CertificateNames.of(certificate), gossipPort));
   }
 
-  /// Obtains a certificate from the signer, stores it in an existing directory, and returns the
-  /// bootstrap peers. Nothing is written if the signer rejects the request.
-  public static List<Endpoint> join(PkiFiles files, Applicant applicant, JoinToken token)
+  static NodeSubject subjectOf(PkiFiles files, X509Certificate certificate) throws PkiException {
+    return NodeSubject.of(certificate)
+        .orElseThrow(
+            () ->
+                new PkiException(
+                    files.node()
+                        + " was not created by `verdigris init` or `verdigris join`; remove [pki]"
+                        + " to use your own certificates"));
+  }
+
+  /// Checks that a token is for the cluster of the CA in the directory, if there is one. If the token's
+  /// root is unknown, this asks a signer for the rotations that the host has missed.
+  public static void requireSameCluster(PkiFiles files, JoinToken token)
       throws PkiException, TlsException {
-    if (Files.exists(files.authority())
-        && !Digests.pin(files.loadAuthority()).equals(token.pin())) {
+    if (!Files.exists(files.authority())) {
+      return;
+    }
+    var trust = new TrustStore(files);
+    Predicate<X509Certificate> isPinned = root -> Digests.pin(root).equals(token.pin());
+    if (trust.allRoots().stream().noneMatch(isPinned)) {
+      trust.adopt(
+          SignerClient.of(token)
+              .send(token.signers(), new SignerProtocol.Request.Status())
+              .grant()
+              .rotations());
+    }
+    if (trust.allRoots().stream().noneMatch(isPinned)) {
       throw new PkiException(
           "the token belongs to another cluster than "
               + files.authority()
-              + "; to move this host and its data to that cluster, delete "
-              + files.directory());
+              + "; to move this host to that cluster, delete "
+              + files.directory()
+              + " and its database");
     }
+  }
+
+  /// Obtains a certificate from a signer, and stores it in an existing directory. A host that has
+  /// never joined stores nothing if the request fails.
+  public static Admission join(PkiFiles files, Applicant applicant, JoinToken token)
+      throws PkiException, TlsException {
+    requireSameCluster(files, token);
     KeyPair keys = CertificateAuthority.newKeys();
+    KeyPair signerKeys = CertificateAuthority.newKeys();
     SignerClient.Response response =
-        SignerClient.send(
-            token.signer(),
-            token.pin(),
-            null,
-            new SignerProtocol.Request.Join(token.secret(), applicant, keys.getPublic()));
-    CertificateFiles.writeCertificates(
-        files.authority(), List.of(response.authority()), CertificateFiles.Existing.REPLACE);
-    CertificateFiles.writeRevocations(files.revocations(), response.grant().revocations());
-    CertificateFiles.writeCertificateAndKey(
-        files.node(), response.grant().certificate(), keys.getPrivate());
-    return response.grant().peers();
+        SignerClient.of(token)
+            .send(
+                token.signers(),
+                new SignerProtocol.Request.Join(
+                    token.secret(), applicant, keys.getPublic(), signerKeys.getPublic()));
+    Grant grant = response.grant();
+    if (Files.exists(files.node())) {
+      // The node retires the previous roots when it runs, after its database has seen the new ones.
+      new TrustStore(files).adopt(grant.rotations());
+    } else {
+      TrustStore.create(files, grant.roots(), grant.rotations());
+      // A node that joins again keeps its cluster ID, which stops data from before a reseed.
+      CertificateFiles.writeSecret(
+          files.clusterId(), String.valueOf(grant.clusterId()).getBytes(StandardCharsets.US_ASCII));
+    }
+    CertificateFiles.writeRevocations(files.revocations(), grant.revocations());
+    delete(files.ledger()); // these belong to the host's previous identity
+    delete(files.signer());
+    if (!grant.signerChain().isEmpty()) {
+      CertificateFiles.writeChainAndKey(
+          files.signer(), grant.signerChain(), signerKeys.getPrivate());
+    }
+    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.getPrivate());
+    return new Admission(response.signer(), grant.peers());
+  }
+
+  static void delete(Path file) throws PkiException {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException failure) {
+      throw new PkiException("cannot delete " + FileProblem.describeWithPath(failure), failure);
+    }
   }
 }

@@ -3,15 +3,18 @@ package dev.verdigris.pki;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Everything that a new host needs to find the signer, recognize it and be admitted.
+/// Everything that a new host needs to find a signer, recognize it and be admitted.
 ///
-/// The text form is a prefix and, in URL-safe Base64, the pin, the secret, the signer's address and
+/// The text form is a prefix and, in URL-safe Base64, the pin, the secret, the signers' addresses and
 /// a checksum that detects an incomplete copy.
 ///
 /// @param pin the SHA-256 hash of the CA's public key, in hexadecimal
-/// @param secret random bytes in hexadecimal. The signer stores only their hash
-public record JoinToken(Endpoint signer, String pin, String secret) {
+/// @param secret random bytes in hexadecimal. Signers store only their hash
+public record JoinToken(List<Endpoint> signers, String pin, String secret) {
   static final int SECRET_BYTES = 24;
 
   /// The start of every token, which people and secret scanners can recognize.
@@ -19,7 +22,11 @@ public record JoinToken(Endpoint signer, String pin, String secret) {
 
   private static final int PIN_BYTES = 32;
   private static final int CHECKSUM_BYTES = 4;
-  private static final int CHARS_MAX = 1_024;
+  private static final int CHARS_MAX = 4_096;
+
+  public JoinToken {
+    signers = List.copyOf(signers);
+  }
 
   /// Parses a token. White space, such as a line break from a terminal, is ignored.
   public static JoinToken parse(String text) throws PkiException {
@@ -28,7 +35,7 @@ public record JoinToken(Endpoint signer, String pin, String secret) {
       throw new PkiException(
           "this is not a join token, which starts with "
               + PREFIX
-              + "; create one on the first host with `verdigris join-token create`");
+              + "; create one on a signer with `verdigris join-token create`");
     }
     try {
       String all =
@@ -41,7 +48,9 @@ public record JoinToken(Endpoint signer, String pin, String secret) {
       int secretEnd = 2 * (PIN_BYTES + SECRET_BYTES);
       byte[] address = HexFormat.of().parseHex(body.substring(secretEnd));
       return new JoinToken(
-          Endpoint.parse(new String(address, StandardCharsets.UTF_8)),
+          Stream.of(new String(address, StandardCharsets.UTF_8).split(",", -1))
+              .map(Endpoint::parse)
+              .toList(),
           body.substring(0, 2 * PIN_BYTES),
           body.substring(2 * PIN_BYTES, secretEnd));
     } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
@@ -51,8 +60,9 @@ public record JoinToken(Endpoint signer, String pin, String secret) {
 
   /// Returns the text form, which contains the secret.
   public String text() {
+    String addresses = signers.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     String body =
-        pin + secret + HexFormat.of().formatHex(signer.toString().getBytes(StandardCharsets.UTF_8));
+        pin + secret + HexFormat.of().formatHex(addresses.getBytes(StandardCharsets.UTF_8));
     byte[] bytes = HexFormat.of().parseHex(body + checksum(body));
     return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }

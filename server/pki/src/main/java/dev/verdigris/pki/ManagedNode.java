@@ -3,96 +3,116 @@ package dev.verdigris.pki;
 import dev.verdigris.component.Component;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.security.GeneralSecurityException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.security.KeyPair;
-import java.security.PublicKey;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps this node's certificate and revocation lists up to date. Thread-safe.
+/// Keeps this node's certificates up to date, and runs its signer if it has one. Thread-safe.
 final class ManagedNode implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(ManagedNode.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration STATUS_INTERVAL = Duration.ofSeconds(5);
-  private static final String ADVICE = "; run `verdigris join --force` with a new token";
-  private static final String REVOKED = "this node was revoked and accepts no writes" + ADVICE;
+  /// How often a node asks a signer for its status: without peers, and while a signer is down.
+  private static final Duration STATUS_INTERVAL_ISOLATED = Duration.ofSeconds(5);
+
+  private static final Duration STATUS_INTERVAL = Duration.ofMinutes(5);
+  private static final String REVOKED =
+      "this node was revoked and accepts no writes" + Signer.REJOIN;
 
   private final NodeContext node;
-  private final PkiFiles files;
-  private final RevocationStore revocations;
-  private final RevocationExchange exchange;
-  private final @Nullable Signer signer;
-  private final Supplier<Endpoint> signerAddress;
+  private final NodePki pki;
+  private final RecordSync sync;
+  private final Supplier<PkiConfig> config;
+  private final LongAdder rejections;
   private final LongAdder failedRenewals = new LongAdder();
   private final Object renewalLock = new Object();
-  private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal thread
   private final List<Thread> threads = new ArrayList<>();
-  private final Semaphore recordsChanged = new Semaphore(1);
-  private long nextStatusNanos = System.nanoTime(); // confined to the renewal thread
-  private Runnable removeListener = () -> {};
-  private volatile X509Certificate certificate;
-  private int appliedRevocations; // guarded by this
-  private @Nullable String lastExchangeFailure; // confined to the revocation thread
+  private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal thread
+  private @Nullable Long lastStatusNanos; // likewise
+  private volatile Credentials own;
+  private volatile @Nullable Signer signer;
+  private volatile @Nullable SignerServer server;
 
-  /// @param signer null unless this node is the signer
-  ManagedNode(
-      NodeContext node,
-      PkiFiles files,
-      RevocationStore revocations,
-      @Nullable Signer signer,
-      Supplier<Endpoint> signerAddress)
+  /// @param rejections counts the requests to this node's signer that fail
+  ManagedNode(NodeContext node, PkiFiles files, Supplier<PkiConfig> config, LongAdder rejections)
       throws TlsException, PkiException {
     this.node = node;
-    this.files = files;
-    this.revocations = revocations;
-    this.exchange = new RevocationExchange(node.store().protectedRecords(), revocations);
-    this.signer = signer;
-    this.signerAddress = signerAddress;
-    this.certificate = files.loadNode().certificate();
-    this.appliedRevocations = revocations.byNode().size();
-    if (NodeSubject.of(certificate).isEmpty()) {
-      throw new PkiException(
-          files.node()
-              + " was not created by `verdigris init` or `verdigris join`; remove [pki] to use your"
-              + " own certificates");
-    }
+    this.pki = NodePki.open(files, new Cluster.Live(node));
+    this.config = config;
+    this.rejections = rejections;
+    this.own = files.loadNode();
+    Enrollment.subjectOf(files, own.certificate());
+    this.sync = new RecordSync(node, pki, this);
   }
 
   /// Starts two threads, so that an unreachable signer does not delay revocations.
-  void start() {
+  void start() throws IOException, PkiException, TlsException {
+    if (config.get().bindAddress() != null
+        && !Files.exists(pki.files().signer())) { // a signer of version 0.2.0
+      pki.keys()
+          .createIntermediate(
+              pki.keys()
+                  .root()
+                  .orElseThrow(
+                      () ->
+                          new PkiException(
+                              "pki.bind_addr is set, but this node has neither "
+                                  + pki.files().signer()
+                                  + " nor the CA's key in "
+                                  + pki.files().authorityKey())),
+              subject());
+    }
+    if (Files.exists(pki.files().signer())) {
+      startSigner();
+    }
     rejectWritesIfRevoked();
     node.problems().addSource(this::problems);
-    removeListener = node.store().protectedRecords().onChange(recordsChanged::release);
-    node.catchUp().whenReady(recordsChanged::release);
+    sync.start();
     threads.add(
         repeat(
             "certificate-renewal",
             () -> {
-              checkStatusIfIsolated();
+              checkStatusIfDue();
               renewIfDue();
             }));
-    threads.add(repeat("revocations", this::pollRevocations));
+    threads.add(repeat("revocations", sync::poll));
+  }
+
+  private synchronized void startSigner() throws IOException, PkiException {
+    if (signer == null) {
+      var created = new Signer(pki, subject(), InstantSource.system(), sync::request);
+      created.setLifetime(config.get().certificateLifetime());
+      InetSocketAddress bind =
+          Objects.requireNonNullElse(
+              config.get().bindAddress(), node.settings().gossip().addresses().bind());
+      server = new SignerServer(bind, created, rejections);
+      signer = created;
+    }
   }
 
   private static Thread repeat(String name, Runnable task) {
@@ -105,22 +125,70 @@ final class ManagedNode implements AutoCloseable {
                   task.run();
                   Thread.sleep(POLL_INTERVAL);
                 }
-              } catch (InterruptedException _) {
+              } catch (InterruptedException | NodeStoppingException _) {
                 Thread.currentThread().interrupt(); // closed
               }
             });
   }
 
+  NodePki pki() {
+    return pki;
+  }
+
+  RecordSync sync() {
+    return sync;
+  }
+
   X509Certificate certificate() {
-    return certificate;
+    return own.certificate();
   }
 
   NodeSubject subject() {
-    return NodeSubject.of(certificate).orElseThrow();
+    return NodeSubject.of(certificate()).orElseThrow();
   }
 
-  RevocationStore revocations() {
-    return revocations;
+  boolean isRevoked() {
+    return pki.revocations().isRevoked(subject().id());
+  }
+
+  boolean hasCurrentCertificate() {
+    return pki.trust().isCurrent(own.chain());
+  }
+
+  /// Returns this node's signer, unless it has none, or none that can sign.
+  Optional<Signer> signer() throws TlsException {
+    return Optional.ofNullable(
+        signer == null || isRevoked() || pki.keys().issuer().isEmpty() ? null : signer);
+  }
+
+  Optional<InetSocketAddress> listenerAddress() {
+    return Optional.ofNullable(server).map(SignerServer::address);
+  }
+
+  /// Returns where other nodes reach this one if it is a signer.
+  Endpoint signerAddress() {
+    return config.get().bindAddress() == null
+        ? endpoint()
+        : Objects.requireNonNull(config.get().signer());
+  }
+
+  private Endpoint endpoint() {
+    return Endpoint.of(CertificateNames.of(certificate()), node.gossipAddress().getPort());
+  }
+
+  /// Returns what this node reports about itself.
+  Ledger.Entry entry() throws TlsException {
+    return Ledger.Entry.of(
+        certificate(),
+        node.gossipAddress().getPort(),
+        hasCurrentCertificate() && !needsIntermediate() ? pki.currentPin() : "",
+        node.actor().toUuidString(),
+        signer().isPresent() ? signerAddress() : null);
+  }
+
+  void reconfigure() {
+    Optional.ofNullable(signer)
+        .ifPresent(each -> each.setLifetime(config.get().certificateLifetime()));
   }
 
   long failedRenewals() {
@@ -128,160 +196,214 @@ final class ManagedNode implements AutoCloseable {
   }
 
   private List<NodeProblem> problems() {
-    X509CRL revocation = revocations.byNode().get(subject().id());
-    Instant expiry = certificate.getNotAfter().toInstant();
+    X509CRL revocation = pki.revocations().byId().get(subject().id());
+    X509CRL retirement = pki.revocations().byId().get(pki.trust().retirementId());
+    Instant from = certificate().getNotBefore().toInstant();
+    Instant until = certificate().getNotAfter().toInstant();
+    Instant now = Instant.now();
     if (revocation != null) {
-      return List.of(
-          new NodeProblem(
-              ProblemCode.CERTIFICATE_INVALID, revocation.getThisUpdate().toInstant(), REVOKED));
+      return invalid(revocation.getThisUpdate().toInstant(), REVOKED);
+    } else if (until.isBefore(now)) {
+      return invalid(until, "this node's certificate has expired" + Signer.REJOIN);
+    } else if (from.isAfter(now)) {
+      return invalid(
+          now,
+          "this node's certificate is not valid until "
+              + from
+              + ", so a clock is or was wrong; the node"
+              + " replaces the certificate once its clock agrees with a signer's");
+    } else if (retirement != null && !hasCurrentCertificate()) {
+      return invalid(
+          retirement.getThisUpdate().toInstant(),
+          "the CA that issued this node's certificate was replaced, and no signer has renewed it"
+              + " yet; if this persists, run `verdigris join --force` with a new token");
     }
-    return expiry.isBefore(Instant.now())
-        ? List.of(
-            new NodeProblem(
-                ProblemCode.CERTIFICATE_INVALID,
-                expiry,
-                "this node's certificate has expired" + ADVICE))
-        : List.of();
+    return List.of();
+  }
+
+  private static List<NodeProblem> invalid(Instant since, String message) {
+    return List.of(new NodeProblem(ProblemCode.CERTIFICATE_INVALID, since, message));
   }
 
   /// A revoked node's writes reach no peer, so acknowledging them would mislead its clients.
-  private void rejectWritesIfRevoked() {
-    if (revocations.isRevoked(subject())) {
+  void rejectWritesIfRevoked() {
+    if (isRevoked()) {
       node.store().rejectWrites(REVOKED);
     }
   }
 
-  /// Asks the signer whether this node was revoked. Peers may have disconnected it before they
-  /// replicated the revocation to it.
-  private void checkStatusIfIsolated() {
-    if (signer != null
-        || revocations.isRevoked(subject())
-        || System.nanoTime() - nextStatusNanos < 0) {
+  /// Asks a signer whether this node was revoked or the CA was replaced. Peers disconnect a node in
+  /// both cases, possibly before they have replicated the reason to it.
+  private void checkStatusIfDue() {
+    Duration elapsed =
+        lastStatusNanos == null
+            ? STATUS_INTERVAL
+            : Duration.ofNanos(System.nanoTime() - lastStatusNanos);
+    if (isRevoked()
+        || elapsed.compareTo(STATUS_INTERVAL_ISOLATED) < 0
+        || (elapsed.compareTo(STATUS_INTERVAL) < 0 && pki.cluster().running().size() > 1)) {
       return;
     }
+    boolean isFirst = lastStatusNanos == null; // the members are still those of the previous run
+    lastStatusNanos = System.nanoTime();
     try {
-      if (node.members().stream().noneMatch(member -> member.liveness() == Liveness.ALIVE)) {
-        nextStatusNanos = System.nanoTime() + STATUS_INTERVAL.toNanos();
-        List<X509CRL> lists =
-            send(files.loadNode(), new SignerProtocol.Request.Status()).revocations();
-        if (!lists.isEmpty()) {
-          revocations.add(lists);
-          recordsChanged.release();
-        }
+      Roster roster = pki.roster();
+      if (isFirst
+          || pki.cluster().running().size() == 1
+          || !roster.signers("").stream().allMatch(roster::isReportedUp)) {
+        send(new SignerProtocol.Request.Status(), List.of());
       }
-    } catch (PkiException | TlsException failure) {
+    } catch (PkiException | TlsException | StoreException | SqliteException failure) {
+      boolean isUntrusted =
+          failure instanceof PkiException known && known.kind() == PkiException.Kind.UNTRUSTED;
       LOG.log(
-          Level.DEBUG,
-          "cannot ask the signer for this node''s status reason={0}",
+          isFirst && isUntrusted ? Level.WARNING : Level.DEBUG,
+          "cannot ask a signer for this node''s status reason={0}",
           failure.getMessage());
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
   }
 
+  private boolean needsIntermediate() throws TlsException {
+    return signer != null
+        && pki.keys()
+            .intermediate()
+            .filter(each -> !each.root().equals(pki.trust().current()))
+            .isPresent();
+  }
+
   private void renewIfDue() {
-    if (!RenewalSchedule.renewalTime(certificate).isBefore(Instant.now())) {
-      schedule.reset();
-    } else if (schedule.isDue(certificate, Instant.now())) {
-      try {
-        renew();
-      } catch (PkiException | TlsException | ReloadFailedException failure) {
-        failedRenewals.increment();
-        LOG.log(
-            Level.WARNING,
-            "cannot renew the node certificate; retrying valid_until={0} reason={1}",
-            certificate.getNotAfter().toInstant(),
-            failure.getMessage());
+    Instant now = Instant.now();
+    if (isRevoked()) {
+      return;
+    }
+    try {
+      boolean needsCertificate =
+          RenewalSchedule.needsRenewal(certificate(), now) || !hasCurrentCertificate();
+      if (!needsCertificate && !needsIntermediate()) {
+        schedule.reset();
+      } else if (schedule.mayAttempt(now)) {
+        schedule.recordAttempt(now);
+        try {
+          if (needsIntermediate()) {
+            renewIntermediate();
+          }
+        } finally { // another signer may still renew the certificate
+          if (needsCertificate) {
+            renew();
+          }
+        }
       }
-      schedule.recordAttempt(Instant.now());
+    } catch (PkiException
+        | TlsException
+        | ReloadFailedException
+        | StoreException
+        | SqliteException failure) {
+      failedRenewals.increment();
+      LOG.log(
+          Level.WARNING,
+          "cannot renew the node certificate; retrying valid_until={0} reason={1}",
+          certificate().getNotAfter().toInstant(),
+          failure.getMessage());
     }
   }
 
   /// Replaces the key and the certificate. Connections to peers stay open.
   void renew() throws PkiException, TlsException, ReloadFailedException {
     synchronized (renewalLock) {
-      Credentials current = files.loadNode(); // `verdigris join --force` may have replaced the file
-      certificate = current.certificate();
+      own = pki.files().loadNode(); // `verdigris join --force` may have replaced the file
+      if (isRevoked()) {
+        throw new PkiException(REVOKED);
+      }
       KeyPair keys = CertificateAuthority.newKeys();
-      X509Certificate renewed = request(current, keys.getPublic());
-      CertificateFiles.writeCertificateAndKey(files.node(), renewed, keys.getPrivate());
-      certificate = renewed;
+      Optional<Signer> local = signer();
+      boolean isSuperseded =
+          needsIntermediate() && pki.revocations().isRevoked(pki.trust().retirementId());
+      List<X509Certificate> chain =
+          local.isPresent() && !isSuperseded
+              ? local.get().certifySelf(endpoint(), keys.getPublic())
+              : send(
+                      new SignerProtocol.Request.Renew(endpoint().port(), keys.getPublic()),
+                      List.of())
+                  .chain();
+      CertificateFiles.writeChainAndKey(pki.files().node(), chain, keys.getPrivate());
+      own = new Credentials(keys.getPrivate(), chain);
       node.reloadCertificates();
+      sync.request();
       LOG.log(
           Level.INFO,
           "renewed the node certificate valid_until={0}",
-          renewed.getNotAfter().toInstant());
+          certificate().getNotAfter().toInstant());
     }
   }
 
-  private X509Certificate request(Credentials current, PublicKey key)
-      throws PkiException, TlsException {
-    int port = node.gossipAddress().getPort();
-    if (signer != null) {
-      return signer.renewSelf(current.certificate(), port, key);
+  /// Obtains an intermediate under the new root from the signer that started the rotation.
+  private void renewIntermediate() throws PkiException, TlsException {
+    Optional<SigningKeys.Issuer> previous = pki.keys().intermediate();
+    Optional<SigningKeys.Issuer> root =
+        pki.keys().root().filter(each -> each.root().equals(pki.trust().current()));
+    if (root.isPresent()) {
+      pki.keys().createIntermediate(root.get(), subject());
+    } else if (previous.isPresent()) {
+      KeyPair keys = CertificateAuthority.newKeys();
+      String proof =
+          SignedText.sign(Signer.promotionText(keys.getPublic()), previous.get().credentials());
+      Grant grant =
+          send(new SignerProtocol.Request.Promote("", proof, keys.getPublic()), List.of());
+      pki.keys().install(grant.signerChain(), keys.getPrivate());
     }
-    List<NodeProblem> problems = problems();
-    if (!problems.isEmpty()) {
-      throw new PkiException(problems.getFirst().message());
-    }
-    return send(current, new SignerProtocol.Request.Renew(port, key)).certificate();
+    sync.request();
   }
 
-  private Grant send(Credentials own, SignerProtocol.Request request)
-      throws PkiException, TlsException {
-    return SignerClient.send(signerAddress.get(), Digests.pin(files.loadAuthority()), own, request)
-        .grant();
+  /// Makes this node a signer, with an intermediate from the token's CA.
+  void becomeSigner(JoinToken token) throws IOException, PkiException, TlsException {
+    KeyPair keys = CertificateAuthority.newKeys();
+    Grant grant =
+        send(
+            new SignerProtocol.Request.Promote(token.secret(), "", keys.getPublic()),
+            token.signers());
+    prepareSigner();
+    pki.keys().install(grant.signerChain(), keys.getPrivate());
   }
 
-  private void pollRevocations() {
-    if (recordsChanged.drainPermits() == 0) {
-      return;
-    }
-    try {
-      // A node that is still catching up would write the records that it is about to receive.
-      exchangeRevocations(node.catchUp().isReady());
-      lastExchangeFailure = null;
-    } catch (TlsException
-        | GeneralSecurityException
-        | ReloadFailedException
-        | StoreException
-        | SqliteException failure) {
-      if (!Thread.currentThread().isInterrupted()
-          && !Objects.equals(failure.getMessage(), lastExchangeFailure)) {
-        LOG.log(
-            Level.WARNING,
-            "cannot exchange revocations; retrying reason={0}",
-            failure.getMessage());
-      }
-      lastExchangeFailure = failure.getMessage();
-      recordsChanged.release();
+  /// Makes this node a signer, with an intermediate from `root`.
+  void becomeSigner(SigningKeys.Issuer root) throws IOException, PkiException, TlsException {
+    prepareSigner();
+    pki.keys().createIntermediate(root, subject());
+  }
+
+  /// Listens before the intermediate is stored, because a node with one does not start unless it can.
+  private void prepareSigner() throws IOException, PkiException, TlsException {
+    startSigner();
+    if (signer().isEmpty()) { // an earlier ledger may list nodes that were revoked since
+      Objects.requireNonNull(signer).clearLedger();
     }
   }
 
-  /// Applies new revocations from the records and the file.
+  /// Sends a request to the other signers, and stores the rotations and revocations in the response.
   ///
-  /// @param publishes whether to also write the revocations that the records lack
-  synchronized void exchangeRevocations(boolean publishes)
-      throws TlsException, GeneralSecurityException, ReloadFailedException {
-    try {
-      exchange.receive();
-      if (publishes && !revocations.isRevoked(subject())) {
-        exchange.publish();
-      }
-    } finally { // a failing database must not keep a revoked node connected
-      rejectWritesIfRevoked();
-      int count = revocations.byNode().size();
-      if (count != appliedRevocations) {
-        node.reloadCertificates();
-        appliedRevocations = count;
-        LOG.log(Level.INFO, "applied node revocations revoked_nodes={0,number,#}", count);
-      }
-    }
+  /// @param preferred addresses to try before those in the records and the configuration
+  Grant send(SignerProtocol.Request request, List<Endpoint> preferred)
+      throws PkiException, TlsException {
+    var signers = new ArrayList<>(preferred);
+    pki.roster()
+        .signers(pki.currentPin())
+        .forEach(each -> signers.add(Objects.requireNonNull(each.signer())));
+    signers.add(Objects.requireNonNull(config.get().signer()));
+    signers.removeIf(each -> signer != null && each.equals(signerAddress()));
+    Grant grant =
+        new SignerClient(pki.trust().roots(), "", own, pki.revocations()::isRevoked)
+            .send(signers, request)
+            .grant();
+    pki.trust().adopt(grant.rotations());
+    pki.revocations().add(grant.revocations());
+    sync.request();
+    return grant;
   }
 
   @Override
   public void close() {
-    removeListener.run();
+    Optional.ofNullable(server).ifPresent(SignerServer::close);
+    sync.stop();
     threads.forEach(Thread::interrupt);
     try {
       for (Thread thread : threads) {

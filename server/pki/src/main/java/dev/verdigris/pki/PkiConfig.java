@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// The `[pki]` section.
 ///
 /// @param files null if the section is absent, and certificates are not managed
-/// @param signer where nodes reach the signer; null if the section is absent
-/// @param bindAddress the signer's listener; null on all other nodes
+/// @param signer a signer to try besides those that the cluster lists or, with `bindAddress`, where
+///     other nodes reach this one; null if the section is absent
+/// @param bindAddress a signer's listener; null for the gossip address
 /// @param certificateLifetime how long the certificates that this node signs are valid
 public record PkiConfig(
     @Nullable PkiFiles files,

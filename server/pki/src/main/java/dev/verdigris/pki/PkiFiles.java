@@ -1,19 +1,17 @@
 package dev.verdigris.pki;
 
-import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.TlsException;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 
 /// The files in `pki.directory`.
 public record PkiFiles(Path directory) {
-  /// Returns the certificate of the cluster's CA.
+  /// Returns the trusted root certificates, newest first. There are two during a CA rotation.
   public Path authority() {
     return directory.resolve("ca.pem");
   }
 
-  /// Returns the CA's private key, which exists only on the signer.
+  /// Returns the root's private key, which may be kept offline.
   public Path authorityKey() {
     return directory.resolve("ca.key");
   }
@@ -28,16 +26,27 @@ public record PkiFiles(Path directory) {
     return directory.resolve("revoked.pem");
   }
 
-  /// Returns the signer's list of tokens and nodes.
+  /// Returns a signer's intermediate certificate and its private key.
+  public Path signer() {
+    return directory.resolve("signer.pem");
+  }
+
+  /// Returns a signer's list of tokens and nodes.
   Path ledger() {
     return directory.resolve("ledger.tsv");
   }
 
-  Credentials loadNode() throws TlsException {
-    return Credentials.load(node(), node());
+  /// Returns the proof that each root replaced the one before it.
+  Path rotations() {
+    return directory.resolve("rotations.txt");
   }
 
-  X509Certificate loadAuthority() throws TlsException {
-    return CertificateFiles.readCertificates(authority()).getFirst();
+  /// Returns the cluster ID that `join` received. The node adopts it and deletes the file.
+  Path clusterId() {
+    return directory.resolve("cluster-id");
+  }
+
+  Credentials loadNode() throws TlsException {
+    return Credentials.load(node(), node());
   }
 }

@@ -1,6 +1,7 @@
 package dev.verdigris.pki;
 
 import dev.verdigris.admin.AdminRequest;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The admin requests in the group `Pki`.
 public sealed interface PkiRequest extends AdminRequest {
   /// The reply is the token's text.
-  record CreateToken(long lifetimeSeconds, long uses) implements PkiRequest {}
+  record CreateToken(TokenLimits limits, Authority authority) implements PkiRequest {}
 
   record ListTokens() implements PkiRequest {}
 
@@ -21,38 +22,89 @@ public sealed interface PkiRequest extends AdminRequest {
   /// Renews the certificate of the node that receives the request.
   record Renew() implements PkiRequest {}
 
+  /// Makes the node that receives the request a signer.
+  record AddSigner(Authority authority) implements PkiRequest {}
+
+  record Rotate(Authority authority) implements PkiRequest {}
+
+  record Status() implements PkiRequest {}
+
+  /// What permits a request that adds signers or replaces the CA.
+  ///
+  /// @param secret a signer token, the root's key as PKCS #8 in Base64, or empty for the key in the
+  ///     node's directory
+  record Authority(String secret) {
+    @Override
+    public String toString() {
+      return "Authority";
+    }
+  }
+
   @Override
   default Object toJson() {
     return Map.of(
         "Pki",
         switch (this) {
-          case CreateToken(long seconds, long uses) ->
-              Map.of("CreateToken", Map.of("ttl_secs", seconds, "uses", uses));
+          case CreateToken(TokenLimits limits, Authority authority) ->
+              Map.of(
+                  "CreateToken",
+                  Map.of(
+                      "ttl_secs", limits.lifetime().toSeconds(),
+                      "uses", limits.uses() == TokenLimits.UNLIMITED ? "unlimited" : limits.uses(),
+                      "replace", limits.replaces(),
+                      "signer", limits.addsSigners(),
+                      "authority", authority.secret()));
           case ListTokens _ -> "ListTokens";
           case RevokeToken(String id) -> Map.of("RevokeToken", id);
           case ListNodes _ -> "ListNodes";
           case RevokeNode(String nameOrId) -> Map.of("RevokeNode", nameOrId);
           case Renew _ -> "Renew";
+          case AddSigner(Authority authority) -> Map.of("AddSigner", authority.secret());
+          case Rotate(Authority authority) -> Map.of("Rotate", authority.secret());
+          case Status _ -> "Status";
         });
   }
 
-  /// Returns null if `json` is another request, or has an argument of the wrong type.
+  /// Returns null if `json` is another request, or has an invalid argument.
   static @Nullable PkiRequest fromJson(Object json) {
     Object body = json instanceof Map<?, ?> groups ? groups.get("Pki") : null;
     if (!(body instanceof Map<?, ?> request)) {
-      return Stream.<PkiRequest>of(new ListTokens(), new ListNodes(), new Renew())
+      return Stream.<PkiRequest>of(new ListTokens(), new ListNodes(), new Renew(), new Status())
           .filter(each -> each.toJson().equals(json))
           .findAny()
           .orElse(null);
     }
-    if (request.get("CreateToken") instanceof Map<?, ?> limits
-        && limits.get("ttl_secs") instanceof Number seconds
-        && limits.get("uses") instanceof Number uses) {
-      return new CreateToken(seconds.longValue(), uses.longValue());
+    if (request.get("CreateToken") instanceof Map<?, ?> token) {
+      return createToken(token);
     }
     if (request.get("RevokeToken") instanceof String id) {
       return new RevokeToken(id);
     }
+    if (request.get("AddSigner") instanceof String secret) {
+      return new AddSigner(new Authority(secret));
+    }
+    if (request.get("Rotate") instanceof String secret) {
+      return new Rotate(new Authority(secret));
+    }
     return request.get("RevokeNode") instanceof String node ? new RevokeNode(node) : null;
+  }
+
+  private static @Nullable PkiRequest createToken(Map<?, ?> token) {
+    Object count =
+        "unlimited".equals(token.get("uses")) ? (Object) TokenLimits.UNLIMITED : token.get("uses");
+    if (!(token.get("ttl_secs") instanceof Number seconds && count instanceof Number uses)) {
+      return null;
+    }
+    try {
+      return new CreateToken(
+          new TokenLimits(
+              Duration.ofSeconds(seconds.longValue()),
+              uses.longValue(),
+              Boolean.TRUE.equals(token.get("replace")),
+              Boolean.TRUE.equals(token.get("signer"))),
+          new Authority(token.get("authority") instanceof String secret ? secret : ""));
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
   }
 }

@@ -16,17 +16,22 @@ final class RenewalSchedule {
   private Instant retryAt = Instant.MIN;
 
   /// Returns the time at which a third of the certificate's lifetime has passed. The rest is how
-  /// long the signer may be down.
+  /// long all signers may be down.
   static Instant renewalTime(X509Certificate certificate) {
     Instant issued = certificate.getNotBefore().toInstant().plus(CertificateAuthority.CLOCK_SKEW);
     return issued.plus(
         Duration.between(issued, certificate.getNotAfter().toInstant()).dividedBy(3));
   }
 
-  boolean isDue(X509Certificate certificate, Instant now) {
-    // The second test ends a delay that began before the clock was set back.
+  /// Returns whether a certificate is old enough, or was issued by a clock that was ahead.
+  static boolean needsRenewal(X509Certificate certificate, Instant now) {
     return !now.isBefore(renewalTime(certificate))
-        && (!now.isBefore(retryAt) || retryAt.isAfter(now.plus(RETRY_MAX)));
+        || now.isBefore(certificate.getNotBefore().toInstant());
+  }
+
+  boolean mayAttempt(Instant now) {
+    // The second test ends a delay that began before the clock was set back.
+    return !now.isBefore(retryAt) || retryAt.isAfter(now.plus(RETRY_MAX));
   }
 
   /// Delays the next attempt, twice as long each time, until [#reset] is called.

@@ -1,70 +1,131 @@
 package dev.verdigris.pki;
 
+import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.store.ProtectedRecords;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Exchanges revocations with the other nodes through replicated records.
 ///
-/// The records are only a carrier, and need not be trusted: one counts if the CA has signed it, a
-/// node never forgets a revocation, and every node restores a record that was changed or deleted.
-/// Not thread-safe.
+/// The records are only a carrier, and need not be trusted: one counts if a CA under a trusted root
+/// has signed it, nodes store the revocations separately, and signers restore a record that was
+/// changed or deleted, or whose root was retired. A value is a CRL in Base64 and, unless the first
+/// root has signed it, a space and the chain of its issuer. Not thread-safe.
 final class RevocationExchange {
-  static final String SPACE = "revocations";
-
-  private final ProtectedRecords records;
+  private final Cluster cluster;
+  private final TrustStore trust;
   private final RevocationStore known;
+  private final Map<String, String> verified = new HashMap<>(); // at most one value per known ID
+  private List<X509Certificate> verifiedWith = List.of();
 
-  RevocationExchange(ProtectedRecords records, RevocationStore known) {
-    this.records = records;
+  RevocationExchange(Cluster cluster, TrustStore trust, RevocationStore known) {
+    this.cluster = cluster;
+    this.trust = trust;
     this.known = known;
   }
 
   /// Stores the authentic revocations that this node did not know.
   void receive() throws TlsException {
     var received = new ArrayList<X509CRL>();
-    records
-        .read(SPACE)
+    cluster
+        .read(Cluster.REVOCATIONS)
         .forEach(
             (id, value) -> {
-              if (!known.byNode().containsKey(id)) {
+              if (!known.isRevoked(id)) {
                 authenticate(id, value).ifPresent(received::add);
               }
             });
-    if (!received.isEmpty()) {
-      known.add(received);
-    }
+    known.add(received);
   }
 
   /// Writes the known revocations that have no authentic record.
-  void publish() throws GeneralSecurityException {
-    Map<String, String> stored = records.read(SPACE);
+  ///
+  /// @param issuer signs those that the root has not signed; null if this node is not a signer
+  void publish(SigningKeys.@Nullable Issuer issuer) throws GeneralSecurityException {
+    if (!verifiedWith.equals(trust.roots())) {
+      verifiedWith = trust.roots();
+      verified.clear();
+    }
+    Map<String, String> stored = cluster.read(Cluster.REVOCATIONS);
     var missing = new HashMap<String, String>();
-    for (var each : known.byNode().entrySet()) {
-      String expected = Base64.getEncoder().encodeToString(each.getValue().getEncoded());
-      String found = stored.getOrDefault(each.getKey(), "");
-      if (!found.equals(expected) && authenticate(each.getKey(), found).isEmpty()) {
-        missing.put(each.getKey(), expected);
+    for (var each : known.byId().entrySet()) {
+      String id = each.getKey();
+      String own = encode(each.getValue(), List.of());
+      String found = stored.getOrDefault(id, "");
+      if (found.equals(verified.get(id)) || authenticate(id, found).isPresent()) {
+        verified.put(id, found);
+      } else if (authenticate(id, own).isPresent()) {
+        missing.put(id, own);
+      } else if (issuer != null) {
+        X509CRL list =
+            issuer.authority().revokeNode(id, null, each.getValue().getThisUpdate().toInstant());
+        missing.put(id, encode(list, issuer.path()));
       }
     }
     if (!missing.isEmpty()) {
-      records.update(SPACE, all -> all.putAll(missing));
+      cluster.update(Cluster.REVOCATIONS, all -> all.putAll(missing));
     }
   }
 
-  private Optional<X509CRL> authenticate(String id, String value) {
+  static String encode(X509CRL list, List<X509Certificate> issuer) throws GeneralSecurityException {
+    return (Base64.getEncoder().encodeToString(list.getEncoded()) + " " + Chains.encode(issuer))
+        .strip();
+  }
+
+  /// Returns the list in `value`, or empty unless a trusted CA has signed it to revoke `id`.
+  Optional<X509CRL> authenticate(String id, String value) {
+    String[] parts = value.split(" ", 2);
+    List<X509Certificate> issuers = trust.roots();
+    if (parts.length == 2) {
+      List<X509Certificate> chain = Chains.decode(parts[1]);
+      issuers = Chains.isAuthority(chain, issuers) ? chain.subList(0, 1) : List.of();
+    }
     try {
-      return value.isEmpty()
-          ? Optional.empty()
-          : known.authenticate(id, Base64.getDecoder().decode(value));
-    } catch (IllegalArgumentException _) {
+      X509CRL list =
+          value.isEmpty()
+              ? null
+              : SignerProtocol.revocationList(Base64.getDecoder().decode(parts[0]));
+      for (X509Certificate issuer : issuers) {
+        if (list != null
+            && list.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
+          list.verify(issuer.getPublicKey());
+          return NodeSubject.idRevokedBy(list).filter(id::equals).map(_ -> list);
+        }
+      }
+      return Optional.empty();
+    } catch (GeneralSecurityException | IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  /// Returns the IDs that no longer need a revocation, because it preceded the current root and all
+  /// earlier roots are retired. The margin covers signers that had not yet received it.
+  Set<String> obsoleteIds() {
+    if (trust.isRotating() || !known.isRevoked(trust.retirementId())) {
+      return Set.of();
+    }
+    Instant rotated =
+        trust.current().getNotAfter().toInstant().minus(Enrollment.AUTHORITY_LIFETIME);
+    Instant retired =
+        known.listsFor(List.of(trust.retirementId())).getFirst().getThisUpdate().toInstant();
+    Instant limit =
+        Collections.min(List.of(rotated, retired, Instant.now())).minus(Duration.ofDays(1));
+    return known.byId().entrySet().stream()
+        .filter(each -> each.getValue().getThisUpdate().toInstant().isBefore(limit))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 }

@@ -5,42 +5,34 @@ import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
-import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The revocations that this node knows, in a file that `gossip.tls.crl_file` also specifies.
 ///
-/// Each revoked node has its own CRL, signed by the CA. The set only grows, so it does not matter in
-/// which order, how often or from whom a node receives the lists. Thread-safe.
+/// Each revoked ID has its own CRL, which any signer may sign. An ID is that of a node, an unlimited
+/// token or a [retirement of roots][TrustStore#retirementId]. Until the CA is replaced the set only
+/// grows, so it does not matter in which order, how often or from whom a node receives the lists.
+/// Thread-safe.
 final class RevocationStore {
-  /// The signer revokes no more nodes than this.
+  /// Signers revoke no more IDs than this.
   static final int NODES_MAX = 10_000;
 
   private final Path file;
-  private final X509Certificate authority;
   private volatile List<X509CRL> lists;
-  private volatile Map<String, X509CRL> byNode;
+  private volatile Map<String, X509CRL> byId;
 
-  private RevocationStore(Path file, X509Certificate authority, List<X509CRL> lists) {
-    this.file = file;
-    this.authority = authority;
-    this.lists = lists;
-    this.byNode = index(lists);
-  }
-
-  static RevocationStore open(PkiFiles files) throws TlsException {
-    return new RevocationStore(
-        files.revocations(),
-        files.loadAuthority(),
-        Revocations.load(List.of(files.revocations())).lists().stream()
+  RevocationStore(PkiFiles files) throws TlsException {
+    this.file = files.revocations();
+    this.lists =
+        Revocations.load(List.of(file)).lists().stream()
             .map(Revocations.RevocationList::content)
-            .toList());
+            .toList();
+    this.byId = index(lists);
   }
 
   private static Map<String, X509CRL> index(List<X509CRL> lists) {
@@ -54,31 +46,39 @@ final class RevocationStore {
     return lists;
   }
 
-  /// Returns the list of each revoked node, by [NodeSubject#id].
-  Map<String, X509CRL> byNode() {
-    return byNode;
+  Map<String, X509CRL> byId() {
+    return byId;
   }
 
-  boolean isRevoked(NodeSubject node) {
-    return byNode.containsKey(node.id());
+  boolean isRevoked(String id) {
+    return byId.containsKey(id);
   }
 
-  /// Returns the list in `encoded`, or empty unless the CA has signed it to revoke the node `id`.
-  Optional<X509CRL> authenticate(String id, byte[] encoded) {
-    try {
-      X509CRL list = SignerProtocol.revocationList(encoded);
-      list.verify(authority.getPublicKey());
-      return NodeSubject.idRevokedBy(list).filter(id::equals).map(_ -> list);
-    } catch (GeneralSecurityException _) {
-      return Optional.empty();
+  /// Returns the lists that revoke any of `ids`.
+  List<X509CRL> listsFor(List<String> ids) {
+    Map<String, X509CRL> known = byId;
+    return ids.stream().flatMap(id -> Stream.ofNullable(known.get(id))).toList();
+  }
+
+  /// Durably adds those of the authentic lists that revoke a further ID.
+  synchronized void add(List<X509CRL> more) throws TlsException {
+    var added = new HashMap<>(index(more));
+    added.keySet().removeAll(byId.keySet());
+    if (!added.isEmpty()) {
+      replace(Chains.concat(lists, List.copyOf(added.values())));
     }
   }
 
-  /// Durably adds authentic lists.
-  synchronized void add(List<X509CRL> more) throws TlsException {
-    List<X509CRL> all = Stream.concat(lists.stream(), more.stream()).distinct().toList();
+  synchronized void remove(Set<String> ids) throws TlsException {
+    replace(
+        lists.stream()
+            .filter(each -> NodeSubject.idRevokedBy(each).filter(ids::contains).isEmpty())
+            .toList());
+  }
+
+  private void replace(List<X509CRL> all) throws TlsException {
     CertificateFiles.writeRevocations(file, all);
     lists = all;
-    byNode = index(all);
+    byId = index(all);
   }
 }

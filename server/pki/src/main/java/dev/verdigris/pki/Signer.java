@@ -5,6 +5,7 @@ import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.pki.SigningKeys.Issuer;
 import java.math.BigInteger;
 import java.security.PublicKey;
 import java.security.cert.X509CRL;
@@ -13,43 +14,44 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which tokens and nodes are valid, and signs certificates and revocations.
-///
-/// Every decision is on disk before its result is returned. Only this node accepts tokens, so
-/// neither a partition nor a crash lets a token exceed its limit. Thread-safe.
+/// Decides which tokens and nodes are valid, and signs certificates and revocations. Thread-safe.
 final class Signer {
-  /// The common name of the certificate that identifies the signer. No node can have this name.
+  /// The common name of the certificate that identifies a signer. No node can have this name.
   static final String SERVICE_NAME = "Verdigris signer";
 
-  /// At these limits, new tokens and new nodes are rejected.
-  static final int TOKENS_MAX = 1_000;
-
-  static final int NODES_MAX = 10_000;
-
   static final int ID_BYTES = 8;
+  static final String REJOIN = "; run `verdigris join --force` with a new token";
 
-  private static final int BOOTSTRAP_PEERS = 3;
+  private static final int TOKEN_ADDRESSES = 5;
   private static final Pattern NODE_ID = Pattern.compile("[0-9a-f]{" + 2 * ID_BYTES + "}");
 
-  private final PkiFiles files;
-  private final CertificateAuthority authority;
-  private final RevocationStore revocations;
+  private final NodePki pki;
+  private final NodeSubject self;
+  private final Registry registry; // guarded by this, like the next two fields
+  private @Nullable Credentials service;
+  private @Nullable Issuer serviceIssuer;
   private final InstantSource clock;
+  private final Runnable onRevocation;
   private volatile Duration lifetime = PkiConfig.CERTIFICATE_LIFETIME;
-  private Ledger ledger; // guarded by this
 
-  Signer(PkiFiles files, RevocationStore revocations, InstantSource clock)
-      throws TlsException, PkiException {
-    this.files = files;
-    this.authority = CertificateAuthority.load(files.authority(), files.authorityKey());
-    this.revocations = revocations;
+  /// @param onRevocation must not block
+  Signer(NodePki pki, NodeSubject self, InstantSource clock, Runnable onRevocation)
+      throws PkiException {
+    this.pki = pki;
+    this.self = self;
     this.clock = clock;
-    this.ledger = Ledger.read(files.ledger());
+    this.onRevocation = onRevocation;
+    this.registry = new Registry(pki.files(), pki.trust(), pki.revocations(), pki.cluster(), clock);
   }
 
   /// Sets how long future certificates are valid.
@@ -57,162 +59,333 @@ final class Signer {
     lifetime = next;
   }
 
-  /// Returns new credentials for the signer's listener, with the CA's certificate in the chain.
-  Credentials serviceCredentials() {
-    Credentials own =
-        authority
-            .issuingFor(Enrollment.AUTHORITY_LIFETIME)
-            .issueService(SERVICE_NAME, clock.instant());
-    return new Credentials(own.key(), List.of(own.certificate(), authorityCertificate()));
+  /// Returns the CA with which this node signs.
+  Issuer issuer() throws PkiException, TlsException {
+    if (pki.revocations().isRevoked(self.id())) {
+      throw new PkiException(PkiException.Kind.UNREACHABLE, "this signer was revoked", null);
+    }
+    return pki.keys()
+        .issuer()
+        .orElseThrow(
+            () ->
+                new PkiException(
+                    "this signer has no key under the current CA; run `verdigris ca add-signer`"));
   }
 
-  X509Certificate authorityCertificate() {
-    return authority.credentials().certificate();
+  /// Returns the listener's credentials, whose chain has a certificate with the root's key.
+  synchronized Credentials serviceCredentials() throws PkiException, TlsException {
+    Issuer issuer = issuer();
+    if (service == null
+        || !issuer.equals(serviceIssuer)
+        || service.certificate().getNotBefore().toInstant().isAfter(Instant.now())) {
+      Credentials own =
+          issuer
+              .authority()
+              .issuingFor(Enrollment.AUTHORITY_LIFETIME)
+              .issueService(SERVICE_NAME, Instant.now());
+      List<X509Certificate> chain = Chains.concat(own.chain(), issuer.path());
+      boolean hasRootKey = !pki.trust().crossChain(issuer.root()).isEmpty();
+      service =
+          new Credentials(
+              own.key(), hasRootKey ? chain : Chains.concat(chain, List.of(issuer.root())));
+      serviceIssuer = issuer;
+    }
+    return service;
   }
 
-  /// Returns the usable tokens and the nodes with unexpired certificates.
-  synchronized Ledger ledger() {
-    return ledger.validAt(clock.instant());
+  /// @param client the chain whose key the client has proven to have; not yet validated
+  Grant respond(SignerProtocol.Request request, List<X509Certificate> client, boolean isLegacy)
+      throws PkiException, TlsException {
+    return switch (request) {
+      case SignerProtocol.Request.Join join -> join(join);
+      case SignerProtocol.Request.Renew(int port, PublicKey key) ->
+          grant(renew(client, port, key, isLegacy), List.of(), List.of(), List.of());
+      case SignerProtocol.Request.Status _ -> status(client, isLegacy);
+      case SignerProtocol.Request.Promote promote ->
+          grant(List.of(), List.of(), List.of(), promote(authenticate(client), promote));
+      case SignerProtocol.Request.Revoke(String nameOrId) ->
+          grant(
+              List.of(),
+              pki.revocations().listsFor(revoke(nameOrId, authenticate(client))),
+              List.of(),
+              List.of());
+    };
+  }
+
+  private Grant grant(
+      List<X509Certificate> chain,
+      List<X509CRL> lists,
+      List<Endpoint> peers,
+      List<X509Certificate> signerChain) {
+    return new Grant(
+        chain,
+        lists,
+        peers,
+        signerChain,
+        pki.trust().roots(),
+        pki.trust().rotations(),
+        pki.cluster().id());
+  }
+
+  /// Needs no certificate, because the response has only public information.
+  private Grant status(List<X509Certificate> client, boolean isLegacy) throws PkiException {
+    if (isLegacy && client.isEmpty()) {
+      throw new PkiException("this request requires the node's current certificate");
+    }
+    var ids = new ArrayList<>(isLegacy ? List.<String>of() : List.of(pki.trust().retirementId()));
+    client.stream().findFirst().flatMap(NodeSubject::of).ifPresent(node -> ids.add(node.id()));
+    return grant(
+        isLegacy ? client : List.of(), pki.revocations().listsFor(ids), List.of(), List.of());
+  }
+
+  /// Returns the node that a chain identifies. A certificate under a retired root counts only if it
+  /// is the one on record, because that root's key may have been stolen.
+  private synchronized NodeSubject authenticate(List<X509Certificate> chain) throws PkiException {
+    if (chain.isEmpty()) {
+      throw new PkiException("this request requires the node's current certificate");
+    }
+    X509Certificate certificate = chain.getFirst();
+    Optional<X509Certificate> root = Chains.rootOf(chain, pki.trust().allRoots());
+    NodeSubject node =
+        root.flatMap(_ -> NodeSubject.of(certificate))
+            .orElseThrow(
+                () -> new PkiException("the certificate is not that of a node of this cluster"));
+    if (pki.revocations().isRevoked(node.id())) {
+      throw new PkiException("the node " + node.name() + " was revoked");
+    }
+    if (certificate.getNotAfter().toInstant().isBefore(clock.instant())) {
+      throw new PkiException("the certificate of " + node.name() + " has expired" + REJOIN);
+    }
+    String key = Digests.pin(certificate);
+    if (!pki.trust().roots().contains(root.orElseThrow())
+        && registry.nodes().stream()
+            .noneMatch(each -> each.subject().equals(node) && each.key().equals(key))) {
+      throw new PkiException(
+          "the CA that issued the certificate of " + node.name() + " was replaced" + REJOIN);
+    }
+    return node;
+  }
+
+  synchronized void clearLedger() throws TlsException {
+    registry.clear();
+  }
+
+  synchronized List<Ledger.Entry> nodes() {
+    return registry.nodes();
+  }
+
+  synchronized List<Ledger.Token> tokens() throws PkiException, TlsException {
+    return registry.tokens(TrustStore.generation(issuer().root()), _ -> true);
   }
 
   /// @param address where new hosts reach this signer
-  synchronized JoinToken createToken(Endpoint address, TokenLimits limits)
+  /// @param root the CA for a token that adds signers; null to use the key in the directory
+  synchronized JoinToken createToken(Endpoint address, TokenLimits limits, @Nullable Issuer root)
       throws PkiException, TlsException {
-    if (ledger().tokens().size() >= TOKENS_MAX) {
-      throw new PkiException(
-          TOKENS_MAX + " join tokens are active, which is the limit; revoke some of them");
-    }
+    X509Certificate pinned = issuer().root();
     String secret = Digests.random(JoinToken.SECRET_BYTES);
-    Instant expires = clock.instant().plus(limits.lifetime());
-    save(ledger.with(new Ledger.Token(JoinToken.hashOf(secret), expires, limits.uses())));
-    return new JoinToken(address, Digests.pin(authorityCertificate()), secret);
+    String authority =
+        limits.addsSigners()
+            ? pki.keys()
+                .createTokenAuthority(root == null ? pki.keys().requireRoot() : root, secret)
+            : "";
+    var token =
+        new Ledger.Token(
+            JoinToken.hashOf(secret),
+            clock.instant().plus(limits.lifetime()),
+            limits.uses(),
+            TrustStore.generation(pinned),
+            limits.replaces(),
+            authority);
+    registry.add(token);
+    Stream<Endpoint> others =
+        token.isUnlimited()
+            ? registry.roster().signers(pki.currentPin()).stream()
+                .flatMap(each -> Stream.ofNullable(each.signer()))
+            : Stream.empty();
+    return new JoinToken(
+        Stream.concat(Stream.of(address), others).distinct().limit(TOKEN_ADDRESSES).toList(),
+        Digests.pin(pinned),
+        secret);
   }
 
   synchronized void revokeToken(String id) throws PkiException, TlsException {
-    Ledger valid = ledger();
-    List<Ledger.Token> others =
-        valid.tokens().stream().filter(each -> !each.id().equals(id)).toList();
-    if (others.size() == valid.tokens().size()) {
-      throw new PkiException("no active join token has this ID; see `verdigris join-token list`");
-    }
-    save(new Ledger(others, valid.nodes()));
-  }
-
-  /// Uses a token once, and certifies a new node. A rejected request does not use the token.
-  synchronized Grant join(String secret, Applicant applicant, PublicKey key)
-      throws PkiException, TlsException {
-    String hash = JoinToken.hashOf(secret);
     Ledger.Token token =
-        ledger().tokens().stream()
-            .filter(each -> each.hash().equals(hash))
+        tokens().stream()
+            .filter(each -> each.id().equals(id))
             .findAny()
             .orElseThrow(
                 () ->
                     new PkiException(
-                        "the join token has expired, is used up or was revoked; create another on"
-                            + " the signer with `verdigris join-token create`"));
-    return admit(
-        ledger.with(new Ledger.Token(hash, token.expires(), token.usesLeft() - 1)), applicant, key);
+                        "no active join token has this ID; see `verdigris join-token list`"));
+    if (token.isUnlimited()) {
+      revoke(Collections.singletonMap(Registry.revocationId(token), null));
+    }
+    registry.remove(token);
   }
 
-  /// Certifies the signer's own node.
-  synchronized Grant admitSelf(Applicant applicant, PublicKey key)
-      throws PkiException, TlsException {
-    return admit(ledger, applicant, key);
+  private Ledger.Token token(String secret) throws PkiException, TlsException {
+    String hash = JoinToken.hashOf(secret);
+    Optional<Ledger.Token> found =
+        registry
+            .tokens(TrustStore.generation(issuer().root()), Ledger.Token.idOf(hash)::equals)
+            .stream()
+            .filter(each -> each.hash().equals(hash))
+            .findAny();
+    if (found.isEmpty() || found.get().isUnlimited()) {
+      requireReady(); // the token, or its revocation, may not have arrived yet
+    }
+    return found.orElseThrow(
+        () ->
+            new PkiException(
+                "the join token has expired, is used up, was revoked or is limited to another"
+                    + " signer; create another on a signer with `verdigris join-token create`"));
   }
 
-  private Grant admit(Ledger base, Applicant applicant, PublicKey key)
+  private void requireReady() throws PkiException {
+    if (!pki.cluster().isReady()) {
+      throw new PkiException(
+          PkiException.Kind.DEFERRED, "the signer has not caught up with its peers yet", null);
+    }
+  }
+
+  /// Returns the CA of a signer token.
+  synchronized Issuer tokenAuthority(String secret) throws PkiException, TlsException {
+    return pki.keys().openTokenAuthority(token(secret).authority(), secret);
+  }
+
+  /// Uses a token once, and certifies a new node. A rejected request does not use the token.
+  private synchronized Grant join(SignerProtocol.Request.Join request)
       throws PkiException, TlsException {
-    List<Ledger.Entry> others =
-        ledger().nodes().stream()
-            .filter(each -> !revocations.isRevoked(each.subject()))
-            .filter(each -> !each.endpoint().equals(applicant.endpoint()))
-            .toList();
-    for (Ledger.Entry other : others) {
-      if (other.subject().name().equalsIgnoreCase(applicant.name())) {
+    Ledger.Token token = token(request.secret());
+    Applicant applicant = request.applicant();
+    var subject = new NodeSubject(applicant.name(), Digests.random(ID_BYTES));
+    List<X509Certificate> signerChain = List.of();
+    if (!token.authority().isEmpty()) {
+      PublicKey key = request.signerKey();
+      if (key == null) {
         throw new PkiException(
-            "the node at "
-                + other.endpoint()
-                + " already has the name "
-                + applicant.name()
-                + "; choose another with --name, or revoke that node with `verdigris node revoke`");
+            "this token adds signers, which needs a later version on the new host");
+      }
+      signerChain = pki.keys().certifySigner(tokenAuthority(request.secret()), subject, key);
+    }
+    Roster roster = registry.roster();
+    claimName(applicant, token.replaces(), roster);
+    List<X509Certificate> chain = certify(subject, applicant.endpoint(), request.key());
+    registry.add(entry(chain, applicant.endpoint().port()));
+    registry.use(token);
+    return grant(
+        chain, pki.revocations().lists(), roster.bootstrapPeers(applicant.endpoint()), signerChain);
+  }
+
+  private void claimName(Applicant applicant, boolean replaces, Roster roster)
+      throws PkiException, TlsException {
+    List<Ledger.Entry> holders =
+        roster.nodes().stream()
+            .filter(each -> each.subject().name().equalsIgnoreCase(applicant.name()))
+            .toList();
+    for (Ledger.Entry holder : holders) {
+      String taken =
+          "the node at " + holder.endpoint() + " already has the name " + applicant.name();
+      if (replaces) {
+        requireReady();
+        if (roster.isUp(holder)) {
+          throw new PkiException(PkiException.Kind.DEFERRED, taken + ", and is not down", null);
+        }
+      } else if (!holder.endpoint().equals(applicant.endpoint())) {
+        throw new PkiException(
+            taken
+                + "; choose another with --name, revoke that node with `verdigris node revoke`, or"
+                + " use a token that was created with --replace");
       }
     }
-    if (ledger().nodes().size() >= NODES_MAX) {
-      throw new PkiException(NODES_MAX + " nodes have unexpired certificates, which is the limit");
+    if (replaces && !holders.isEmpty()) {
+      revoke(serialsOf(holders));
+      holders.forEach(each -> pki.cluster().remove(each.actor()));
     }
-    var subject = new NodeSubject(applicant.name(), Digests.random(ID_BYTES));
-    return new Grant(
-        certify(base, subject, applicant.endpoint(), key),
-        revocations.lists(),
-        others.stream().map(Ledger.Entry::endpoint).distinct().limit(BOOTSTRAP_PEERS).toList());
   }
 
-  /// Certifies a new key for the same node and host. The ledger need not know the node, so a signer
-  /// can be rebuilt from the CA's key alone.
-  ///
-  /// @param current a certificate of this CA, whose key the caller has proven to have
-  /// @param port the node's gossip port
-  synchronized X509Certificate renew(X509Certificate current, int port, PublicKey key)
+  /// Certifies a new key for the same node and host. The signer need not know the node.
+  private synchronized List<X509Certificate> renew(
+      List<X509Certificate> current, int port, PublicKey key, boolean isLegacy)
       throws PkiException, TlsException {
-    NodeSubject subject =
-        NodeSubject.of(current)
-            .orElseThrow(() -> new PkiException("the certificate is not that of a joined node"));
-    if (revocations.isRevoked(subject)) {
-      throw new PkiException("the node " + subject.name() + " was revoked");
+    List<X509Certificate> chain =
+        certify(
+            authenticate(current), Endpoint.of(CertificateNames.of(current.getFirst()), port), key);
+    if (isLegacy) { // later versions report their certificates themselves
+      registry.add(entry(chain, port));
     }
-    if (current.getNotAfter().toInstant().isBefore(clock.instant())) {
-      throw new PkiException(
-          "the certificate of "
-              + subject.name()
-              + " has expired; run `verdigris join --force` with a new token");
+    return chain;
+  }
+
+  /// Certifies a key for the signer's own node, even if its certificate has expired.
+  synchronized List<X509Certificate> certifySelf(Endpoint endpoint, PublicKey key)
+      throws PkiException, TlsException {
+    List<X509Certificate> chain = certify(self, endpoint, key);
+    if (registry.nodes().stream().noneMatch(each -> each.subject().equals(self))) {
+      registry.add(entry(chain, endpoint.port()));
     }
-    return certify(ledger, subject, Endpoint.of(CertificateNames.of(current), port), key);
+    return chain;
   }
 
-  /// Returns the same certificate, with the list that revokes its node if there is one.
-  Grant status(X509Certificate current) {
-    List<X509CRL> lists =
-        NodeSubject.of(current).map(node -> revocations.byNode().get(node.id())).stream().toList();
-    return new Grant(current, lists, List.of());
-  }
-
-  /// Certifies a new key for the signer's own node, even if its certificate has expired.
-  synchronized X509Certificate renewSelf(X509Certificate current, int port, PublicKey key)
-      throws TlsException {
-    return certify(
-        ledger,
-        NodeSubject.of(current).orElseThrow(),
-        Endpoint.of(CertificateNames.of(current), port),
-        key);
-  }
-
-  private X509Certificate certify(
-      Ledger base, NodeSubject subject, Endpoint endpoint, PublicKey key) throws TlsException {
+  private List<X509Certificate> certify(NodeSubject subject, Endpoint endpoint, PublicKey key)
+      throws PkiException, TlsException {
+    Issuer issuer = issuer();
     X509Certificate issued =
-        authority
+        issuer
+            .authority()
             .issuingFor(lifetime)
             .certifyNode(subject, endpoint.certificateNames(), key, clock.instant());
-    save(
-        base.with(
-            new Ledger.Entry(
-                subject, endpoint, issued.getSerialNumber(), issued.getNotAfter().toInstant())));
-    return issued;
+    return Chains.concat(List.of(issued), issuer.path());
+  }
+
+  private Ledger.Entry entry(List<X509Certificate> chain, int port)
+      throws PkiException, TlsException {
+    return Ledger.Entry.of(chain.getFirst(), port, Digests.pin(issuer().root()), "", null);
+  }
+
+  /// Returns the statement with which a signer asks for an intermediate under a new root.
+  static String promotionText(PublicKey key) {
+    return "promote " + Digests.sha256(key.getEncoded());
+  }
+
+  /// Certifies an intermediate CA for a node that has a signer token, or was a signer before a rotation.
+  private synchronized List<X509Certificate> promote(
+      NodeSubject node, SignerProtocol.Request.Promote request) throws PkiException, TlsException {
+    if (!request.secret().isEmpty()) {
+      Ledger.Token token = token(request.secret());
+      Issuer parent = tokenAuthority(request.secret());
+      registry.use(token);
+      return pki.keys().certifySigner(parent, node, request.key());
+    }
+    if (SignedText.verify(request.proof(), pki.trust().roots())
+        .filter(signed -> signed.text().equals(promotionText(request.key())))
+        .flatMap(signed -> SigningKeys.ownerOf(signed.chain().getFirst()))
+        .filter(node.id()::equals)
+        .isEmpty()) {
+      throw new PkiException("the node " + node.name() + " is not a signer");
+    }
+    Issuer root =
+        pki.keys()
+            .root()
+            .filter(each -> each.root().equals(pki.trust().current()))
+            .orElseThrow(() -> new PkiException("this signer does not have the key of the new CA"));
+    return pki.keys().certifySigner(root, node, request.key());
   }
 
   /// Revokes the node with an ID, or all nodes with a name, and returns their IDs. Idempotent.
   ///
-  /// @param self the signer's own node, which cannot be revoked
-  synchronized List<String> revoke(String nameOrId, NodeSubject self)
+  /// @param requester any node but this one may revoke only itself and nodes that are down
+  synchronized List<String> revoke(String nameOrId, NodeSubject requester)
       throws PkiException, TlsException {
-    var serials = new LinkedHashMap<String, @Nullable BigInteger>();
-    for (Ledger.Entry each : ledger().nodes()) {
-      if (each.subject().name().equalsIgnoreCase(nameOrId)
-          || each.subject().id().equals(nameOrId)) {
-        serials.put(each.subject().id(), each.serial());
-      }
-    }
-    if (serials.isEmpty() && NODE_ID.matcher(nameOrId).matches()) {
+    List<Ledger.Entry> matches =
+        registry.nodes().stream()
+            .filter(
+                each ->
+                    each.subject().name().equalsIgnoreCase(nameOrId) || each.id().equals(nameOrId))
+            .toList();
+    Map<String, @Nullable BigInteger> serials = serialsOf(matches);
+    if (serials.isEmpty() && requester.equals(self) && NODE_ID.matcher(nameOrId).matches()) {
       serials.put(nameOrId, null);
     }
     if (serials.isEmpty()) {
@@ -220,28 +393,60 @@ final class Signer {
           "no node has the name or ID " + nameOrId + "; see `verdigris node list`");
     }
     if (serials.containsKey(self.id())) {
-      throw new PkiException(
-          "the signer cannot revoke itself, because it has the CA's key; see"
-              + " docs/operations/certificates.md");
+      throw new PkiException("a signer cannot revoke itself; run the command on another signer");
     }
-    var lists = new ArrayList<X509CRL>();
-    serials.forEach(
-        (id, serial) -> {
-          if (!revocations.byNode().containsKey(id)) {
-            lists.add(authority.revokeNode(id, serial, clock.instant()));
-          }
-        });
-    if (revocations.byNode().size() + lists.size() > RevocationStore.NODES_MAX) {
-      throw new PkiException(
-          RevocationStore.NODES_MAX + " nodes are revoked, which is the limit; replace the CA");
+    if (!requester.equals(self)) {
+      requireReady();
+      Roster roster = registry.roster();
+      for (Ledger.Entry each : matches) {
+        if (roster.nodes().contains(each)
+            && roster.isUp(each)
+            && !each.subject().equals(requester)) {
+          throw new PkiException(
+              "the node " + nameOrId + " is not down; to revoke it, run the command on a signer");
+        }
+      }
     }
-    revocations.add(lists);
+    revoke(serials);
     return List.copyOf(serials.keySet());
   }
 
-  private void save(Ledger next) throws TlsException {
-    Ledger valid = next.validAt(clock.instant());
-    valid.write(files.ledger());
-    ledger = valid;
+  private static Map<String, @Nullable BigInteger> serialsOf(List<Ledger.Entry> nodes) {
+    var serials = new LinkedHashMap<String, @Nullable BigInteger>();
+    nodes.forEach(each -> serials.put(each.id(), each.serial()));
+    return serials;
+  }
+
+  private void revoke(Map<String, @Nullable BigInteger> serials) throws PkiException, TlsException {
+    if (pki.revocations().byId().size() + serials.size() > RevocationStore.NODES_MAX) {
+      throw new PkiException(
+          RevocationStore.NODES_MAX
+              + " nodes are revoked, which is the limit; run `verdigris ca rotate`");
+    }
+    CertificateAuthority authority = issuer().authority();
+    var lists = new ArrayList<X509CRL>();
+    serials.forEach((id, serial) -> lists.add(authority.revokeNode(id, serial, clock.instant())));
+    pki.revocations().add(lists);
+    onRevocation.run();
+  }
+
+  /// Exchanges tokens and nodes with the records, and ends a rotation once every running member has
+  /// switched to the new root.
+  ///
+  /// @param obsolete see [RevocationExchange#obsoleteIds]
+  synchronized void synchronize(Set<String> obsolete) throws PkiException, TlsException {
+    Issuer issuer = issuer();
+    registry.synchronize(issuer.credentials(), obsolete);
+    if (!obsolete.isEmpty()) {
+      pki.cluster().update(Cluster.REVOCATIONS, all -> all.keySet().removeAll(obsolete));
+    }
+    if (pki.trust().isRotating() && registry.roster().haveAllSwitchedTo(pki.currentPin())) {
+      pki.revocations()
+          .add(
+              List.of(
+                  issuer
+                      .authority()
+                      .revokeNode(pki.trust().retirementId(), null, clock.instant())));
+    }
   }
 }

@@ -15,27 +15,48 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The messages between a node and the signer: one request and one response per TLS connection.
+/// The messages between a node and a signer: one request and one response per TLS connection.
 /// `docs/internals/wire.md` describes them.
 final class SignerProtocol {
-  sealed interface Request {
-    record Join(String secret, Applicant applicant, PublicKey key) implements Request {}
+  /// The ALPN name of the current protocol. If either side omits it, both use that of version 0.2.0,
+  /// called *legacy* here.
+  static final String CURRENT = "verdigris-signer/2";
 
-    /// The connection's client certificate identifies the node.
+  /// Except in a join, the connection's client certificate identifies the node.
+  sealed interface Request {
+    /// @param signerKey is certified as an intermediate CA if the token allows it
+    record Join(String secret, Applicant applicant, PublicKey key, @Nullable PublicKey signerKey)
+        implements Request {}
+
     record Renew(int port, PublicKey key) implements Request {}
 
-    /// Asks whether the node with the connection's client certificate was revoked.
+    /// Asks for the CA's rotations, and whether the node was revoked.
     record Status() implements Request {}
+
+    /// Asks for an intermediate certificate.
+    ///
+    /// @param secret that of a signer token, or empty
+    /// @param proof without a token, a statement signed by the node's previous intermediate
+    record Promote(String secret, String proof, PublicKey key) implements Request {}
+
+    record Revoke(String nameOrId) implements Request {}
   }
 
   private static final int JOIN = 1;
   private static final int RENEW = 2;
   private static final int STATUS = 3;
+  private static final int PROMOTE = 4;
+  private static final int REVOKE = 5;
+  private static final int REJECTED = 0;
+  private static final int GRANTED = 1;
+  private static final int DEFERRED = 2;
   private static final int KEY_BITS = 384;
 
   private SignerProtocol() {}
@@ -56,14 +77,18 @@ final class SignerProtocol {
     }
   }
 
-  static void writeRequest(DataOutputStream out, Request request) throws IOException {
+  static void writeRequest(DataOutputStream out, Request request, boolean isLegacy)
+      throws IOException {
     switch (request) {
-      case Request.Join(String secret, Applicant applicant, PublicKey key) -> {
+      case Request.Join join -> {
         out.writeByte(JOIN);
-        out.writeUTF(secret);
-        out.writeUTF(applicant.name());
-        out.writeUTF(applicant.endpoint().toString());
-        writeBytes(out, key.getEncoded());
+        out.writeUTF(join.secret());
+        out.writeUTF(join.applicant().name());
+        out.writeUTF(join.applicant().endpoint().toString());
+        writeBytes(out, join.key().getEncoded());
+        if (!isLegacy) {
+          writeBytes(out, Objects.requireNonNull(join.signerKey()).getEncoded());
+        }
       }
       case Request.Renew(int port, PublicKey key) -> {
         out.writeByte(RENEW);
@@ -71,19 +96,34 @@ final class SignerProtocol {
         writeBytes(out, key.getEncoded());
       }
       case Request.Status _ -> out.writeByte(STATUS);
+      case Request.Promote(String secret, String proof, PublicKey key) -> {
+        out.writeByte(PROMOTE);
+        out.writeUTF(secret);
+        out.writeUTF(proof);
+        writeBytes(out, key.getEncoded());
+      }
+      case Request.Revoke(String nameOrId) -> {
+        out.writeByte(REVOKE);
+        out.writeUTF(nameOrId);
+      }
     }
     out.flush();
   }
 
   /// @throws PkiException if the request is malformed; the message quotes none of it
-  static Request readRequest(DataInputStream in) throws IOException, PkiException {
+  static Request readRequest(DataInputStream in, boolean isLegacy)
+      throws IOException, PkiException {
     try {
       return switch (in.readUnsignedByte()) {
         case JOIN ->
             new Request.Join(
                 in.readUTF(),
                 new Applicant(in.readUTF(), Endpoint.parse(in.readUTF())),
-                readKey(in));
+                readKey(in),
+                isLegacy ? null : readKey(in));
+        case PROMOTE -> new Request.Promote(in.readUTF(), in.readUTF(), readKey(in));
+        case REVOKE ->
+            new Request.Revoke(new Applicant(in.readUTF(), Endpoint.parse("localhost")).name());
         case RENEW ->
             new Request.Renew(
                 new Endpoint("localhost", in.readUnsignedShort()).port(), readKey(in));
@@ -107,46 +147,80 @@ final class SignerProtocol {
     return key;
   }
 
-  static void writeRejection(DataOutputStream out, String reason) throws IOException {
-    out.writeBoolean(false);
-    out.writeUTF(reason);
+  static void writeRejection(DataOutputStream out, Exception rejection, boolean isLegacy)
+      throws IOException {
+    boolean isDeferred =
+        rejection instanceof PkiException known && known.kind() == PkiException.Kind.DEFERRED;
+    out.writeByte(isDeferred && !isLegacy ? DEFERRED : REJECTED);
+    out.writeUTF(String.valueOf(rejection.getMessage()));
     out.flush();
   }
 
-  static void writeGrant(DataOutputStream out, Grant grant)
+  static void writeGrant(DataOutputStream out, Grant grant, boolean isLegacy)
       throws IOException, GeneralSecurityException {
-    out.writeBoolean(true);
-    writeBytes(out, grant.certificate().getEncoded());
+    out.writeByte(GRANTED);
+    if (isLegacy) {
+      writeBytes(out, grant.chain().getFirst().getEncoded());
+    } else {
+      out.writeUTF(Chains.encode(grant.chain()));
+    }
     out.writeShort(grant.revocations().size());
     for (X509CRL list : grant.revocations()) {
       writeBytes(out, list.getEncoded());
     }
-    out.writeShort(grant.peers().size());
-    for (Endpoint peer : grant.peers()) {
-      out.writeUTF(peer.toString());
+    writeStrings(out, grant.peers());
+    if (!isLegacy) {
+      out.writeUTF(Chains.encode(grant.signerChain()));
+      out.writeUTF(Chains.encode(grant.roots()));
+      writeStrings(out, grant.rotations());
+      out.writeShort(grant.clusterId());
     }
     out.flush();
   }
 
+  /// @param legacyRoot the CA of a signer that uses the legacy protocol; null for any other signer
   /// @throws PkiException if the signer rejected the request
-  static Grant readGrant(DataInputStream in)
+  static Grant readGrant(DataInputStream in, @Nullable X509Certificate legacyRoot)
       throws IOException, GeneralSecurityException, PkiException {
-    if (!in.readBoolean()) {
-      throw new PkiException("the signer rejected the request: " + in.readUTF());
+    int outcome = in.readUnsignedByte();
+    if (outcome != GRANTED) {
+      throw new PkiException(
+          outcome == DEFERRED ? PkiException.Kind.DEFERRED : PkiException.Kind.REJECTED,
+          "the signer rejected the request: " + in.readUTF(),
+          null);
     }
-    var certificate =
-        (X509Certificate)
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(readBytes(in)));
+    List<X509Certificate> chain =
+        legacyRoot == null ? Chains.decode(in.readUTF()) : List.of(Chains.parse(readBytes(in)));
     var lists = new ArrayList<X509CRL>();
     for (int left = in.readUnsignedShort(); left > 0; left--) {
       lists.add(revocationList(readBytes(in)));
     }
-    var peers = new ArrayList<Endpoint>();
-    for (int left = in.readUnsignedShort(); left > 0; left--) {
-      peers.add(Endpoint.parse(in.readUTF()));
+    List<Endpoint> peers = readStrings(in).stream().map(Endpoint::parse).toList();
+    return legacyRoot != null
+        ? new Grant(chain, lists, peers, List.of(), List.of(legacyRoot), List.of(), 0)
+        : new Grant(
+            chain,
+            lists,
+            peers,
+            Chains.decode(in.readUTF()),
+            Chains.decode(in.readUTF()),
+            readStrings(in),
+            in.readUnsignedShort());
+  }
+
+  private static void writeStrings(DataOutputStream out, List<?> values) throws IOException {
+    out.writeShort(values.size());
+    for (Object value : values) {
+      out.writeUTF(value.toString());
     }
-    return new Grant(certificate, lists, peers);
+  }
+
+  private static List<String> readStrings(DataInputStream in) throws IOException {
+    var values = new ArrayList<String>();
+    for (int left = in.readUnsignedShort(); left > 0; left--) {
+      values.add(in.readUTF());
+    }
+    return values;
   }
 
   static X509CRL revocationList(byte[] encoded) throws GeneralSecurityException {

@@ -2,9 +2,10 @@ package dev.verdigris.pki;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Types;
-import dev.verdigris.net.tls.CertificateValidator;
-import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +26,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.SSLContext;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509TrustManager;
 
-/// The signer's TCP listener. Each connection gets a virtual thread for one request. Thread-safe.
+/// A signer's TCP listener. Each connection gets a virtual thread for one request. Thread-safe.
 final class SignerServer implements AutoCloseable {
   /// Further connections are closed immediately.
   static final int CONNECTIONS_MAX = 256;
@@ -41,7 +44,6 @@ final class SignerServer implements AutoCloseable {
   private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
 
   private final Signer signer;
-  private final SSLContext tls;
   private final ServerSocket listener;
   private final LongAdder rejections;
   private final List<InetAddress> clients =
@@ -54,12 +56,6 @@ final class SignerServer implements AutoCloseable {
   SignerServer(InetSocketAddress address, Signer signer, LongAdder rejections) throws IOException {
     this.signer = signer;
     this.rejections = rejections;
-    // Signer checks revocations, so that it can give the reason.
-    this.tls =
-        SignerProtocol.tls(
-            signer.serviceCredentials(),
-            CertificateValidator.trustManager(
-                List.of(signer.authorityCertificate()), Revocations.NONE));
     this.listener = new ServerSocket();
     try {
       listener.setReuseAddress(true);
@@ -105,53 +101,78 @@ final class SignerServer implements AutoCloseable {
 
   private void serve(Socket socket, InetAddress client) {
     try (var _ = new SocketDeadline(socket, TIMEOUT);
-        var connection = (SSLSocket) tls.getSocketFactory().createSocket(socket, null, true)) {
+        var connection =
+            (SSLSocket)
+                SignerProtocol.tls(signer.serviceCredentials(), new AnyClient())
+                    .getSocketFactory()
+                    .createSocket(socket, null, true)) {
       connection.setEnabledProtocols(new String[] {"TLSv1.3"});
       connection.setWantClientAuth(true);
+      connection.setHandshakeApplicationProtocolSelector(
+          (_, offered) -> offered.contains(SignerProtocol.CURRENT) ? SignerProtocol.CURRENT : "");
+      connection.startHandshake();
+      boolean isLegacy = !SignerProtocol.CURRENT.equals(connection.getApplicationProtocol());
       var out = new DataOutputStream(new BufferedOutputStream(connection.getOutputStream()));
       try {
         SignerProtocol.Request request =
-            SignerProtocol.readRequest(new DataInputStream(connection.getInputStream()));
-        Grant grant = respond(request, connection);
+            SignerProtocol.readRequest(new DataInputStream(connection.getInputStream()), isLegacy);
+        List<X509Certificate> presented = clientChain(connection);
+        Grant grant = signer.respond(request, presented, isLegacy);
         if (!(request instanceof SignerProtocol.Request.Status)) {
-          LOG.log(
-              Level.INFO,
-              "issued a node certificate subject={0} from={1} valid_until={2}",
-              grant.certificate().getSubjectX500Principal().getName(),
-              client.getHostAddress(),
-              grant.certificate().getNotAfter().toInstant());
+          logIssued(grant.chain(), "a node", client);
+          logIssued(grant.signerChain(), "an intermediate", client);
         }
-        SignerProtocol.writeGrant(out, grant);
+        SignerProtocol.writeGrant(out, grant, isLegacy);
       } catch (PkiException | TlsException rejection) {
         recordRejection(client, String.valueOf(rejection.getMessage()));
-        SignerProtocol.writeRejection(out, String.valueOf(rejection.getMessage()));
+        SignerProtocol.writeRejection(out, rejection, isLegacy);
       }
-    } catch (IOException | GeneralSecurityException failure) {
+    } catch (IOException | GeneralSecurityException | PkiException | TlsException failure) {
       recordRejection(client, "the connection failed: " + failure.getClass().getSimpleName());
+    } catch (StoreException | SqliteException | NodeStoppingException failure) {
+      recordRejection(client, String.valueOf(failure.getMessage())); // the client tries again
     } finally {
       release(client);
     }
   }
 
-  private Grant respond(SignerProtocol.Request request, SSLSocket connection)
-      throws PkiException, TlsException {
-    return switch (request) {
-      case SignerProtocol.Request.Join join ->
-          signer.join(join.secret(), join.applicant(), join.key());
-      case SignerProtocol.Request.Renew renew ->
-          new Grant(
-              signer.renew(clientCertificate(connection), renew.port(), renew.key()),
-              List.of(),
-              List.of());
-      case SignerProtocol.Request.Status _ -> signer.status(clientCertificate(connection));
-    };
+  private static void logIssued(List<X509Certificate> chain, String kind, InetAddress client) {
+    if (!chain.isEmpty()) {
+      LOG.log(
+          Level.INFO,
+          "issued {0} certificate subject={1} from={2} valid_until={3}",
+          kind,
+          chain.getFirst().getSubjectX500Principal().getName(),
+          client.getHostAddress(),
+          chain.getFirst().getNotAfter().toInstant());
+    }
   }
 
-  private static X509Certificate clientCertificate(SSLSocket connection) throws PkiException {
+  private static List<X509Certificate> clientChain(SSLSocket connection) {
     try {
-      return (X509Certificate) connection.getSession().getPeerCertificates()[0];
-    } catch (SSLPeerUnverifiedException missing) {
-      throw new PkiException("this request requires the node's current certificate", missing);
+      return Stream.of(connection.getSession().getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (SSLPeerUnverifiedException _) {
+      return List.of();
+    }
+  }
+
+  /// Leaves the handshake only to prove that the client has the key of its certificate. [Signer]
+  /// validates the chain, because it also renews certificates that peers no longer accept.
+  private static final class AnyClient implements X509TrustManager {
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      throw new CertificateException("this is a server");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
     }
   }
 

@@ -2,8 +2,14 @@ package dev.verdigris.pki;
 
 import java.time.Duration;
 
-/// How long and how often a join token may be used.
-public record TokenLimits(Duration lifetime, long uses) {
+/// How long, how often and for what a join token may be used.
+///
+/// @param uses a count, which only the signer that created the token can enforce, or [#UNLIMITED]
+/// @param replaces whether a host may take the name of a node that is down, which revokes that node
+/// @param addsSigners whether a host becomes a signer
+public record TokenLimits(Duration lifetime, long uses, boolean replaces, boolean addsSigners) {
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
   private static final Duration LIFETIME_MAX = Duration.ofDays(365);
   private static final long USES_MAX = 10_000;
 
@@ -12,9 +18,13 @@ public record TokenLimits(Duration lifetime, long uses) {
     if (!lifetime.isPositive() || lifetime.compareTo(LIFETIME_MAX) > 0) {
       throw new IllegalArgumentException("a token's lifetime must be between 1s and 365d");
     }
-    if (uses < 1 || uses > USES_MAX) {
+    if (uses != UNLIMITED && (uses < 1 || uses > USES_MAX)) {
       throw new IllegalArgumentException(
-          "a token's uses must be between 1 and " + USES_MAX + ", not " + uses);
+          "a token's uses must be unlimited or between 1 and " + USES_MAX + ", not " + uses);
     }
+  }
+
+  public TokenLimits(Duration lifetime, long uses) {
+    this(lifetime, uses, false, false);
   }
 }

@@ -1,11 +1,10 @@
 /// Issues, renews and revokes the certificates of nodes that were set up with `verdigris init` and
 /// `verdigris join`.
 ///
-/// Start with [Enrollment] for those commands, and with `PkiComponent` for a running node. One node,
-/// the signer, has the CA's key and a `Ledger` of tokens and nodes; the others reach it through
-/// `SignerClient`. Revocations spread through replicated records. `Signer` and `RevocationStore`
-/// serialize their callers, and the public types are immutable. See
-/// `docs/adr/0072-one-signer-and-join-tokens.md`.
+/// Start with [Enrollment] for those commands, and with `ManagedNode` for a running node. Some nodes
+/// run a `Signer`, which the others reach through `SignerClient`. `RecordSync` spreads revocations, CA
+/// rotations and the list of nodes through replicated records. Each class states its threading rule,
+/// and the public types are immutable. See `docs/adr/0093-several-signers-and-ca-rotation.md`.
 @NullMarked
 package dev.verdigris.pki;
 

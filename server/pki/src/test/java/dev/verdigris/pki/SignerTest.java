@@ -15,15 +15,21 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,13 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SignerTest {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final NodeSubject SELF = new NodeSubject("first", "self");
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   @TempDir private Path directory;
   private volatile Duration clockOffset = Duration.ZERO;
   private PkiFiles files;
+  private final Cluster cluster = new Cluster.Unstarted(applicant("first", 1).endpoint());
+  private NodePki pki;
   private Signer signer;
   private SignerServer server;
 
@@ -60,7 +67,7 @@ class SignerTest {
   @Test
   void concurrentJoinsDoNotExceedTheLimitAndARestartDoesNotResetIt() throws Exception {
     JoinToken token = token(2);
-    var joins = new ArrayList<Callable<List<Endpoint>>>();
+    var joins = new ArrayList<Callable<Enrollment.Admission>>();
     for (int i = 2; i < 7; i++) {
       Applicant applicant = applicant("node-" + i, i);
       joins.add(() -> Enrollment.join(host(applicant.name()), applicant, token));
@@ -74,8 +81,8 @@ class SignerTest {
     server.close();
     startSigner();
 
-    assertRejected(new JoinToken(address(), token.pin(), token.secret()), "is used up");
-    assertThat(signer.ledger().nodes()).hasSize(3);
+    assertRejected(new JoinToken(List.of(address()), token.pin(), token.secret()), "is used up");
+    assertThat(signer.nodes()).hasSize(3);
     assertThat(Files.readString(files.ledger())).doesNotContain(token.secret());
   }
 
@@ -85,7 +92,7 @@ class SignerTest {
     JoinToken expired = token(5);
     signer.revokeToken(revoked.id());
     assertRejected(revoked, "was revoked");
-    assertRejected(new JoinToken(address(), expired.pin(), "00"), "the signer rejected");
+    assertRejected(new JoinToken(List.of(address()), expired.pin(), "00"), "the signer rejected");
     clockOffset = HOUR;
     assertRejected(expired, "has expired");
   }
@@ -93,14 +100,15 @@ class SignerTest {
   @Test
   void sendsNoSecretToAServerWithAnotherCa() throws Exception {
     JoinToken token = token(1);
-    assertRejected(new JoinToken(address(), "00".repeat(32), token.secret()), "not the signer");
+    assertRejected(
+        new JoinToken(List.of(address()), "00".repeat(32), token.secret()), "not a signer");
     Enrollment.join(host("second"), applicant("second", 2), token); // the token is still unused
   }
 
   @Test
   void doesNotMistakeAMemberForTheSigner() throws Exception {
     Credentials member = files.loadNode();
-    var own = new Credentials(member.key(), List.of(member.certificate(), files.loadAuthority()));
+    var own = new Credentials(member.key(), List.of(member.certificate(), pki.trust().current()));
     var tls =
         SignerProtocol.tls(own, CertificateValidator.trustManager(own.chain(), Revocations.NONE));
     try (var listener =
@@ -116,7 +124,7 @@ class SignerTest {
       JoinToken token = token(1);
       var impostor = new Endpoint("127.0.0.1", listener.getLocalPort());
 
-      assertRejected(new JoinToken(impostor, token.pin(), token.secret()), "not the signer");
+      assertRejected(new JoinToken(List.of(impostor), token.pin(), token.secret()), "not a signer");
       assertThatThrownBy(firstByte::get).hasCauseInstanceOf(IOException.class);
     }
   }
@@ -126,7 +134,7 @@ class SignerTest {
     JoinToken token = token(1);
     assertThatThrownBy(() -> Enrollment.join(host("second"), applicant("FIRST", 2), token))
         .hasMessageContaining("already has the name");
-    assertThat(Enrollment.join(host("second"), applicant("second", 2), token))
+    assertThat(Enrollment.join(host("second"), applicant("second", 2), token).peers())
         .containsExactly(applicant("first", 1).endpoint());
   }
 
@@ -145,13 +153,13 @@ class SignerTest {
     assertThat(CertificateNames.of(renewed)).isEqualTo(CertificateNames.of(own.certificate()));
     assertThat(renewed.getPublicKey()).isNotEqualTo(own.certificate().getPublicKey());
 
-    signer.revoke("second", SELF);
+    signer.revoke("second", self());
     server.close();
     startSigner();
 
     assertThatThrownBy(() -> renew(own)).hasMessageContaining("second was revoked");
     Enrollment.join(second, applicant, token(1)); // the name is free, and the new identity is valid
-    assertThat(RevocationStore.open(second).byNode()).hasSize(1);
+    assertThat(new RevocationStore(second).byId()).hasSize(1);
     renew(second.loadNode());
   }
 
@@ -166,38 +174,207 @@ class SignerTest {
   }
 
   @Test
-  void acceptsOnlyRevocationsThatTheCaHasSignedForThatNode() throws Exception {
-    RevocationStore store = RevocationStore.open(files);
-    var authority = CertificateAuthority.load(files.authority(), files.authorityKey());
-    byte[] authentic = authority.revokeNode("a", null, Instant.now()).getEncoded();
-    byte[] foreign =
-        CertificateAuthority.create(Instant.now())
-            .revokeNode("a", null, Instant.now())
-            .getEncoded();
+  void acceptsOnlyRevocationsThatASignerHasSignedForThatNode() throws Exception {
+    var exchange = new RevocationExchange(cluster, pki.trust(), pki.revocations());
+    Credentials intermediate = pki.keys().intermediate().orElseThrow().credentials();
+    Credentials foreign = CertificateAuthority.create(Instant.now()).credentials();
+    Credentials root = pki.keys().requireRoot().credentials();
 
-    assertThat(store.authenticate("a", authentic)).isPresent();
-    assertThat(store.authenticate("b", authentic)).isEmpty();
-    assertThat(store.authenticate("a", foreign)).isEmpty();
-    assertThat(store.authenticate("a", new byte[] {0x30, 1, 2})).isEmpty();
+    assertThat(exchange.authenticate("a", revocationOfA(root, List.of()))).isPresent();
+    assertThat(exchange.authenticate("a", revocationOfA(intermediate, intermediate.chain())))
+        .isPresent();
+    assertThat(exchange.authenticate("b", revocationOfA(root, List.of()))).isEmpty();
+    assertThat(exchange.authenticate("a", revocationOfA(foreign, List.of()))).isEmpty();
+    assertThat(exchange.authenticate("a", revocationOfA(foreign, foreign.chain()))).isEmpty();
+    assertThat(
+            exchange.authenticate("a", revocationOfA(files.loadNode(), files.loadNode().chain())))
+        .isEmpty();
+    assertThat(exchange.authenticate("a", "MAEC")).isEmpty();
+  }
+
+  private static String revocationOfA(Credentials issuer, List<X509Certificate> chain)
+      throws Exception {
+    return RevocationExchange.encode(
+        CertificateAuthority.of(issuer).revokeNode("a", null, Instant.now()), chain);
   }
 
   @Test
-  void renewsAfterAThirdOfTheLifetimeAndBacksOff() throws Exception {
+  void renewsAfterAThirdOfTheLifetimeOrIfNotYetValidAndBacksOff() throws Exception {
     X509Certificate certificate = files.loadNode().certificate();
     var schedule = new RenewalSchedule();
     Instant due = Instant.now().plus(Duration.ofDays(122));
-    assertThat(schedule.isDue(certificate, due.minus(Duration.ofDays(1)))).isFalse();
-    assertThat(schedule.isDue(certificate, due)).isTrue();
+    assertThat(RenewalSchedule.needsRenewal(certificate, due.minus(Duration.ofDays(1)))).isFalse();
+    assertThat(RenewalSchedule.needsRenewal(certificate, due)).isTrue();
+    assertThat(RenewalSchedule.needsRenewal(certificate, Instant.now().minus(HOUR))).isTrue();
     for (int i = 0; i < 100; i++) {
       schedule.recordAttempt(due);
     }
-    assertThat(schedule.isDue(certificate, due.plusSeconds(599))).isFalse();
-    assertThat(schedule.isDue(certificate, due.plusSeconds(600))).isTrue();
+    assertThat(schedule.mayAttempt(due.plusSeconds(599))).isFalse();
+    assertThat(schedule.mayAttempt(due.plusSeconds(600))).isTrue();
+  }
+
+  @Test
+  void onlyAnUnlimitedTokenWorksAtAnotherSignerUntilItIsRevoked() throws Exception {
+    NodePki second = joinSigner("second");
+    Signer other = signerOf(second);
+    JoinToken limited = token(5);
+    JoinToken unlimited = token(new TokenLimits(HOUR, TokenLimits.UNLIMITED));
+    signer.synchronize(Set.of());
+    server.close();
+    server = new SignerServer(ANY_PORT, other, new LongAdder());
+
+    assertRejected(via(limited), "is limited to another signer");
+    Enrollment.join(host("third"), applicant("third", 3), via(unlimited));
+    CertificateValidator.trustManager(pki.trust().roots(), Revocations.NONE)
+        .checkClientTrusted(
+            host("third").loadNode().chain().toArray(X509Certificate[]::new), "UNKNOWN");
+
+    Map<String, String> records = cluster.read(Cluster.TOKENS);
+    other.revokeToken(unlimited.id());
+    other.synchronize(Set.of());
+    cluster.update(Cluster.TOKENS, all -> all.putAll(records)); // as a restored backup would
+    assertRejected(via(unlimited), "was revoked");
+  }
+
+  @Test
+  void rejectsATokenRecordThatAMemberHasSigned() throws Exception {
+    var forged =
+        new Ledger.Token(JoinToken.hashOf("00"), Instant.MAX, TokenLimits.UNLIMITED, 1, true, "");
+    String record = SignedText.sign(forged.line(), files.loadNode());
+    cluster.update(Cluster.TOKENS, all -> all.put(forged.id(), record));
+    assertRejected(
+        new JoinToken(List.of(address()), pki.currentPin(), "00"), "the signer rejected");
+  }
+
+  @Test
+  void replacementTakesOnlyTheNameOfANodeThatIsDownAndRevokesIt() throws Exception {
+    Enrollment.join(host("old"), applicant("web", 2), token(1));
+    JoinToken replacing = token(new TokenLimits(HOUR, 1, true, false));
+    assertThatThrownBy(() -> Enrollment.join(host("new"), applicant("first", 3), replacing))
+        .hasMessageContaining("is not down")
+        .matches(failure -> ((PkiException) failure).isTemporary());
+
+    Enrollment.join(host("new"), applicant("web", 3), replacing);
+
+    assertThatThrownBy(() -> renew(host("old").loadNode())).hasMessageContaining("web was revoked");
+    renew(host("new").loadNode());
+  }
+
+  @Test
+  void signerWithoutTheRootKeyCanNeitherAddSignersNorReplaceTheCa() throws Exception {
+    NodePki second = joinSigner("second");
+    assertThatThrownBy(
+            () ->
+                signerOf(second)
+                    .createToken(address(), new TokenLimits(HOUR, 1, false, true), null))
+        .hasMessageContaining("--ca-key");
+
+    SigningKeys.Issuer own = second.keys().intermediate().orElseThrow();
+    List<X509Certificate> child =
+        second.keys().certifySigner(own, self(), CertificateAuthority.newKeys().getPublic());
+    assertThat(Chains.rootOf(child, pki.trust().roots())).isEmpty();
+
+    Instant end = Instant.now().plus(HOUR);
+    String name = "Verdigris Root CA 2 00";
+    X509Certificate root =
+        CertificateAuthority.create(name, Instant.EPOCH, end).credentials().certificate();
+    X509Certificate cross =
+        own.authority().certifyAuthority(name, root.getPublicKey(), true, Instant.EPOCH, end);
+    pki.trust()
+        .adopt(
+            List.of(
+                Chains.encode(
+                    Stream.of(List.of(root, cross), own.path(), pki.trust().roots())
+                        .flatMap(List::stream)
+                        .toList())));
+    assertThat(pki.trust().roots()).hasSize(1);
+  }
+
+  @Test
+  void memberCannotObtainAnIntermediateDuringARotation() throws Exception {
+    Enrollment.join(host("member"), applicant("member", 2), token(1));
+    NodePki second = joinSigner("second");
+    pki.keys().rotate(pki.keys().requireRoot(), self(), Instant.now());
+    PublicKey key = CertificateAuthority.newKeys().getPublic();
+    String proof =
+        SignedText.sign(
+            Signer.promotionText(key), second.keys().intermediate().orElseThrow().credentials());
+    var request = new SignerProtocol.Request.Promote("", proof, key);
+
+    assertThatThrownBy(() -> send(host("member").loadNode(), request))
+        .hasMessageContaining("is not a signer");
+    assertThat(pki.trust().isCurrent(send(second.files().loadNode(), request).signerChain()))
+        .isTrue();
+  }
+
+  @Test
+  void retiredRootAdmitsOnlyTheCertificatesOnRecord() throws Exception {
+    JoinToken token = token(2);
+    var applicant = applicant("offline", 2);
+    Enrollment.join(host("offline"), applicant, token);
+    Credentials genuine = host("offline").loadNode();
+    SigningKeys.Issuer stolen = pki.keys().requireRoot();
+    KeyPair keys = CertificateAuthority.newKeys();
+    X509Certificate forged =
+        stolen
+            .authority()
+            .certifyNode(
+                NodeSubject.of(genuine.certificate()).orElseThrow(),
+                    applicant.endpoint().certificateNames(),
+                keys.getPublic(), Instant.now());
+
+    pki.keys().rotate(stolen, self(), Instant.now());
+    pki.trust().retireReplacedRoots();
+
+    assertThatThrownBy(() -> renew(new Credentials(keys.getPrivate(), List.of(forged))))
+        .hasMessageContaining("was replaced");
+    assertThat(pki.trust().isCurrent(List.of(renew(genuine)))).isTrue();
+    assertRejected(
+        new JoinToken(List.of(address()), pki.currentPin(), token.secret()), "the signer rejected");
+  }
+
+  @Test
+  void revocationsFromBeforeARotationBecomeObsoleteWithTheirNodes() throws Exception {
+    Enrollment.join(host("gone"), applicant("gone", 2), token(1));
+    Enrollment.join(host("recent"), applicant("recent", 3), token(1));
+    clockOffset = Duration.ofDays(-2);
+    List<String> ids = signer.revoke("gone", self());
+    clockOffset = Duration.ZERO;
+    signer.revoke("recent", self());
+    var exchange = new RevocationExchange(cluster, pki.trust(), pki.revocations());
+    pki.keys().rotate(pki.keys().requireRoot(), self(), Instant.now());
+    pki.revocations()
+        .add(
+            List.of(
+                signer
+                    .issuer()
+                    .authority()
+                    .revokeNode(pki.trust().retirementId(), null, Instant.now())));
+    assertThat(exchange.obsoleteIds()).isEmpty();
+
+    pki.trust().retireReplacedRoots();
+    assertThat(exchange.obsoleteIds()).containsExactlyElementsOf(ids);
+    signer.synchronize(exchange.obsoleteIds());
+    pki.revocations().remove(exchange.obsoleteIds());
+
+    assertThatThrownBy(() -> renew(host("gone").loadNode())).hasMessageContaining("was replaced");
+    assertThatThrownBy(() -> renew(host("recent").loadNode())).hasMessageContaining("was revoked");
+  }
+
+  @Test
+  void renewsACertificateFromTheFutureButAcceptsNone() throws Exception {
+    clockOffset = Duration.ofDays(200);
+    assertThatThrownBy(() -> renew(files.loadNode())).hasMessageContaining("check the clocks");
+    KeyPair keys = CertificateAuthority.newKeys();
+    var early = new Credentials(keys.getPrivate(), signer.certifySelf(address(), keys.getPublic()));
+    clockOffset = Duration.ZERO;
+    renew(early).checkValidity();
   }
 
   @Test
   void tokenSurvivesLineBreaksButNotTruncation() throws Exception {
-    JoinToken token = signer.createToken(Endpoint.parse("[fd00::7]:99"), new TokenLimits(HOUR, 1));
+    JoinToken token =
+        signer.createToken(Endpoint.parse("[fd00::7]:99"), new TokenLimits(HOUR, 1), null);
     String text = token.text();
     assertThat(JoinToken.parse("\ufeff" + text.substring(0, 40) + "\r\n " + text.substring(40)))
         .isEqualTo(token);
@@ -209,7 +386,8 @@ class SignerTest {
   }
 
   private void startSigner() throws Exception {
-    signer = new Signer(files, RevocationStore.open(files), () -> Instant.now().plus(clockOffset));
+    pki = NodePki.open(files, cluster);
+    signer = new Signer(pki, self(), () -> Instant.now().plus(clockOffset), () -> {});
     server = new SignerServer(ANY_PORT, signer, new LongAdder());
   }
 
@@ -217,16 +395,42 @@ class SignerTest {
     return new Endpoint("127.0.0.1", server.address().getPort());
   }
 
+  private NodePki joinSigner(String name) throws Exception {
+    Enrollment.join(host(name), applicant(name, 9), token(new TokenLimits(HOUR, 1, false, true)));
+    return NodePki.open(host(name), cluster);
+  }
+
+  private static Signer signerOf(NodePki node) throws Exception {
+    NodeSubject subject = NodeSubject.of(node.files().loadNode().certificate()).orElseThrow();
+    return new Signer(node, subject, InstantSource.system(), () -> {});
+  }
+
+  private JoinToken token(TokenLimits limits) throws Exception {
+    return signer.createToken(address(), limits, null);
+  }
+
+  private JoinToken via(JoinToken token) {
+    return new JoinToken(List.of(address()), token.pin(), token.secret());
+  }
+
   private JoinToken token(int uses) throws Exception {
-    return signer.createToken(address(), new TokenLimits(HOUR, uses));
+    return token(new TokenLimits(HOUR, uses));
   }
 
   private X509Certificate renew(@Nullable Credentials own) throws Exception {
     var request =
         new SignerProtocol.Request.Renew(8787, CertificateAuthority.newKeys().getPublic());
-    return SignerClient.send(address(), Digests.pin(files.loadAuthority()), own, request)
-        .grant()
-        .certificate();
+    return send(own, request).chain().getFirst();
+  }
+
+  private Grant send(@Nullable Credentials own, SignerProtocol.Request request) throws Exception {
+    return new SignerClient(pki.trust().roots(), "", own, _ -> false)
+        .send(List.of(address()), request)
+        .grant();
+  }
+
+  private NodeSubject self() throws Exception {
+    return NodeSubject.of(files.loadNode().certificate()).orElseThrow();
   }
 
   private void assertRejected(JoinToken token, String reason) throws IOException {

@@ -62,6 +62,9 @@ public final class CertificateAuthority {
   /// Certificates are backdated by this much, for nodes whose clock is behind.
   public static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
+  /// The common name of a self-signed CA, unless another is specified.
+  public static final String ROOT_NAME = "Verdigris Root CA";
+
   private static final String CURVE = "secp384r1";
 
   /// The curve of server and client certificates. It is the only one that Envoy accepts by default.
@@ -91,27 +94,55 @@ public final class CertificateAuthority {
 
   /// Creates a self-signed CA that is valid from `now` for `validity`.
   public static CertificateAuthority create(Instant now, Duration validity) {
+    return create(ROOT_NAME, now.minus(CLOCK_SKEW), now.plus(validity));
+  }
+
+  /// Creates a self-signed CA with the common name `name`.
+  public static CertificateAuthority create(String name, Instant from, Instant until) {
     KeyPair keys = newKeys();
-    X500Name name = commonName("Verdigris Root CA");
+    X500Name subject = commonName(name);
     var builder =
         new JcaX509v3CertificateBuilder(
-            name,
-            newSerial(),
-            Date.from(now.minus(CLOCK_SKEW)),
-            Date.from(now.plus(validity)),
-            name,
-            keys.getPublic());
+            subject, newSerial(), Date.from(from), Date.from(until), subject, keys.getPublic());
+    X509Certificate certificate =
+        signAuthority(builder, keys.getPublic(), new BasicConstraints(true), keys);
+    return of(new Credentials(keys.getPrivate(), List.of(certificate)));
+  }
+
+  /// @param credentials the key and the certificate of a root or an intermediate CA
+  public static CertificateAuthority of(Credentials credentials) {
+    return new CertificateAuthority(credentials, CERTIFICATE_LIFETIME);
+  }
+
+  /// Certifies the key of another CA.
+  ///
+  /// @param maySignAuthorities whether that CA may certify further CAs
+  public X509Certificate certifyAuthority(
+      String name, PublicKey key, boolean maySignAuthorities, Instant from, Instant until) {
+    X509Certificate own = credentials.certificate();
+    return signAuthority(
+        new JcaX509v3CertificateBuilder(
+            own, newSerial(), Date.from(from), Date.from(until), commonName(name), key),
+        key,
+        maySignAuthorities ? new BasicConstraints(true) : new BasicConstraints(0),
+        new KeyPair(own.getPublicKey(), credentials.key()));
+  }
+
+  private static X509Certificate signAuthority(
+      X509v3CertificateBuilder builder, PublicKey key, BasicConstraints depth, KeyPair issuer) {
     try {
-      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+      builder.addExtension(Extension.basicConstraints, true, depth);
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-      builder.addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(keys.getPublic()));
-      X509Certificate certificate = sign(builder, keys.getPrivate());
-      return new CertificateAuthority(
-          new Credentials(keys.getPrivate(), List.of(certificate)), CERTIFICATE_LIFETIME);
+      builder.addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(key));
+      builder.addExtension(
+          Extension.authorityKeyIdentifier,
+          false,
+          new AuthorityKeyIdentifier(keyIdentifier(issuer.getPublic()).getKeyIdentifier()));
     } catch (CertIOException e) {
       throw new IllegalStateException("cannot encode the certificate extensions", e);
     }
+    return sign(builder, issuer.getPrivate());
   }
 
   /// Creates a self-signed certificate, for nodes that do not verify certificates.
@@ -140,7 +171,7 @@ public final class CertificateAuthority {
           Code.NOT_AN_AUTHORITY,
           "the certificate in " + certificateFile + " is not a CA certificate");
     }
-    return new CertificateAuthority(credentials, CERTIFICATE_LIFETIME);
+    return of(credentials);
   }
 
   /// Returns the CA's own key and certificate.

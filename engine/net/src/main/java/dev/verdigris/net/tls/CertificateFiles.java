@@ -226,6 +226,10 @@ public final class CertificateFiles {
   /// Writes `chain` as PEM, leaf certificate first.
   public static void writeCertificates(Path file, List<X509Certificate> chain, Existing existing)
       throws TlsException {
+    write(file, pem(blocksOf(chain)), "rw-r--r--", existing);
+  }
+
+  private static List<PemObject> blocksOf(List<X509Certificate> chain) throws TlsException {
     var blocks = new ArrayList<PemObject>();
     try {
       for (X509Certificate one : chain) {
@@ -234,7 +238,7 @@ public final class CertificateFiles {
     } catch (CertificateException e) {
       throw new TlsException(Code.FORMAT, "cannot encode a certificate", e);
     }
-    write(file, pem(blocks), "rw-r--r--", existing);
+    return blocks;
   }
 
   /// Writes a CRL as PEM, replacing an existing file.
@@ -258,16 +262,15 @@ public final class CertificateFiles {
   /// Writes a certificate and its key to one file, so that both are replaced atomically.
   public static void writeCertificateAndKey(Path file, X509Certificate certificate, PrivateKey key)
       throws TlsException {
-    try {
-      writeSecret(
-          file,
-          pem(
-              List.of(
-                  new PemObject("CERTIFICATE", certificate.getEncoded()),
-                  new PemObject("PRIVATE KEY", key.getEncoded()))));
-    } catch (CertificateException e) {
-      throw new TlsException(Code.FORMAT, "cannot encode a certificate", e);
-    }
+    writeChainAndKey(file, List.of(certificate), key);
+  }
+
+  /// Like [#writeCertificateAndKey], for a certificate that is followed by those of its issuers.
+  public static void writeChainAndKey(Path file, List<X509Certificate> chain, PrivateKey key)
+      throws TlsException {
+    var blocks = new ArrayList<>(blocksOf(chain));
+    blocks.add(new PemObject("PRIVATE KEY", key.getEncoded()));
+    writeSecret(file, pem(blocks));
   }
 
   /// Atomically and durably replaces a file that only its owner may read.

@@ -66,7 +66,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /// Compares the keys by signing and verifying a sample, which works for every algorithm.
-  private static boolean keysMatch(PrivateKey key, PublicKey publicKey) {
+  public static boolean keysMatch(PrivateKey key, PublicKey publicKey) {
     if (!key.getAlgorithm().equals(publicKey.getAlgorithm())) {
       return false;
     }

@@ -149,10 +149,10 @@ public record Revocations(List<RevocationList> lists) {
   Optional<String> findRevocation(X509Certificate certificate, List<X509Certificate> issuers) {
     Optional<String> node = NodeSubject.of(certificate).map(NodeSubject::id);
     for (RevocationList list : lists) {
-      if (node.isPresent()
-          && node.equals(NodeSubject.idRevokedBy(list.content()))
-          && list.content().getIssuerX500Principal().equals(certificate.getIssuerX500Principal())
-          && issuers.stream().anyMatch(list::isSignedBy)) {
+      // Any signer may revoke a node, whichever issued its certificate. The signature of such a
+      // list
+      // is checked before it is stored.
+      if (node.isPresent() && node.equals(NodeSubject.idRevokedBy(list.content()))) {
         return Optional.of(
             "its node was revoked at "
                 + list.content().getThisUpdate().toInstant()

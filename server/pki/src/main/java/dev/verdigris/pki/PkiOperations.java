@@ -1,0 +1,237 @@
+package dev.verdigris.pki;
+
+import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.component.Component;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.pki.SigningKeys.Issuer;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// Executes the admin requests of a node. Thread-safe.
+record PkiOperations(ManagedNode node, NodePki pki) {
+  private static final System.Logger LOG = Component.logger(PkiOperations.class);
+
+  void handle(PkiRequest request, AdminHandler.Replies replies) throws Exception {
+    switch (request) {
+      case PkiRequest.CreateToken(TokenLimits limits, PkiRequest.Authority authority) -> {
+        JoinToken token =
+            signer()
+                .createToken(
+                    node.signerAddress(), limits, limits.addsSigners() ? root(authority) : null);
+        LOG.log(Level.INFO, "created a join token id={0} limits={1}", token.id(), limits);
+        if (limits.uses() == TokenLimits.UNLIMITED) {
+          node.sync().synchronize(true);
+        }
+        replies.json(token.text());
+      }
+      case PkiRequest.ListTokens _ -> {
+        for (Ledger.Token token : signer().tokens()) {
+          replies.json(describe(token));
+        }
+      }
+      case PkiRequest.RevokeToken(String id) -> {
+        signer().revokeToken(id);
+        LOG.log(Level.INFO, "revoked a join token id={0}", id);
+        node.sync().synchronize(true);
+        replies.log("revoked the join token " + id);
+      }
+      case PkiRequest.ListNodes _ -> {
+        for (Ledger.Entry entry : nodes()) {
+          replies.json(describe(entry));
+        }
+      }
+      case PkiRequest.RevokeNode(String nameOrId) -> replies.log(revoke(nameOrId));
+      case PkiRequest.Renew _ -> {
+        node.renew();
+        replies.log(
+            "the new certificate is valid until " + node.certificate().getNotAfter().toInstant());
+      }
+      case PkiRequest.AddSigner(PkiRequest.Authority authority) -> {
+        if (node.signer().isEmpty() || !node.entry().root().equals(pki.currentPin())) {
+          if (isToken(authority)) {
+            node.becomeSigner(JoinToken.parse(authority.secret()));
+          } else {
+            node.becomeSigner(root(authority));
+          }
+          node.sync().synchronize(true);
+        }
+        replies.log("this node is a signer at " + node.signerAddress());
+      }
+      case PkiRequest.Rotate(PkiRequest.Authority authority) -> {
+        rotate(authority);
+        replies.log(
+            "created "
+                + Chains.nameOf(pki.trust().current())
+                + ", whose key is in "
+                + pki.files().authorityKey()
+                + "; follow the rotation with `verdigris ca status`, then back up that key and"
+                + " create new join tokens");
+      }
+      case PkiRequest.Status _ -> replies.json(status());
+    }
+  }
+
+  /// Revokes the nodes with this name, if there are any, and returns a line for the operator.
+  Optional<String> remove(String name) throws IOException {
+    try {
+      // A signer of version 0.2.0 publishes no nodes, so their absence proves nothing.
+      return nodes().stream().anyMatch(each -> each.subject().name().equalsIgnoreCase(name))
+              || pki.roster().signers("").isEmpty()
+          ? Optional.of(revoke(name))
+          : Optional.empty();
+    } catch (PkiException
+        | TlsException
+        | GeneralSecurityException
+        | ReloadFailedException failure) {
+      throw new IOException("cannot revoke its certificate: " + failure.getMessage(), failure);
+    }
+  }
+
+  private String revoke(String nameOrId)
+      throws PkiException, TlsException, GeneralSecurityException, ReloadFailedException {
+    Optional<Signer> local = node.signer();
+    if (local.isPresent() && !node.subject().name().equalsIgnoreCase(nameOrId)) {
+      LOG.log(Level.INFO, "revoked a node ids={0}", local.get().revoke(nameOrId, node.subject()));
+    } else if (local.isPresent() && pki.roster().signers("").size() < 2) {
+      throw new PkiException(
+          "the only signer cannot revoke itself; add another with `verdigris ca add-signer`");
+    } else {
+      node.send(new SignerProtocol.Request.Revoke(nameOrId), List.of());
+    }
+    node.sync().synchronize(true);
+    Set<Endpoint> unreported = pki.roster().unreported();
+    return "revoked "
+        + nameOrId
+        + "; each node disconnects it when the revocation arrives"
+        + (unreported.isEmpty()
+                || (pki.keys().root().isPresent() && pki.roster().signers("").size() < 2)
+            ? ""
+            : ", except that those of "
+                + unreported
+                + " which run version 0.2.0 may not until they are upgraded");
+  }
+
+  private void rotate(PkiRequest.Authority authority) throws Exception {
+    Signer signer = signer();
+    if (!pki.cluster().isReady()) {
+      throw new PkiException(
+          "this node has not caught up with its peers yet; try again when it is ready");
+    }
+    if (pki.trust().isRotating()
+        && pki.keys()
+            .root()
+            .filter(each -> each.root().equals(pki.trust().current()))
+            .isPresent()) {
+      throw new PkiException("a rotation is in progress; see `verdigris ca status`");
+    }
+    Set<Endpoint> unreported = pki.roster().unreported();
+    if (!unreported.isEmpty()) {
+      throw new PkiException(
+          "the nodes at "
+              + unreported
+              + " run version 0.2.0, have just started or do not use [pki], and could"
+              + " not follow a rotation; upgrade them, or try again");
+    }
+    Issuer parent =
+        isToken(authority)
+            ? signer.tokenAuthority(JoinToken.parse(authority.secret()).secret())
+            : root(authority);
+    pki.keys().rotate(parent, node.subject(), Instant.now());
+    LOG.log(Level.INFO, "started a CA rotation name={0}", Chains.nameOf(pki.trust().current()));
+    node.sync().synchronize(true);
+  }
+
+  private static boolean isToken(PkiRequest.Authority authority) {
+    return authority.secret().startsWith(JoinToken.PREFIX);
+  }
+
+  private Issuer root(PkiRequest.Authority authority) throws PkiException, TlsException {
+    if (authority.secret().isEmpty()) {
+      return pki.keys().requireRoot();
+    }
+    try {
+      return pki.keys()
+          .rootWith(SigningKeys.parseKey(Base64.getDecoder().decode(authority.secret())))
+          .orElseThrow(
+              () -> new PkiException("the key is not that of a CA in " + pki.files().authority()));
+    } catch (GeneralSecurityException | IllegalArgumentException _) {
+      throw new PkiException(
+          "the key is not that of a CA which `verdigris init` or `verdigris ca rotate` created");
+    }
+  }
+
+  private Signer signer() throws PkiException, TlsException {
+    Optional<Signer> local = node.signer();
+    if (local.isEmpty()) {
+      throw new PkiException(
+          "this node is not a signer; run the command on one of "
+              + pki.roster().signers("").stream().map(each -> each.subject().name()).toList()
+              + ", or on the first host");
+    }
+    return local.get();
+  }
+
+  private List<Ledger.Entry> nodes() throws TlsException {
+    return node.signer().map(Signer::nodes).orElseGet(pki.cluster()::nodes).stream()
+        .sorted(Comparator.comparing(each -> each.subject().name()))
+        .toList();
+  }
+
+  private Map<String, Object> status() throws TlsException {
+    var roster = new Roster(nodes(), pki.cluster().running(), pki.revocations());
+    String current = pki.currentPin();
+    boolean wasRotated = TrustStore.generation(pki.trust().current()) > 1;
+    Function<Ledger.Entry, Map<String, Object>> summary =
+        each -> new TreeMap<>(Map.of("name", each.subject().name(), "up", roster.isUp(each)));
+    var json = new LinkedHashMap<String, Object>();
+    json.put("ca", Chains.nameOf(pki.trust().current()));
+    json.put("expires", pki.trust().current().getNotAfter().toInstant().toString());
+    json.put("rotating", pki.trust().isRotating());
+    json.put("has_ca_key", pki.keys().root().isPresent());
+    json.put(
+        "signers",
+        roster.nodes().stream().filter(each -> each.signer() != null).map(summary).toList());
+    json.put(
+        "behind",
+        roster.nodes().stream()
+            .filter(each -> wasRotated && !each.root().equals(current))
+            .map(summary)
+            .toList());
+    json.put("unreported", roster.unreported().stream().map(Endpoint::toString).sorted().toList());
+    return json;
+  }
+
+  private static Map<String, Object> describe(Ledger.Token token) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("id", token.id());
+    json.put("expires", token.expires().truncatedTo(ChronoUnit.SECONDS).toString());
+    json.put("uses_left", token.isUnlimited() ? "unlimited" : token.usesLeft());
+    json.put("replace", token.replaces());
+    json.put("signer", !token.authority().isEmpty());
+    return json;
+  }
+
+  private Map<String, Object> describe(Ledger.Entry entry) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("name", entry.subject().name());
+    json.put("id", entry.id());
+    json.put("addr", entry.endpoint().toString());
+    json.put("expires", entry.expires().toString());
+    json.put("revoked", pki.revocations().isRevoked(entry.id()));
+    json.put("signer", entry.signer() != null);
+    return json;
+  }
+}

@@ -1,0 +1,100 @@
+package dev.verdigris.pki;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Matches certified nodes with running members, at one moment. Immutable.
+final class Roster {
+  private static final int BOOTSTRAP_PEERS = 5;
+
+  private final List<Ledger.Entry> nodes;
+  private final List<Cluster.Member> running;
+  private final Map<String, Ledger.Entry> byActor = new HashMap<>();
+  private final Set<String> runningActors;
+  private final Set<Endpoint> unreported;
+
+  /// @param running see [Cluster#running]
+  Roster(List<Ledger.Entry> nodes, List<Cluster.Member> running, RevocationStore revocations) {
+    this.nodes = nodes.stream().filter(each -> !revocations.isRevoked(each.id())).toList();
+    this.running = running;
+    // A host that has joined again has two entries with the same actor.
+    this.nodes.forEach(
+        each ->
+            byActor.merge(
+                each.actor(),
+                each,
+                (one, other) -> one.expires().isAfter(other.expires()) ? one : other));
+    this.runningActors = running.stream().map(Cluster.Member::actor).collect(Collectors.toSet());
+    this.unreported =
+        running.stream()
+            .filter(each -> !byActor.containsKey(each.actor()))
+            .map(Cluster.Member::address)
+            .collect(Collectors.toSet());
+  }
+
+  /// Returns the nodes that are not revoked.
+  List<Ledger.Entry> nodes() {
+    return nodes;
+  }
+
+  /// Returns the addresses of the running members that have not reported their certificates, because
+  /// they run version 0.2.0 or have just started.
+  Set<Endpoint> unreported() {
+    return unreported;
+  }
+
+  /// Returns whether a node is running. May block for a DNS query.
+  boolean isUp(Ledger.Entry node) {
+    return isReportedUp(node)
+        || (!unreported.isEmpty()
+            && node.endpoint().resolve().stream().anyMatch(unreported::contains));
+  }
+
+  boolean isReportedUp(Ledger.Entry node) {
+    return runningActors.contains(node.actor());
+  }
+
+  /// Returns whether every running member has reported certificates under the root with this pin.
+  boolean haveAllSwitchedTo(String root) {
+    return running.stream()
+        .allMatch(
+            member ->
+                nodes.stream()
+                    .anyMatch(
+                        each -> each.actor().equals(member.actor()) && each.root().equals(root)));
+  }
+
+  /// Returns the signers in random order, except that those that are up come first, and among them
+  /// those whose intermediate is under the root with this pin.
+  List<Ledger.Entry> signers(String root) {
+    var signers = new ArrayList<>(nodes.stream().filter(each -> each.signer() != null).toList());
+    Collections.shuffle(signers);
+    signers.sort(
+        Comparator.comparing((Ledger.Entry each) -> !isReportedUp(each))
+            .thenComparing(each -> !each.root().equals(root)));
+    return signers;
+  }
+
+  /// Returns this node and a few random running members, by their DNS names if they have any.
+  List<Endpoint> bootstrapPeers(Endpoint except) {
+    var members = new ArrayList<>(running);
+    Collections.shuffle(members.subList(1, members.size()));
+    return members.stream()
+        .map(
+            each ->
+                Optional.ofNullable(byActor.get(each.actor()))
+                    .map(Ledger.Entry::endpoint)
+                    .orElse(each.address()))
+        .filter(each -> !each.equals(except))
+        .distinct()
+        .limit(BOOTSTRAP_PEERS)
+        .toList();
+  }
+}

@@ -1,0 +1,191 @@
+"""The procedures of docs/operations/certificates.md."""
+
+import json
+import shutil
+import ssl
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+from socket import create_connection
+from threading import Event, Lock
+from typing import Any
+
+from harness import launchers
+from harness.cluster import SERVICE, Cluster, join_token
+from harness.host import API_PORT, Host
+from harness.waiting import await_equal, await_true
+
+IDS = "SELECT id FROM items ORDER BY id"
+UNATTENDED = ("join-token", "create", "--uses", "unlimited", "--replace")
+
+
+class Load:
+    """Writes a row and looks up a service at each host in turn, as clients behind a balancer do."""
+
+    def __init__(self) -> None:
+        self.acknowledged: list[int] = []
+        self._hosts: list[Host] = []
+        self._lock = Lock()
+
+    def add(self, host: Host) -> None:
+        with self._lock:
+            self._hosts.append(host)
+
+    def drain(self, host: Host) -> None:
+        """Returns when no request to the host is in progress."""
+        with self._lock:
+            self._hosts.remove(host)
+
+    def run(self, stop: Event) -> None:
+        while not stop.wait(0.1):
+            with self._lock:
+                row = len(self.acknowledged)
+                host = self._hosts[row % len(self._hosts)]
+                host.execute(f"INSERT INTO items (id) VALUES ({row})")
+                self.acknowledged.append(row)
+                found = host.lookup(SERVICE)
+                # Only the host that is being replaced, or was added last, may be missing.
+                assert len(found) >= len(self._hosts) - 1, f"{host.name} found only {found}"
+
+
+@contextmanager
+def under_load(cluster: Cluster) -> Iterator[Load]:
+    """Fails if a write or a lookup fails, or if an acknowledged write is missing at the end."""
+    load, stop = Load(), Event()
+    for host in cluster.running:
+        load.add(host)
+    with ThreadPoolExecutor(1) as executor:
+        clients = executor.submit(load.run, stop)
+        try:
+            yield load
+        finally:
+            stop.set()
+        clients.result()
+    assert load.acknowledged
+    cluster.await_column(IDS, load.acknowledged)
+
+
+def status(host: Host) -> dict[str, Any]:
+    return dict(json.loads(host.run("ca", "status")))
+
+
+def names(host: Host, field: str) -> list[str]:
+    return sorted(each["name"] for each in status(host)[field])
+
+
+def roots(host: Host) -> str:
+    return (host.pki / "ca.pem").read_text()
+
+
+def await_rotation(cluster: Cluster, previous: str) -> None:
+    """Waits until no running host trusts the previous root."""
+    await_true("the rotation", lambda: all(previous not in roots(each) for each in cluster.running))
+    cluster.await_healthy()
+
+
+def take_key_offline(cluster: Cluster, host: Host) -> Path:
+    return Path(shutil.move(host.pki / "ca.key", cluster.directory / "ca.key"))
+
+
+def token_file(cluster: Cluster, name: str, output: str) -> str:
+    file = cluster.directory / name
+    file.write_text(output)
+    return str(file)
+
+
+def join(cluster: Cluster, name: str, token: str, *options: str) -> Host:
+    """Does what a new host's boot script does."""
+    host = cluster.new_host(name)
+    host.set_up("join", "--token-file", token, *options)
+    host.start()
+    host.register(SERVICE)
+    return host
+
+
+def test_replace_every_host_and_then_the_ca_under_load(cluster: Cluster) -> None:
+    first, *others = cluster.create("signer-1", "web-1", "web-2", "web-3")
+    for_signers = token_file(cluster, "signers", first.run(*UNATTENDED, "--signer"))
+    for_others = token_file(cluster, "others", first.run(*UNATTENDED))
+    key = take_key_offline(cluster, first)
+    second = join(cluster, "signer-2", for_signers)
+    cluster.await_healthy()
+
+    with under_load(cluster) as load:
+        for old in first, second, *others:
+            load.drain(old)
+            cluster_has_its_writes = partial(contains, cluster.running, list(load.acknowledged))
+            await_true("the host's writes to spread", cluster_has_its_writes)
+            old.stop()
+            shutil.rmtree(old.data)
+            # The tokens have only the first signer's address, so a host asks where the signers are.
+            via = [f"--via={each.address}" for each in cluster.running if "signer" in each.name]
+            token = for_signers if "signer" in old.name else for_others
+            load.add(join(cluster, old.name, token, *via))
+            cluster.await_healthy()
+
+        signer = cluster.running[0]
+        previous = roots(signer)
+        signer.run("ca", "rotate", "--ca-key", key)
+        await_rotation(cluster, previous)
+
+    assert names(signer, "signers") == ["signer-1", "signer-2"]
+    assert names(signer, "behind") == []
+    assert signer.run("node", "list").count('"revoked": true') == 5
+
+
+def contains(hosts: list[Host], rows: list[int]) -> bool:
+    return all(set(rows) <= set(host.column(IDS)) for host in hosts)
+
+
+def test_replace_the_signer_of_the_previous_release(cluster: Cluster) -> None:
+    a, b = cluster.create("a", "b", launcher=launchers.previous())
+    a.stop()
+    a.launcher = launchers.current()
+    cluster.start(a)
+    b.run("node", "renew")
+    assert "upgrade them" in a.run_rejected("ca", "rotate")
+    for_signers = token_file(cluster, "signers", a.run("join-token", "create", "--signer"))
+    c = join(cluster, "c", for_signers)
+    cluster.await_healthy()
+
+    b.stop()
+    b.launcher = launchers.current()
+    cluster.start(b)
+    key = take_key_offline(cluster, a)
+    a.kill()
+    b.run("node", "renew")  # Its configuration lists only the lost signer.
+    b.run("ca", "add-signer", "--ca-key", key)
+    c.run("node", "revoke", "a")
+    await_equal(partial(names, b, "signers"), ["b", "c"])
+    join(cluster, "d", token_file(cluster, "others", b.run("join-token", "create")))
+    cluster.await_healthy()
+
+
+def test_replace_the_ca_while_nodes_are_down(cluster: Cluster) -> None:
+    a, b, c = cluster.create("a", "b", "c")
+    b.run("ca", "add-signer", "--ca-key", a.pki / "ca.key")
+    for_signers = token_file(cluster, "signers", a.run("join-token", "create", "--signer"))
+    take_key_offline(cluster, a).unlink()
+    b.stop()
+    c.stop()
+    previous = roots(a)
+
+    a.run("ca", "rotate", "--token-file", for_signers)
+    await_rotation(cluster, previous)
+    assert names(a, "behind") == ["b", "c"]
+    late = cluster.new_host("late")
+    assert "new token" in late.run_rejected("join", cluster.token, *late.setup_options())
+    for trusted in a.directory / "cluster-ca.pem", a.pki / "ca.pem":  # The previous root, the new.
+        context = ssl.create_default_context(cafile=trusted)
+        context.wrap_socket(create_connection((a.ip, API_PORT)), server_hostname=a.ip).close()
+
+    # One host runs `join` at boot, with a token of a CA that it does not know yet.
+    c.set_up("join", join_token(a.run("join-token", "create")))
+    cluster.start(b, c)
+    await_rotation(cluster, previous)
+    await_equal(partial(names, a, "behind"), [])
+    assert "ca add-signer" in b.log.read_text()
+    b.run("ca", "add-signer", "--ca-key", a.pki / "ca.key")
+    await_equal(partial(names, c, "signers"), ["a", "b"])
