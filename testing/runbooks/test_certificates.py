@@ -82,7 +82,6 @@ def roots(host: Host) -> str:
 def await_rotation(cluster: Cluster, previous: str) -> None:
     """Waits until no running host trusts the previous root."""
     await_true("the rotation", lambda: all(previous not in roots(each) for each in cluster.running))
-    cluster.await_healthy()
 
 
 def take_key_offline(cluster: Cluster, host: Host) -> Path:
@@ -117,7 +116,10 @@ def test_replace_every_host_and_then_the_ca_under_load(cluster: Cluster) -> None
             load.drain(old)
             cluster_has_its_writes = partial(contains, cluster.running, list(load.acknowledged))
             await_true("the host's writes to spread", cluster_has_its_writes)
-            old.stop()
+            if old is first:
+                old.kill()  # Its replacement must wait until the peers have declared it down.
+            else:
+                old.stop()
             shutil.rmtree(old.data)
             # The tokens have only the first signer's address, so a host asks where the signers are.
             via = [f"--via={each.address}" for each in cluster.running if "signer" in each.name]
@@ -129,6 +131,7 @@ def test_replace_every_host_and_then_the_ca_under_load(cluster: Cluster) -> None
         previous = roots(signer)
         signer.run("ca", "rotate", "--ca-key", key)
         await_rotation(cluster, previous)
+        cluster.await_healthy()
 
     assert names(signer, "signers") == ["signer-1", "signer-2"]
     assert names(signer, "behind") == []

@@ -69,17 +69,25 @@ final class HostSetup {
   }
 
   /// Returns the present configuration if it is that of a node that has joined a cluster.
-  Optional<Config> memberConfig() {
+  ///
+  /// @throws ConfigException if a complete member has an invalid configuration, which is no reason to
+  ///     give it a new identity
+  Optional<Config> memberConfig() throws IOException {
     try {
       return Optional.of(target.config())
           .filter(config -> config.get(PkiConfig.class).files() != null);
-    } catch (ConfigException _) {
+    } catch (ConfigException invalid) {
+      if (isConfigGenerated()
+          && Files.exists(layout.pki().node())
+          && Files.exists(layout.adminToken())) {
+        throw invalid;
+      }
       return Optional.empty(); // `prepare` decides whether the file may be replaced
     }
   }
 
   /// Returns the `pki` directory of the present configuration, or else that of a new node.
-  PkiFiles pki() {
+  PkiFiles pki() throws IOException {
     return memberConfig().map(config -> config.get(PkiConfig.class).files()).orElse(layout.pki());
   }
 

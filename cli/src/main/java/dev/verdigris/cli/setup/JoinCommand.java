@@ -4,6 +4,7 @@ import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.config.Config;
+import dev.verdigris.discovery.DiscoveryConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
@@ -178,6 +179,12 @@ public final class JoinCommand implements Callable<Integer> {
     HostSetup.transferOwnership(pki);
     setup.publishAuthority(pki);
     setup.report("This host is already " + member + ".");
+    String datacenter =
+        setup.memberConfig().orElseThrow().get(DiscoveryConfig.class).host().datacenter();
+    if (host.datacenter() != null && !datacenter.equals(host.datacenter())) {
+      setup.report(
+          "It stays in the datacenter " + datacenter + "; to move it, set discovery.datacenter.");
+    }
   }
 
   private void enrollWithRetries(

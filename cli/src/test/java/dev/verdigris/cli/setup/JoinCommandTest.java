@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.tls.CertificateAuthority;
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.CertificateNames;
+import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -15,7 +20,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -137,6 +144,13 @@ class JoinCommandTest {
     assertThat(run("b", "cluster", "members")).contains("\"cluster_id\": 7");
     assertThat(failure("b", "join", "--name", "other")).contains("already joined as the node b");
 
+    Files.writeString(config("b"), written + "a typo");
+    String unused = run("a", "join-token", "create");
+    assertThat(failure("b", "join", "--no-start", unused)).contains("config.toml");
+    Files.writeString(config("b"), written);
+    assertThat(execute("b", 0, "join", "--no-start", "--datacenter", "fra").err())
+        .contains("stays in the datacenter ams");
+
     run("b", "node", "remove", "gone");
     assertThat(revocationCount("a")).isOne();
     requireNonNull(agents.remove("b")).close();
@@ -146,6 +160,33 @@ class JoinCommandTest {
     String foreign = setUp("other", "init").strip().replace("verdigris join ", "");
     start("other");
     assertThat(failure("b", "join", "--no-start", foreign)).contains("another cluster");
+  }
+
+  @Test
+  void certificateFromTheFutureIsReportedUntilASignerReplacesIt() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    requireNonNull(agents.remove("a")).close();
+    Path file = directory.resolve("b/data/pki/node.pem");
+    Credentials own = Credentials.load(file, file);
+    X509Certificate early =
+        CertificateAuthority.load(
+                directory.resolve("a/data/pki/ca.pem"), directory.resolve("a/data/pki/ca.key"))
+            .certifyNode(
+                NodeSubject.of(own.certificate()).orElseThrow(),
+                CertificateNames.of(own.certificate()),
+                own.certificate().getPublicKey(),
+                Instant.now().plus(Duration.ofDays(200)));
+    CertificateFiles.writeCertificateAndKey(file, early, own.key());
+
+    start("b");
+    assertThat(problems("b")).contains("certificate_invalid", "is not valid until");
+    assertThat(execute("b", 3, "doctor").out()).contains("is not valid until", "replaces");
+
+    start("a");
+    await().until(() -> run("a", "cluster", "members").contains(port("b")));
+    assertThat(problems("b")).doesNotContain("certificate_invalid");
   }
 
   @Test

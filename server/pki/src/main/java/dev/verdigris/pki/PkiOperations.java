@@ -31,7 +31,13 @@ record PkiOperations(ManagedNode node, NodePki pki) {
             signer()
                 .createToken(
                     node.signerAddress(), limits, limits.addsSigners() ? root(authority) : null);
-        LOG.log(Level.INFO, "created a join token id={0} limits={1}", token.id(), limits);
+        LOG.log(
+            Level.INFO,
+            "created a join token id={0} uses={1} replace={2} signer={3}",
+            token.id(),
+            limits.uses() == TokenLimits.UNLIMITED ? "unlimited" : String.valueOf(limits.uses()),
+            limits.replaces(),
+            limits.addsSigners());
         if (limits.uses() == TokenLimits.UNLIMITED) {
           node.sync().synchronize(true);
         }

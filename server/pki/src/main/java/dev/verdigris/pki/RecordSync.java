@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Exchanges rotations, revocations and this node's entry with the replicated records, and applies
@@ -25,6 +26,12 @@ final class RecordSync {
 
   /// Limits how often two hosts with the same certificate overwrite each other's entry.
   private static final long REPAIR_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// A node keeps trusting a retired root this long, until its listeners have loaded the new
+  /// certificate, and for a random time per member, so that not all connections close at once.
+  private static final long RETIREMENT_DELAY_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final long RETIREMENT_SPREAD_NANOS = Duration.ofMillis(200).toNanos();
 
   private final NodeContext node;
   private final NodePki pki;
@@ -37,6 +44,7 @@ final class RecordSync {
   private Set<String> appliedRevocations;
   private String reported = "";
   private long reportedNanos;
+  private @Nullable Long retirementNanos;
 
   RecordSync(NodeContext node, NodePki pki, ManagedNode owner) {
     this.node = node;
@@ -100,9 +108,15 @@ final class RecordSync {
     } finally { // a failing database must not keep a revoked node connected
       apply();
     }
-    if (pki.trust().isRotating()
-        && pki.revocations().isRevoked(pki.trust().retirementId())
-        && owner.hasCurrentCertificate()) {
+    if (!pki.trust().isRotating()
+        || !pki.revocations().isRevoked(pki.trust().retirementId())
+        || !owner.hasCurrentCertificate()) {
+      retirementNanos = null;
+    } else if (retirementNanos == null) {
+      long spread = RETIREMENT_SPREAD_NANOS * pki.cluster().running().size();
+      retirementNanos =
+          System.nanoTime() + RETIREMENT_DELAY_NANOS + ThreadLocalRandom.current().nextLong(spread);
+    } else if (System.nanoTime() - retirementNanos >= 0) {
       retire();
     }
   }

@@ -65,6 +65,9 @@ final class RevocationExchange {
       String id = each.getKey();
       String own = encode(each.getValue(), List.of());
       String found = stored.getOrDefault(id, "");
+      if (issuer == null && found.startsWith(own)) {
+        continue; // only a signer could replace the chain
+      }
       if (found.equals(verified.get(id)) || authenticate(id, found).isPresent()) {
         verified.put(id, found);
       } else if (authenticate(id, own).isPresent()) {
