@@ -1,0 +1,92 @@
+{{- $labels := include "verdigris.labels" (list . "agent") }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  internalTrafficPolicy: Local # each pod reaches the agent on its own Kubernetes node
+  selector: {{- $labels | nindent 4 }}
+  ports:
+    - { name: dns, port: 53, targetPort: dns, protocol: UDP }
+    - { name: dns-tcp, port: 53, targetPort: dns-tcp }
+    - { name: consul-api, port: 8500, targetPort: consul-api }
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: {{ .Release.Name }}-agent
+spec:
+  selector:
+    matchLabels: {{- $labels | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- $labels | nindent 8 }}
+    spec:
+      {{- include "verdigris.pod" . | nindent 6 }}
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      nodeSelector: {{ toJson .Values.agents.nodeSelector }}
+      tolerations: {{ toJson .Values.agents.tolerations }}
+      {{- with .Values.agents.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
+      initContainers:
+        - name: volume # fsGroup does not apply to a hostPath volume
+          image: {{ .Values.image | quote }}
+          command: [sh, -ec, "mkdir -p /state/data /state/config && chown 999:999 /state/data /state/config"]
+          securityContext:
+            runAsNonRoot: false
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL], add: [CHOWN] }
+          resources: {{ toJson .Values.agents.resources }}
+          volumeMounts:
+            - { name: state, mountPath: /state }
+        - name: join
+          {{- include "verdigris.container" . | nindent 10 }}
+          command: [bash, -ec]
+          args:
+            - |
+              # The certificate contains the host's IP address, so a new address needs a new one.
+              ADDRESS=$POD_IP:{{ .Values.ports.gossip }}
+              if [ -e /etc/corrosion/config.toml ] && ! grep -qF "bind_addr = \"$ADDRESS\"" /etc/corrosion/config.toml; then
+                set -- --force
+              fi
+              {{- include "verdigris.join" . | nindent 14 }}
+          env:
+            - name: NAME
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+          resources: {{ toJson .Values.agents.resources }}
+          volumeMounts:
+            {{- include "verdigris.mounts" . | nindent 12 }}
+            - { name: token, mountPath: /join, readOnly: true }
+      containers:
+        - name: verdigris
+          {{- include "verdigris.container" . | nindent 10 }}
+          command: [verdigris, agent]
+          env:
+            {{- include "verdigris.env" . | nindent 12 }}
+            - name: VERDIGRIS__GOSSIP__BOOTSTRAP
+              value: "{{ include "verdigris.signers" . }}:{{ .Values.ports.gossip }}"
+            - name: VERDIGRIS__DISCOVERY__DNS_ADDR
+              value: "$(POD_IP):{{ .Values.ports.dns }}"
+            - name: VERDIGRIS__DISCOVERY__CONSUL_API_ADDR
+              value: "$(POD_IP):{{ .Values.ports.consulApi }}"
+          ports:
+            - { name: gossip, containerPort: {{ .Values.ports.gossip }}, protocol: UDP }
+            - { name: api, containerPort: {{ .Values.ports.api }} }
+            - { name: dns, containerPort: {{ .Values.ports.dns }}, protocol: UDP }
+            - { name: dns-tcp, containerPort: {{ .Values.ports.dns }} }
+            - { name: consul-api, containerPort: {{ .Values.ports.consulApi }} }
+          {{- include "verdigris.probes" . | nindent 10 }}
+          resources: {{ toJson .Values.agents.resources }}
+          volumeMounts: {{- include "verdigris.mounts" . | nindent 12 }}
+      volumes:
+        {{- include "verdigris.volumes" (list . "agent") | nindent 8 }}
+        - name: state
+          hostPath:
+            path: {{ printf "%s/%s.%s" .Values.agents.hostPath .Release.Namespace .Release.Name | quote }}
+            type: DirectoryOrCreate

@@ -1,0 +1,112 @@
+"""Installs examples/kubernetes on an API server, and runs its pods."""
+
+import json
+import re
+from functools import partial
+from http.client import HTTPConnection
+
+import dns.message
+import dns.query
+import pytest
+
+from apiserver import ApiServer
+from harness.launchers import REPOSITORY
+from harness.waiting import await_equal
+from kubelet import Kubelet, Pod
+
+CHART = REPOSITORY / "examples/kubernetes"
+IMAGE = "--set=image=verdigris:test"
+
+
+def lookup(agent: Pod, service: str) -> list[str]:
+    query = dns.message.make_query(f"{service}.service.consul", "A")
+    response = dns.query.udp(query, agent.ip, port=agent.port("dns"), timeout=5)
+    return sorted(str(record) for records in response.answer for record in records)
+
+
+def register(agent: Pod, service: str, address: str, token: str) -> int:
+    connection = HTTPConnection(agent.ip, agent.port("consul-api"), timeout=30)
+    try:
+        body = json.dumps({"Name": service, "Address": address})
+        connection.request("PUT", "/v1/agent/service/register", body, {"X-Consul-Token": token})
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
+def authority(pod: Pod) -> str:
+    return pod.exec("cat", "/etc/corrosion/cluster-ca.pem")
+
+
+def test_api_server_accepts_the_defaults(api: ApiServer) -> None:
+    api.run("helm", "lint", "--strict", CHART, IMAGE)
+    manifests = api.run("helm", "template", "defaults", CHART, IMAGE)
+    strict = ["--dry-run=server", "--validate=strict", "--warnings-as-errors"]
+    assert "daemonset" in api.run("kubectl", "create", *strict, "-f", "-", stdin=manifests)
+
+
+@pytest.mark.parametrize("setting", ["image=", "signers.replicas=1", "consulApiAnonymous=auto"])
+def test_helm_rejects_an_unusable_value(api: ApiServer, setting: str) -> None:
+    result = api.try_run("helm", "template", CHART, IMAGE, "--set", setting)
+    assert result.returncode != 0
+    assert re.split("[.=]", setting)[0] in result.stderr
+
+
+def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) -> None:
+    values = {
+        "signers": {"replicas": 2},
+        "config": '[discovery]\nnode_meta = ["site=test"]',
+        "schema": {"items.sql": "CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY);"},
+    }
+    notes = api.run("helm", "install", "vd", CHART, IMAGE, "-f", "-", stdin=json.dumps(values))
+    signers, agents = api.get("statefulset", "vd-signer"), api.get("daemonset", "vd-agent")
+    first, second = (kubelet.create_pod(signers, f"vd-signer-{i}") for i in range(2))
+    kept, lost = (kubelet.create_pod(agents, name) for name in ("worker-a", "worker-b"))
+
+    # The steps that Helm prints after the installation.
+    first.await_ready()
+    steps = re.findall(r" -- (verdigris .*)\) &&\n.* \| (kubectl .*)", notes)
+    assert len(steps) == 2
+    for create_token, create_secret in steps:
+        api.run(*create_secret.split(), stdin=first.exec(*create_token.split()))
+    for pod in kubelet.pods:
+        pod.update_volumes()
+    for pod in kubelet.pods:
+        pod.await_ready()
+
+    token = first.exec("verdigris", "user", "add", "app", "--role=read", "--register").split()[-1]
+    assert register(kept, "web", "198.51.100.1", token="") == 403
+    await_equal(partial(register, kept, "web", "198.51.100.1", token), 200)
+    await_equal(partial(lookup, lost, "web"), ["198.51.100.1"])
+    lost.exec("verdigris", "exec", "INSERT INTO items VALUES (7)")
+    select = ("verdigris", "query", "SELECT id FROM items")
+    await_equal(lambda: second.exec(*select).split(), ["7"])
+    original = authority(first)
+
+    # An agent returns without its volume while the signer that created the tokens is down.
+    for pod in first, lost:
+        pod.delete()
+        kubelet.delete_volume(pod.name)
+    lost = kubelet.create_pod(agents, lost.name)
+    lost.await_ready()
+    assert lookup(lost, "web") == ["198.51.100.1"]
+
+    # That signer joins instead of creating a second cluster. The other keeps its volume.
+    first = kubelet.create_pod(signers, first.name)
+    first.await_ready()
+    assert authority(first) == original
+    assert first.exec(*select).split() == ["7"]
+
+    # Only the new signer is up when a Kubernetes node returns with its volume on a new address.
+    for pod in second, kept:
+        pod.delete()
+    kept = kubelet.create_pod(agents, kept.name)
+    kept.await_ready()
+    second = kubelet.create_pod(signers, second.name)
+    second.await_ready()
+    await_equal(partial(lookup, lost, "web"), ["198.51.100.1"])
+    nodes = "SELECT name, address, meta ->> 'site' FROM discovery_nodes ORDER BY name"
+    await_equal(
+        lambda: second.exec("verdigris", "query", nodes).split(),
+        [f"{pod.name}|{pod.ip}|test" for pod in (first, second, kept, lost)],
+    )
