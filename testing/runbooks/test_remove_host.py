@@ -1,0 +1,56 @@
+"""The procedure "Remove a node" of docs/operations/cluster.md."""
+
+import json
+from functools import partial
+
+from harness.cluster import SERVICE, Cluster
+from harness.host import Host
+from harness.waiting import await_equal, await_true
+
+
+def traces(host: Host, gone: Host) -> list[str]:
+    """Returns the reports of `host` that still mention a host that is gone."""
+    stats = json.loads(host.run("cluster", "stats"))
+    findings = host.try_run("doctor").stdout
+    found = {
+        "membership": gone.address in host.run("cluster", "membership-states"),
+        "down count": stats["membership"]["down"] > 0,
+        "tombstones": stats["deletions"]["waits_why"] == "away",
+        "doctor": gone.ip in findings or " down" in findings,
+        "catalog": gone.name in host.column("SELECT name FROM discovery_nodes"),
+        "services": gone.name in host.column("SELECT node FROM discovery_services"),
+    }
+    return [report for report, mentions in found.items() if mentions]
+
+
+def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
+    # The lost host is a bootstrap peer of the last one, which is not a signer.
+    signer, lost = cluster.create("signer", "lost")
+    last = cluster.new_host("last")
+    last.set_up("join", cluster.token)
+    last.start()
+    last.register(SERVICE)
+    cluster.await_healthy()
+    assert lost.address in last.config.read_text()
+    lost.execute("INSERT INTO items VALUES (1, 'kept')")
+    cluster.await_column("SELECT name FROM items", ["kept"])
+    assert "lost (" in last.run("db", "blame", "items", "1")
+    assert "has not been declared down" in last.run_rejected("node", "remove", "lost")
+    assert "no node named typo" in last.run_rejected("node", "remove", "typo")
+
+    lost.kill()
+    await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)
+
+    for host in signer, last:
+        await_equal(partial(traces, host, lost), [])
+    cluster.await_column("SELECT name FROM items", ["kept"])
+
+    lost.launch()
+    await_true("the revocation", lambda: "certificate_invalid" in str(lost.health()["problems"]))
+    lost.kill()
+
+    cluster.stop()
+    for host in signer, last:  # Neither may wait for the removed bootstrap peer.
+        host.settings["gossip.catch_up_timeout_secs"] = "3600"
+    cluster.start(signer, last)
+    assert traces(last, lost) == []
