@@ -25,6 +25,9 @@ public sealed interface TimerKey {
   /// Checks whether members that are down have recovered.
   record AnnounceToDown() implements Swim {}
 
+  /// Announces this node to members that have stopped responding.
+  record Reconnect() implements Swim {}
+
   /// Starts the next round of gossiping pending membership updates.
   record GossipNext() implements Swim {}
 

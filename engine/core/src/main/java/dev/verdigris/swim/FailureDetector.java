@@ -34,6 +34,7 @@ final class FailureDetector {
   /// suspicions that have ended are removed lazily.
   private final ArrayDeque<ActorId> accused = new ArrayDeque<>();
 
+  private Moment periodStart = Moment.START;
   private Moment probeDue = Moment.START;
   private Moment indirectDue = Moment.START;
 
@@ -78,23 +79,37 @@ final class FailureDetector {
     }
     int penalty = 0;
     boolean answered = false;
+    boolean helped = false;
     for (Probe.Round round : rounds) {
       answered |= round.isAnswered();
+      helped |= round.hasHelperAck();
       if (round.isFailed()) {
         penalty += round.localHealthPenalty();
         suspect(round.pinged, now, out);
       }
     }
-    if (penalty > 0) {
-      health.worsen(penalty);
-    } else if (answered) {
+    // Any timely response shows that this node is not slow. Silent helpers have then failed too.
+    if (answered || helped) {
       health.improve();
+    } else {
+      health.worsen(penalty);
+    }
+  }
+
+  /// Ends an extended period at its normal length once no probe needs the extra time.
+  void onProbeAnswered(Moment now, Consumer<? super Effect> out) {
+    if (health.score() > 0 && !paused && probe.unanswered().isEmpty()) {
+      Moment due = periodStart.plus(config.probing().period());
+      if (probeDue.isAfter(due) && probeDue.isAfter(now)) {
+        schedulePeriod(due.isAfter(now) ? due.since(now) : Duration.ZERO, now, out);
+      }
     }
   }
 
   /// Pings the accused members and the next targets, and starts the timers of the new period.
   void startPeriod(Moment now, Consumer<? super Effect> out) {
     paused = false;
+    periodStart = now;
     pingAccused(out);
     updater.releaseSuppressedUpdates(now);
     for (Member target : probe.nextTargets(config.probing().targets(), members)) {
@@ -136,6 +151,16 @@ final class FailureDetector {
       sender.send(member, new SwimBody.Ping(probe.number()), out);
       return;
     }
+    if (config.suspecting().notifySuspect()
+        && member.verdictChecksLeft == 0
+        && updater.mayRefutationsBeDelayed(now)) {
+      beginCheck(member, true, now, out);
+      return;
+    }
+    if (--member.verdictChecksLeft > 0) {
+      check(member, now, out);
+      return;
+    }
     counters.verdicts++;
     // Receivers check a verdict with a ping that carries the suspicion, which plain SWIM lacks.
     MemberUpdate down =
@@ -150,7 +175,8 @@ final class FailureDetector {
   ///
   /// A verdict is accepted only if the member has had time to refute the suspicion on this node's
   /// side of the network. Otherwise it may come from the other side of a partition that has just
-  /// healed, so this node suspects the member and times the suspicion itself.
+  /// healed, so this node suspects the member and checks it with pings. It does the same whenever
+  /// refutations may be delayed.
   ///
   /// @return whether the update changed the member's state
   boolean applyReported(MemberUpdate update, Moment now, Consumer<? super Effect> out) {
@@ -161,23 +187,44 @@ final class FailureDetector {
     if (update.incarnation() < member.state().incarnation()) {
       return false; // The member has refuted that suspicion.
     }
+    boolean isDoubtful = updater.mayRefutationsBeDelayed(now);
     var suspicion =
         new MemberUpdate(
             update.member(), update.incarnation(), Liveness.SUSPECT, update.accusers());
     // Half, because the suspicion and the verdict take different paths to this node.
     long ageMinNanos = config.suspecting().minTimeout().toNanos() / 2;
-    if (member.isSameSuspicion(suspicion)
+    if (!isDoubtful
+        && member.isSameSuspicion(suspicion)
         && now.since(member.suspectedAt).toNanos() >= ageMinNanos) {
       return updater.apply(update, false, DownReason.REPORTED, now, out);
     }
     boolean changed = updater.apply(suspicion, false, DownReason.REPORTED, now, out);
-    suspicionTimer.extend(member, now, out);
-    sender.send(member, new SwimBody.Ping(probe.number()), out);
+    if (member.verdictChecksLeft == 0) {
+      beginCheck(member, isDoubtful, now, out);
+    }
     return changed;
   }
 
-  /// Pings each member that this node accuses, and gives it a new timeout in which to refute.
+  /// Pings a suspected member repeatedly, and declares it down unless it responds.
+  ///
+  /// @param isDoubtful whether to allow twice the time, because after a partition the ping and its
+  ///     ack may each need a handshake
+  private void beginCheck(
+      Member member, boolean isDoubtful, Moment now, Consumer<? super Effect> out) {
+    member.verdictChecksLeft = SuspicionTimer.CHECKS_PER_TIMEOUT * (isDoubtful ? 2 : 1);
+    check(member, now, out);
+  }
+
+  private void check(Member member, Moment now, Consumer<? super Effect> out) {
+    suspicionTimer.scheduleCheck(member, now, out);
+    sender.send(member, new SwimBody.Ping(probe.number()), out);
+  }
+
+  /// Discards the current probes, which were sent while this node may have been unreachable. Pings
+  /// each member that it accuses, and gives it a new timeout in which to refute.
   void restartSuspicions(Moment now, Consumer<? super Effect> out) {
+    probe.end();
+    schedulePeriod(config.probing().period(), now, out);
     for (Member member : members.all()) {
       if (member.accusedAt() != null) {
         member.restartAccusation(now);

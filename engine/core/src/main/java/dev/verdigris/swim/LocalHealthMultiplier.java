@@ -6,8 +6,8 @@ import java.time.Duration;
 /// evidence that this node, rather than its peers, is slow. A slow node gives its peers more time
 /// before it suspects them.
 ///
-/// The evidence is a timer that fires late, helpers that do not acknowledge a ping request, and a
-/// suspicion of this node.
+/// The evidence is a timer that fires late, a probe period in which no target or helper responds,
+/// and a suspicion of this node.
 final class LocalHealthMultiplier {
   private final int max;
   private int score;

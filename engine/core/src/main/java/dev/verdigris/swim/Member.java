@@ -36,6 +36,13 @@ final class Member {
   /// Whether the member was suspected before it went down, as opposed to leaving gracefully.
   private boolean failedSilently;
 
+  /// How many more pings must stay unanswered before this node declares the member down; 0 if it is
+  /// not checking a verdict.
+  int verdictChecksLeft;
+
+  /// Maintained by [Reconnector].
+  boolean isListedAsUnreachable;
+
   /// The links in [IndirectlyKnownMembers]; null at the ends of the list.
   @Nullable Member previousIndirect;
 
@@ -119,6 +126,11 @@ final class Member {
     return isActive() || failedSilently;
   }
 
+  /// Returns whether the member is suspected, or was declared down because it did not respond.
+  boolean isUnreachable() {
+    return liveness() == Liveness.SUSPECT || failedSilently || state.isVerdict();
+  }
+
   Rtt rtt() {
     return rtt;
   }
@@ -135,6 +147,7 @@ final class Member {
   /// Moves the time of this node's accusation to `now`.
   void restartAccusation(Moment now) {
     accusedAt = now;
+    verdictChecksLeft = 0;
   }
 
   /// Returns when this node accused the member, or null if it has not or the suspicion has ended.
@@ -166,7 +179,10 @@ final class Member {
     if (!update.member().address().equals(state.member().address())) {
       rtt = new Rtt();
     }
-    accusedAt = isSameSuspicion(state, update) ? accusedAt : null;
+    if (!isSameSuspicion(state, update)) {
+      accusedAt = null;
+      verdictChecksLeft = 0;
+    }
     failedSilently = state.liveness() == Liveness.SUSPECT && update.liveness() == Liveness.DOWN;
     state = update;
     zone = update.zone();

@@ -35,6 +35,18 @@ record MemberChange(Member member, @Nullable MemberUpdate before, @Nullable Acto
     return member.isActive() && isNewGeneration();
   }
 
+  /// Returns whether a member that was down is active again.
+  boolean isReturn() {
+    return before != null && !wasActive() && member.isActive();
+  }
+
+  /// Returns whether a member that was suspected or down is alive again.
+  boolean isRecovery() {
+    return before != null
+        && before.liveness() != Liveness.ALIVE
+        && member.liveness() == Liveness.ALIVE;
+  }
+
   boolean isSuspicion() {
     return member.liveness() == Liveness.SUSPECT && !isConfirmation();
   }

@@ -11,11 +11,18 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Applies updates about other members to the member list, and keeps everything that depends on
 /// the list consistent: the gossip queue, the probe order, timers, events and counters.
 final class MembershipUpdater {
+  /// About as many updates as one packet carries.
+  private static final int PROMPT_UPDATES_MAX = 16;
+
+  private static final Duration RECOVERY_WINDOW = Duration.ofSeconds(5);
+
   private final Duration removeDownAfter;
+  private final Duration minSuspicionTimeout;
   private final LocalMember self;
   private final Members members;
   private final Dissemination dissemination;
@@ -23,7 +30,11 @@ final class MembershipUpdater {
   private final Probe probe;
   private final SuspicionTimer suspicionTimer;
   private final LatencyZones zones;
+  private final Reconnector reconnector;
   private final SwimCounters counters;
+
+  /// When a member last turned out to be alive more than a minimum timeout after its suspicion.
+  private @Nullable Moment recoveredAt;
 
   MembershipUpdater(
       SwimConfig config,
@@ -34,8 +45,10 @@ final class MembershipUpdater {
       Probe probe,
       SuspicionTimer suspicionTimer,
       LatencyZones zones,
+      Reconnector reconnector,
       SwimCounters counters) {
     this.removeDownAfter = config.joining().removeDownAfter();
+    this.minSuspicionTimeout = config.suspecting().minTimeout();
     this.self = self;
     this.members = members;
     this.dissemination = dissemination;
@@ -43,6 +56,7 @@ final class MembershipUpdater {
     this.probe = probe;
     this.suspicionTimer = suspicionTimer;
     this.zones = zones;
+    this.reconnector = reconnector;
     this.counters = counters;
   }
 
@@ -96,6 +110,9 @@ final class MembershipUpdater {
     }
     if (change.isSuspicion()) {
       change.member().suspectedAt = now;
+    } else if (change.isRecovery()
+        && now.since(change.member().suspectedAt).compareTo(minSuspicionTimeout) > 0) {
+      recoveredAt = now;
     }
     queueForGossip(change, now);
     onChanged(change, reason, out);
@@ -103,6 +120,14 @@ final class MembershipUpdater {
       suspicionTimer.schedule(change.member(), now, out);
     }
     return true;
+  }
+
+  /// Returns whether members are recovering late while gossip has a backlog, as after a partition. The
+  /// absence of a refutation then proves nothing.
+  boolean mayRefutationsBeDelayed(Moment now) {
+    return dissemination.size() > PROMPT_UPDATES_MAX
+        && recoveredAt != null
+        && now.since(recoveredAt).compareTo(RECOVERY_WINDOW) < 0;
   }
 
   /// Queues the current state of flapping members whose allowance has refilled.
@@ -179,5 +204,6 @@ final class MembershipUpdater {
     counters.downs += change.isDown() ? 1 : 0;
     counters.suspicions += change.isSuspicion() ? 1 : 0;
     change.emitEffects(removeDownAfter, reason, out);
+    reconnector.onChanged(change, out);
   }
 }

@@ -14,6 +14,7 @@ final class PacketResponder {
   private final LocalMember self;
   private final Members members;
   private final Probe probe;
+  private final FailureDetector detector;
   private final MemberDiscovery discovery;
   private final PacketSender sender;
 
@@ -21,11 +22,13 @@ final class PacketResponder {
       LocalMember self,
       Members members,
       Probe probe,
+      FailureDetector detector,
       MemberDiscovery discovery,
       PacketSender sender) {
     this.self = self;
     this.members = members;
     this.probe = probe;
+    this.detector = detector;
     this.discovery = discovery;
     this.sender = sender;
   }
@@ -41,6 +44,7 @@ final class PacketResponder {
         Member member = members.find(peer.actor());
         if (roundTrip != null && member != null) {
           members.recordRoundTrip(member, roundTrip);
+          detector.onProbeAnswered(now, out);
         }
       }
       case SwimBody.PingRequest(Identity target, long number) -> {
@@ -62,7 +66,13 @@ final class PacketResponder {
           discovery.announceAgainSoon(out);
         }
       }
-      case SwimBody.Gossip _, SwimBody.YouAreDown _, SwimBody.TooFarAhead _ -> {}
+      case SwimBody.YouAreDown _ -> {
+        if (packet.updates().stream()
+            .anyMatch(known -> self.identity().supersedes(known.member()))) {
+          sender.send(peer, new SwimBody.Gossip(), out); // Its header carries the new generation.
+        }
+      }
+      case SwimBody.Gossip _, SwimBody.TooFarAhead _ -> {}
     }
   }
 

@@ -173,6 +173,10 @@ final class Probe {
       return directAck || indirectAck;
     }
 
+    boolean hasHelperAck() {
+      return !acknowledgedHelpers.isEmpty();
+    }
+
     /// Returns whether the target failed to respond both directly and indirectly.
     boolean isFailed() {
       return indirectProbeSent && !isAnswered();

@@ -17,6 +17,7 @@ final class Refuter {
   private final Dissemination dissemination;
   private final LocalHealthMultiplier health;
   private final FailureDetector detector;
+  private final Reconnector reconnector;
   private final PacketSender sender;
   private final SwimCounters counters;
 
@@ -26,6 +27,7 @@ final class Refuter {
       Dissemination dissemination,
       LocalHealthMultiplier health,
       FailureDetector detector,
+      Reconnector reconnector,
       PacketSender sender,
       SwimCounters counters) {
     this.rejoinPause = config.joining().rejoinPause();
@@ -33,6 +35,7 @@ final class Refuter {
     this.dissemination = dissemination;
     this.health = health;
     this.detector = detector;
+    this.reconnector = reconnector;
     this.sender = sender;
     this.counters = counters;
   }
@@ -97,11 +100,11 @@ final class Refuter {
   private void rejoinUnlessRecentlyDone(Moment now, Consumer<? super Effect> out) {
     if (!self.wasRenewedWithin(rejoinPause, now)) {
       // This node was probably the unreachable one. Once peers accept it again, the verdicts that
-      // it
-      // reached meanwhile would remove healthy members from the whole cluster.
+      // it reached meanwhile would remove healthy members from the whole cluster.
       dissemination.removeVerdicts();
       rejoin(now, out);
       detector.restartSuspicions(now, out);
+      reconnector.onDeclaredDown();
     }
   }
 }

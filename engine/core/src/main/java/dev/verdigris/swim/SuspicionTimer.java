@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 
 /// Computes suspicion timeouts and starts their timers.
 final class SuspicionTimer {
+  /// The number of pings per minimum timeout while a verdict is being checked.
+  static final int CHECKS_PER_TIMEOUT = 4;
+
   private final SwimConfig.Suspecting config;
   private final LocalMember self;
   private final Members members;
@@ -26,6 +29,9 @@ final class SuspicionTimer {
   /// Starts or restarts the timer for a member that this node has accused. The timeout runs from
   /// that accusation and shrinks with each independent confirmation, unless the member is flapping.
   void schedule(Member member, Moment now, Consumer<? super Effect> out) {
+    if (member.verdictChecksLeft > 0) {
+      return; // The check is using the timer.
+    }
     Duration elapsed = now.since(Objects.requireNonNull(member.accusedAt()));
     int confirmations =
         damping.isUnstable(member, now) ? 0 : member.countAccusersExcept(self.identity().actor());
@@ -37,6 +43,11 @@ final class SuspicionTimer {
   /// Gives the member another minimum timeout, counted from now.
   void extend(Member member, Moment now, Consumer<? super Effect> out) {
     start(member, config.minTimeout(), now, out);
+  }
+
+  /// Schedules the next ping that checks a verdict.
+  void scheduleCheck(Member member, Moment now, Consumer<? super Effect> out) {
+    start(member, config.minTimeout().dividedBy(CHECKS_PER_TIMEOUT), now, out);
   }
 
   private static void start(

@@ -55,6 +55,7 @@ public final class Swim {
 
   private final PacketSender sender;
   private final MemberDiscovery discovery;
+  private final Reconnector reconnector;
   private final LatencyZones zones;
   private final MembershipUpdater updater;
   private final Refuter refuter;
@@ -79,10 +80,20 @@ public final class Swim {
     var suspicionTimer = new SuspicionTimer(config.suspecting(), self, members, damping);
     sender = new PacketSender(config, self, members, dissemination, packets, random);
     discovery = new MemberDiscovery(config.joining(), self, members, sender, random);
+    reconnector = new Reconnector(members, sender, random);
     zones = new LatencyZones(self, members, localityUpdates);
     updater =
         new MembershipUpdater(
-            config, self, members, dissemination, damping, probe, suspicionTimer, zones, counters);
+            config,
+            self,
+            members,
+            dissemination,
+            damping,
+            probe,
+            suspicionTimer,
+            zones,
+            reconnector,
+            counters);
     detector =
         new FailureDetector(
             config,
@@ -95,8 +106,9 @@ public final class Swim {
             sender,
             counters,
             random);
-    refuter = new Refuter(config, self, dissemination, health, detector, sender, counters);
-    var responder = new PacketResponder(self, members, probe, discovery, sender);
+    refuter =
+        new Refuter(config, self, dissemination, health, detector, reconnector, sender, counters);
+    var responder = new PacketResponder(self, members, probe, detector, discovery, sender);
     var skewedPeers = new SkewedPeers(self, packets);
     handler =
         new PacketHandler(
@@ -170,6 +182,7 @@ public final class Swim {
       case TimerKey.RemoveMember(var actor) -> updater.expire(actor);
       case TimerKey.AnnounceToActive _ -> discovery.announceToActive(out);
       case TimerKey.AnnounceToDown _ -> discovery.announceToDown(out);
+      case TimerKey.Reconnect _ -> reconnector.announce(out);
       case TimerKey.GossipNext _ -> sender.onGossipPeriodEnded();
     }
     sender.gossipIfDue(out);
@@ -217,6 +230,7 @@ public final class Swim {
             new TimerKey.ProbeIndirect(),
             new TimerKey.AnnounceToActive(),
             new TimerKey.AnnounceToDown(),
+            new TimerKey.Reconnect(),
             new TimerKey.GossipNext())) {
       out.accept(new StopTimer(key));
     }

@@ -173,7 +173,7 @@ public record SwimConfig(
   ///     not exceed `announcePeriod`. Default 500 ms
   /// @param announceFanout how many active members are asked. Default 2
   /// @param announceDownPeriod how often some down members are notified of their state, so that any
-  ///     that are running rejoin. It bounds how long a healed network partition goes unnoticed.
+  ///     that are running rejoin. It includes those that left, unlike the faster [Reconnector].
   ///     Default 15 s
   /// @param announceDownFanout how many down members are notified. Default 3
   /// @param bootstrapFanout how many bootstrap addresses are contacted at a time. Default 10

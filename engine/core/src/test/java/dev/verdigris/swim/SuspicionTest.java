@@ -13,6 +13,7 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.time.Moment;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.MessageCodec;
 import java.time.Duration;
@@ -63,11 +64,12 @@ class SuspicionTest extends SwimFixture {
     receive(BOB, new SwimBody.Gossip());
     receive(CYN, new SwimBody.Gossip(), verdict(BOB, 0, CYN));
     var timer = new TimerKey.Suspicion(BOB.actor());
-    assertThat(started(timer))
-        .extracting(Effect.StartTimer::after)
-        .containsExactly(CONFIG.suspecting().minTimeout());
-    advance(CONFIG.suspecting().minTimeout());
-    fire(timer);
+    for (int check = 0; check < SuspicionTimer.CHECKS_PER_TIMEOUT; check++) {
+      assertThat(onlySent(SwimBody.Ping.class).to()).isEqualTo(BOB.actor());
+      advance(started(timer).getFirst().after());
+      fire(timer);
+    }
+    assertThat(now.since(Moment.START)).isEqualTo(CONFIG.suspecting().minTimeout());
     assertThat(liveness(BOB)).isEqualTo(Liveness.DOWN);
   }
 
@@ -79,6 +81,32 @@ class SuspicionTest extends SwimFixture {
     advance(CONFIG.suspecting().minTimeout().dividedBy(2));
     receive(CYN, new SwimBody.Gossip(), verdict(BOB, 0, CYN));
     assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.REPORTED));
+  }
+
+  @Test
+  void verdictIsCheckedWhileGossipHasABacklogAndMembersRecoverLate() {
+    receive(CYN, new SwimBody.Gossip(), suspect(BOB, 0, CYN), suspect(identity(4, 4), 0, CYN));
+    advance(Duration.ofSeconds(2));
+    for (int member = 10; member < 50; member++) {
+      receive(CYN, new SwimBody.Gossip(), alive(identity(member, 1), 0));
+    }
+
+    receive(CYN, new SwimBody.Gossip(), alive(identity(4, 4), 1), verdict(BOB, 0, CYN));
+
+    assertThat(liveness(BOB)).isEqualTo(Liveness.SUSPECT);
+    assertThat(onlySent(SwimBody.Ping.class).to()).isEqualTo(BOB.actor());
+  }
+
+  @Test
+  void extendedPeriodEndsOnTimeOnceAllTargetsHaveResponded() {
+    receive(BOB, new SwimBody.Gossip(), suspect(ANN, 0));
+    fire(new TimerKey.ProbeNext());
+    assertThat(started(new TimerKey.ProbeNext()).getFirst().after()).hasSeconds(2);
+
+    advance(Duration.ofMillis(100));
+    receive(BOB, new SwimBody.Ack(probeOf(BOB)));
+
+    assertThat(started(new TimerKey.ProbeNext()).getFirst().after()).hasMillis(900);
   }
 
   @Test

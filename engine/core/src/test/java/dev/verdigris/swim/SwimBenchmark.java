@@ -2,10 +2,12 @@ package dev.verdigris.swim;
 
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Event.DownReason;
+import dev.verdigris.protocol.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -126,6 +128,81 @@ final class SwimBenchmark {
         counts.getOrDefault("suspicions", 0L));
   }
 
+  /// @param elapsed the time from the end of the partition until every node had all others as peers
+  ///     and kept them
+  /// @param ownSideDowns times that a node marked a member of its own side as down
+  /// @param suspected the pairs of node and suspected member 5 s after the partition
+  /// @param peakPackets the packets per node in the busiest second after the partition
+  record Healing(Duration elapsed, long ownSideDowns, long suspected, long peakPackets) {}
+
+  /// Separates the first `minority` hosts from the others, and then observes the cluster for 12 s,
+  /// which exceeds the longest suspicion timeout.
+  static Healing healing(int size, int minority, Duration partition, double loss, long seed) {
+    var cluster = new SwimCluster(size, seed);
+    var ownSideDowns = new long[1];
+    cluster.planeSide = PLANE;
+    cluster.loss = loss;
+    cluster.listener =
+        seen -> {
+          if (seen.event() instanceof Event.MemberDown(var member, _)
+              && seen.at() < minority == SwimCluster.indexOf(member.actor()) < minority) {
+            ownSideDowns[0]++;
+          }
+        };
+    cluster.startAllKnowingEachOther();
+    cluster.run(Duration.ofSeconds(2));
+    cluster.reachable = (from, to) -> from < minority == to < minority;
+    cluster.run(partition);
+    cluster.reachable = (_, _) -> true;
+    Duration step = Duration.ofMillis(100);
+    Duration elapsed = Duration.ZERO;
+    long suspected = 0;
+    long peakPackets = 0;
+    long packetsBefore = cluster.packets;
+    for (int steps = 1; steps <= 120; steps++) {
+      if (cluster.hosts().stream().anyMatch(host -> host.swim().peerCount() < size - 1)) {
+        elapsed = step.multipliedBy(steps);
+      }
+      cluster.run(step);
+      if (steps % 10 == 0) {
+        peakPackets = Math.max(peakPackets, (cluster.packets - packetsBefore) / size);
+        packetsBefore = cluster.packets;
+      }
+      if (steps == 50) {
+        suspected =
+            cluster.hosts().stream()
+                .flatMap(host -> host.swim().peers().stream())
+                .filter(Peer::suspected)
+                .count();
+      }
+    }
+    return new Healing(elapsed, ownSideDowns[0], suspected, peakPackets);
+  }
+
+  /// Crashes the first `crashes` hosts, one per `interval`, and returns the time from each crash
+  /// until each survivor suspected that host.
+  static List<Duration> firstSuspicions(int size, int crashes, Duration interval, long seed) {
+    var cluster = new SwimCluster(size, seed);
+    cluster.latencyMax = Duration.ofMillis(2);
+    cluster.startAllKnowingEachOther();
+    cluster.run(WARM_UP);
+    for (int i = 0; i < crashes; i++) {
+      cluster.crash(i);
+      cluster.run(interval);
+    }
+    cluster.run(Duration.ofSeconds(30));
+    var delays = new LinkedHashMap<List<Integer>, Duration>();
+    for (SwimCluster.ObservedEvent seen : cluster.events) {
+      if (seen.at() >= crashes && seen.event() instanceof Event.MemberSuspected(var member, _)) {
+        int index = SwimCluster.indexOf(member.actor());
+        delays.putIfAbsent(
+            List.of(seen.at(), index),
+            seen.when().minus(WARM_UP).minus(interval.multipliedBy(index)));
+      }
+    }
+    return List.copyOf(delays.values());
+  }
+
   /// The bytes and packets sent per node per second, including datagram headers.
   record Traffic(double bytes, double packets) {}
 
@@ -175,7 +252,8 @@ final class SwimBenchmark {
   }
 
   /// Prints the results. Usage: `SwimBenchmark KIND NODES SEED [SECONDS]`, where KIND is
-  /// `detection`, `starved` or `traffic`.
+  /// `detection`, `starved`, `traffic`, `suspicion` or `partition`. A partition takes the sizes of
+  /// the minority as further arguments, and the packet loss from the property `loss`.
   public static void main(String[] args) {
     int size = Integer.parseInt(args[1]);
     long seed = Long.parseLong(args[2]);
@@ -198,6 +276,28 @@ final class SwimBenchmark {
       case "traffic" -> {
         print(start, "steady: " + steadyTraffic(size, seed));
         print(start, "10 % flap: " + flappingTraffic(size, size / 10, seed));
+      }
+      case "partition" -> {
+        double loss = Double.parseDouble(System.getProperty("loss", "0"));
+        for (String minority : Arrays.copyOfRange(args, 4, args.length)) {
+          print(
+              start, minority + ": " + healing(size, Integer.parseInt(minority), time, loss, seed));
+        }
+      }
+      case "suspicion" -> {
+        for (Duration interval : List.of(Duration.ZERO, Duration.ofSeconds(1))) {
+          var delays = new ArrayList<Duration>();
+          for (int run = 0; run < Math.max(1, 100 / size); run++) {
+            delays.addAll(firstSuspicions(size, size * 3 / 5, interval, seed + run));
+          }
+          print(
+              start,
+              "crashes %s apart: p50 %d max %d ms"
+                  .formatted(
+                      interval,
+                      Detection.percentile(delays, 50).toMillis(),
+                      Detection.percentile(delays, 100).toMillis()));
+        }
       }
       default -> throw new IllegalArgumentException(args[0]);
     }

@@ -410,6 +410,20 @@ class SwimTest extends SwimFixture {
   }
 
   @Test
+  void nodeThatWasDeclaredDownAnnouncesToAllUnreachableMembers() {
+    Identity dan = identity(4, 4);
+    receive(BOB, new SwimBody.Gossip(), suspect(CYN, 0), suspect(dan, 0), down(dan, 0));
+    receive(BOB, new SwimBody.YouAreDown(), down(ANN, 0));
+
+    fire(new TimerKey.Reconnect());
+
+    assertThat(sent())
+        .filteredOn(packet -> packet.body() instanceof SwimBody.Announce)
+        .extracting(SwimPacket::to)
+        .containsExactlyInAnyOrder(CYN.actor(), dan.actor());
+  }
+
+  @Test
   void removalTimerRemovesOnlyDownMembers() {
     receive(BOB, new SwimBody.Gossip(), down(CYN, 0));
     assertThat(started(new TimerKey.RemoveMember(CYN.actor())))

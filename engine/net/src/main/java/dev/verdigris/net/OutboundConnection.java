@@ -154,6 +154,11 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /// Ends a dial that the peer no longer refers to.
+  void abandon() {
+    fail(new Unreachable(Reason.NO_ANSWER, "replaced by a new dial"));
+  }
+
   /// Closes once everything handed to QUIC has been acknowledged.
   void closeWhenQuiet() {
     if (!closingWhenQuiet && messageBytesInFlight == 0) {

@@ -53,6 +53,10 @@ final class Peer {
   private @Nullable OutboundConnection predecessor;
 
   private int failedDials;
+
+  /// Whether the last connection or dial got no response, and no packet has arrived since.
+  private boolean wasSilent;
+
   private long nextDialNanos = System.nanoTime();
   private volatile long lastUsedNanos = System.nanoTime();
   private volatile long minRttNanos;
@@ -93,12 +97,21 @@ final class Peer {
     return acceptsCompression;
   }
 
-  /// Thread-safe. Ends the backoff, because the peer is known to be alive.
+  /// Thread-safe. Ends the backoff, because the peer is known to be alive. A dial that began while
+  /// the peer was unreachable is restarted, since its next retransmission may be seconds away.
   void retryNow() {
     loop.execute(
         () -> {
+          OutboundConnection stalled = connection;
+          boolean restarts = state == State.DIALING && wasSilent && closing == null;
+          wasSilent = false;
           failedDials = 0;
           nextDialNanos = System.nanoTime();
+          if (restarts && stalled != null) {
+            connection = null;
+            stalled.abandon();
+            dial();
+          }
         });
   }
 
@@ -174,6 +187,7 @@ final class Peer {
       acceptsCompression = peerAcceptsCompression;
       state = State.UP;
       failedDials = 0;
+      wasSilent = false;
       minRttNanos = 0;
       context.counters().openOutgoing.increment();
       notifyHandler(handler -> handler.reachable(address));
@@ -241,6 +255,10 @@ final class Peer {
             : new Unreachable(
                 Reason.REFUSED, "the peer closed the connection before accepting this node");
     if (reason != null) {
+      wasSilent = reason.reason() == Reason.NO_ANSWER || reason.reason() == Reason.SILENT;
+      if (wasSilent) {
+        failedDials = 0; // the timeout already limits the rate, and a partition may end at any time
+      }
       backOff();
       outbox.clear(address + " is unreachable: " + reason.detail());
       report(reason);

@@ -14,7 +14,8 @@ import java.time.Duration;
 ///     checked; well below `ackTimeout`
 /// @param keepAliveLimit a connection on which nothing was sent for this time is no longer kept
 ///     alive
-/// @param backoffMin the delay after the first failed dial; it doubles after each further failure
+/// @param backoffMin the delay after the first failed dial; it doubles after each further failure,
+///     except a timeout
 /// @param backoffMax the upper limit of that delay
 /// @param drainTimeout how long closing waits for sent data to arrive
 public record TransportTimes(
