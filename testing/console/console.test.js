@@ -231,6 +231,17 @@ browserTest("the services view puts failing instances first, filters them and up
   await press(page, "All");
   await follow(page, "web");
   await seeAll(rows(page), /^Passingweb-1/, /^Passingweb-2/, /^Passingweb-3/);
+  await lon.setHealth("web-3", "critical", MARKUP);
+  await press(page, "Why");
+  await seeAll(
+    rows(page),
+    /^Left outweb-3.*is critical.*lon: check .* critical.*<img src/,
+    /^Returnedweb-1.*ams: agent alive/,
+    /^Returnedweb-2/,
+  );
+  await review(page, "services-why");
+  await lon.setHealth("web-3", "passing", "OK");
+  await press(page, "Instances");
   await page.getByLabel("Filter by name").fill("canary");
   await seeAll(rows(page), /web-3/);
   await page.getByLabel("Filter by name").fill("nothing");

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -146,14 +147,12 @@ public final class ServiceCommand extends CommandGroup {
     table.columns(List.of("service", "id", "node", "address", "tags", "status", "reason"));
     for (Object each : instances) {
       if (each instanceof Map<?, ?> instance) {
-        String address = String.valueOf(instance.get("address"));
-        int port = instance.get("port") instanceof Number number ? number.intValue() : 0;
         table.row(
             Arrays.<@Nullable Object>asList(
                 instance.get("service"),
                 instance.get("id"),
                 instance.get("node"),
-                port == 0 ? address : Names.hostAndPort(address, port),
+                address(instance),
                 listOf(instance, "tags").stream()
                     .map(String::valueOf)
                     .collect(Collectors.joining(",")),
@@ -162,6 +161,12 @@ public final class ServiceCommand extends CommandGroup {
       }
     }
     table.end();
+  }
+
+  static String address(Map<?, ?> instance) {
+    String host = String.valueOf(instance.get("address"));
+    int port = instance.get("port") instanceof Number number ? number.intValue() : 0;
+    return port == 0 ? host : Names.hostAndPort(host, port);
   }
 
   /// Describes the first check that has the instance's status, unless that is passing.
@@ -179,10 +184,36 @@ public final class ServiceCommand extends CommandGroup {
         return TerminalText.truncate(text.replaceAll("\\s+", " "), REASON_COLUMNS_MAX);
       }
     }
-    return "";
+    return Boolean.TRUE.equals(instance.get("unsupervised")) ? "unsupervised" : "";
   }
 
-  private static List<?> listOf(Map<?, ?> json, String key) {
+  @Command(
+      name = "explain",
+      description =
+          "Show whether this node returns each instance of a service, why, and which node observed"
+              + " what and when.")
+  void explain(
+      @Parameters(paramLabel = "SERVICE", description = "Name of the service.") String service,
+      @Option(names = "--json", description = "Print JSON.") boolean json) {
+    List<@Nullable Object> instances;
+    try (AdminClient admin = target().admin()) {
+      instances = new ServiceRequest.Explain(service).send(admin);
+    }
+    if (instances.isEmpty()) {
+      throw new CommandFailedException(
+          "this node knows no instance of the service "
+              + service
+              + "; see `verdigris service list`");
+    }
+    if (json) {
+      out().print(PrettyJson.of(instances) + "\n");
+    } else {
+      new ExplanationPrinter(out(), Instant.now()).print(instances);
+    }
+    out().flush();
+  }
+
+  static List<?> listOf(Map<?, ?> json, String key) {
     return json.get(key) instanceof List<?> list ? list : List.of();
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.cli.setup;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.pki.PkiRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -9,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// The `node` command, which retires hosts, and manages the certificates that `init` and `join` have issued.
 @Command(
     name = "node",
-    description = "Remove a node, or list, revoke or renew the certificates of nodes.")
+    description = "Leave, remove a node, or list, revoke or renew the certificates of nodes.")
 public final class NodeCommand extends CommandGroup {
   NodeCommand() {}
 
@@ -26,6 +27,15 @@ public final class NodeCommand extends CommandGroup {
   void revoke(
       @Parameters(paramLabel = "NODE", description = "The node's name or ID.") String node) {
     send(new PkiRequest.RevokeNode(node));
+  }
+
+  @Command(
+      name = "leave",
+      description =
+          "Take this node's service instances out of every node's answers at once, and stop it."
+              + " They return when it starts again.")
+  void leave() {
+    send(new ServiceRequest.Leave());
   }
 
   @Command(

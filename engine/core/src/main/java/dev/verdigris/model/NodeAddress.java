@@ -39,6 +39,10 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
     return high == 0 && low >>> 32 == V4_PREFIX >>> 32;
   }
 
+  public boolean isLoopback() {
+    return isIpv4() ? (low >>> 24 & 0xff) == 127 : high == 0 && low == 1;
+  }
+
   /// Returns the 4 or 16 address bytes in network order.
   public byte[] ip() {
     var bytes = new byte[isIpv4() ? 4 : 16];

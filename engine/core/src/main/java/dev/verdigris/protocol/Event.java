@@ -20,6 +20,9 @@ public sealed interface Event {
     }
   }
 
+  /// A suspected member has refuted the suspicion.
+  record MemberCleared(Identity member) implements Event {}
+
   record MemberDown(Identity member, DownReason reason) implements Event {}
 
   /// Why this node considers a member down.

@@ -75,6 +75,10 @@ record MemberChange(Member member, @Nullable MemberUpdate before, @Nullable Acto
     }
     if (isUp()) {
       out.accept(new Effect.EmitEvent(new Event.MemberUp(member.identity())));
+    } else if (member.liveness() == Liveness.ALIVE
+        && before != null
+        && before.liveness() == Liveness.SUSPECT) {
+      out.accept(new Effect.EmitEvent(new Event.MemberCleared(member.identity())));
     }
     switch (member.liveness()) {
       case ALIVE -> {}

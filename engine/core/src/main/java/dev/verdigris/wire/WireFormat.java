@@ -94,6 +94,8 @@ public final class WireFormat {
   /// peers that negotiated it.
   public static final int COMPRESSED = 3;
 
+  static final int HEALTH_PACKET = 4;
+
   static final int SYNC_START = 16;
   static final int SYNC_STATE = 17;
   static final int SYNC_EQUAL = 18;

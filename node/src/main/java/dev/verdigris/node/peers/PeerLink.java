@@ -1,5 +1,6 @@
 package dev.verdigris.node.peers;
 
+import dev.verdigris.health.HealthPacket;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.net.BiStream;
 import dev.verdigris.net.MalformedFrameException;
@@ -12,11 +13,13 @@ import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.wire.Decoded;
+import dev.verdigris.wire.HealthCodec;
 import dev.verdigris.wire.MessageCodec;
 import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Converts frames from peers into inputs for the event loop.
@@ -28,6 +31,7 @@ public final class PeerLink implements TransportHandler {
   private final RejectedPeerFilter rejectedPeers = new RejectedPeerFilter();
   private volatile @Nullable SyncSessions sessions;
   private volatile @Nullable QuicTransport transport;
+  private volatile @Nullable Consumer<HealthPacket> healthReceiver;
 
   public PeerLink(Inbox inbox) {
     this.inbox = inbox;
@@ -40,10 +44,17 @@ public final class PeerLink implements TransportHandler {
     sessions = syncSessions;
   }
 
+  /// Sets the receiver of health packets, which are ignored until then.
+  public void setHealthReceiver(Consumer<HealthPacket> receiver) {
+    healthReceiver = receiver;
+  }
+
   @Override
   public void datagram(InetSocketAddress from, long connection, byte[] payload)
       throws MalformedFrameException {
-    if (receive(payload, true) instanceof Message.SwimPacket packet) {
+    if (HealthCodec.isHealthPacket(payload)) {
+      receiveHealth(from, payload);
+    } else if (receive(payload, true) instanceof Message.SwimPacket packet) {
       rejectedPeers.recordSender(from, Addresses.socket(packet.sender().address()));
       onPeerPacket(packet, connection);
       inbox.offer(new Input.Received(packet));
@@ -58,6 +69,22 @@ public final class PeerLink implements TransportHandler {
     Message message = receive(frame, false);
     if (message != null) {
       inbox.offer(new Input.Received(message));
+    }
+  }
+
+  private void receiveHealth(InetSocketAddress from, byte[] payload)
+      throws MalformedFrameException {
+    Consumer<HealthPacket> receiver = healthReceiver;
+    if (receiver == null || isRejected(from)) {
+      return;
+    }
+    try {
+      HealthPacket packet = HealthCodec.decode(payload);
+      if (packet != null) {
+        receiver.accept(packet);
+      }
+    } catch (MalformedMessageException malformed) {
+      throw new MalformedFrameException(String.valueOf(malformed.getMessage()));
     }
   }
 

@@ -1,8 +1,11 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.health.HealthPacket;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.net.tls.TlsException;
@@ -53,6 +56,7 @@ import dev.verdigris.sync.LagView;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.time.PauseDetector;
+import dev.verdigris.wire.HealthCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -79,6 +83,7 @@ final class ActorRuntime implements NodeContext {
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
   private final Inbox inbox = new Inbox();
+  private final PeerLink peerLink = new PeerLink(inbox);
   private final List<Consumer<Event>> membershipListeners = new CopyOnWriteArrayList<>();
   private final ProblemRegistry problems = new ProblemRegistry();
   private final CatchUpStatus catchUp = new CatchUpStatus();
@@ -113,7 +118,6 @@ final class ActorRuntime implements NodeContext {
     NativeLibraries.prepare(database);
 
     // The transport is prepared on another thread while this one opens the database.
-    var peerLink = new PeerLink(inbox);
     var preloader =
         resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
@@ -509,10 +513,27 @@ final class ActorRuntime implements NodeContext {
     membershipListeners.add(listener);
   }
 
+  @Override
+  public Timestamp hybridTime() {
+    return clock.now();
+  }
+
+  @Override
+  public void sendHealth(NodeAddress to, HealthPacket packet) {
+    transport.sendDatagram(Addresses.socket(to), HealthCodec.encode(packet));
+  }
+
+  @Override
+  public void setHealthReceiver(Consumer<HealthPacket> receiver) {
+    peerLink.setHealthReceiver(receiver);
+  }
+
   private void notifyMembershipListeners(Effect effect) {
     if (effect instanceof Effect.EmitEvent(Event event)
         && (event instanceof Event.MemberUp
             || event instanceof Event.MemberSuspected
+            || event instanceof Event.MemberCleared
+            || event instanceof Event.Rejoined
             || event instanceof Event.MemberDown)) {
       membershipListeners.forEach(listener -> listener.accept(event));
     }

@@ -1,7 +1,10 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.health.HealthPacket;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.health.ProblemRegistry;
@@ -120,7 +123,18 @@ public interface NodeContext {
   /// Adds a listener for the rest of this actor's lifetime.
   void addMergeListener(MergeListener listener);
 
-  /// Adds a listener for [Event.MemberUp], [Event.MemberSuspected] and [Event.MemberDown], for the
-  /// rest of this actor's lifetime. It runs on the event loop and must not block.
+  /// Adds a listener for [Event.MemberUp], [Event.MemberSuspected], [Event.MemberCleared],
+  /// [Event.MemberDown] and [Event.Rejoined], for the rest of this actor's lifetime. It runs on the
+  /// event loop and must not block.
   void addMembershipListener(Consumer<Event> listener);
+
+  /// Returns the time of the hybrid logical clock.
+  Timestamp hybridTime();
+
+  /// Sends a datagram of the health protocol, best effort. It waits behind no replicated data.
+  void sendHealth(NodeAddress to, HealthPacket packet);
+
+  /// Sets the receiver of the health protocol's datagrams. It runs on a thread of the transport and
+  /// must not block.
+  void setHealthReceiver(Consumer<HealthPacket> receiver);
 }

@@ -47,13 +47,15 @@ final class ComponentSet implements ComponentContext {
 
   private final NodeContext node;
   private final UserDirectory users;
+  private final StopRequest stopRequest;
   private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
   private volatile Supplier<Config> latestConfig;
   private volatile @Nullable ClientObserver clientObserver;
   private volatile @Nullable ConfigReloader boundReloader;
   private volatile boolean isStarted;
 
-  private ComponentSet(NodeContext node, Config latest) {
+  private ComponentSet(NodeContext node, Config latest, StopRequest stopRequest) {
+    this.stopRequest = stopRequest;
     this.node = node;
     this.users = new UserDirectory(node.store().protectedRecords(), latest.get(AccessConfig.class));
     this.latestConfig = () -> latest;
@@ -64,8 +66,12 @@ final class ComponentSet implements ComponentContext {
   /// @param initial the configuration that the process started with
   /// @param latest the configuration as it was last reloaded
   static ComponentSet create(
-      NodeContext node, Config initial, Config latest, ShutdownStack resources) {
-    var set = new ComponentSet(node, latest);
+      NodeContext node,
+      Config initial,
+      Config latest,
+      StopRequest stopRequest,
+      ShutdownStack resources) {
+    var set = new ComponentSet(node, latest, stopRequest);
     resources.add("users", set.users);
     node.problems().addSource(set::componentProblems);
     for (Section<?> section : initial.schema().sections()) {
@@ -153,6 +159,11 @@ final class ComponentSet implements ComponentContext {
   @Override
   public <C> C latestConfig(Class<C> section) {
     return latestConfig.get().get(section);
+  }
+
+  @Override
+  public void requestShutdown() {
+    stopRequest.submit();
   }
 
   @Override

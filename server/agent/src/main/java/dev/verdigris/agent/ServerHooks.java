@@ -55,7 +55,7 @@ final class ServerHooks implements NodeHooks {
 
   @Override
   public void prepare(NodeContext node, ShutdownStack resources) {
-    prepared = ComponentSet.create(node, initial, latest(), resources);
+    prepared = ComponentSet.create(node, initial, latest(), stopRequest, resources);
   }
 
   @Override

@@ -219,7 +219,8 @@ class ComponentTest {
     try (NodeSupervisor node =
             NodeSupervisor.start(NodeSettingsMapper.of(initial), NodeHooks.NONE);
         var resources = new ShutdownStack()) {
-      ComponentSet components = ComponentSet.create(node.current(), initial, latest, resources);
+      ComponentSet components =
+          ComponentSet.create(node.current(), initial, latest, new StopRequest(), resources);
       components.start(resources);
       int port = components.addresses(PostgresConfig.class).getFirst().getPort();
       DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/verdigris", "anna", "x")

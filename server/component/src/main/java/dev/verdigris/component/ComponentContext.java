@@ -53,4 +53,9 @@ public interface ComponentContext {
 
   /// Returns the most severe critical problem of the node or a component, if there is one.
   Health health();
+
+  /// Begins a graceful shutdown of the process, and returns.
+  ///
+  /// @throws IllegalStateException if the server is embedded in another program
+  void requestShutdown();
 }

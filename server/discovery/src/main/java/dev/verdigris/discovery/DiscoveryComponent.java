@@ -5,6 +5,8 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
+import dev.verdigris.component.WebRoute;
+import dev.verdigris.discovery.admin.ExplainRoute;
 import dev.verdigris.discovery.admin.NodeDirectory;
 import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
@@ -77,7 +79,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   DiscoveryComponent(ComponentContext context, DiscoveryConfig config) {
-    this(context.node(), config);
+    this(context.node(), config, context::requestShutdown);
     var shared = new DiscoveryContext(context, catalog, registry);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
@@ -87,7 +89,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   /// Creates the component without front ends.
-  DiscoveryComponent(NodeContext node, DiscoveryConfig config) {
+  DiscoveryComponent(NodeContext node, DiscoveryConfig config, Runnable shutdown) {
     this.node = node;
     this.initial = config;
     String name = config.host().name();
@@ -96,7 +98,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             localNode(
                 node, name == null ? hostName() : name, config.host().datacenter(), config.host()));
     this.authorities = readAuthorities(config.checkCaFile());
-    this.registry = new LocalRegistry(node, catalog, settings(node, authorities, config.limits()));
+    this.registry =
+        new LocalRegistry(node, catalog, settings(node, authorities, config.limits()), shutdown);
     this.files = new DefinitionFiles(registry, node.problems());
   }
 
@@ -149,7 +152,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
         limits.servicesMax(),
         limits.checksMax(),
         limits.removeAfter(),
-        limits.deregisterAfterMin());
+        limits.deregisterAfterMin(),
+        limits.unsupervisedMax());
   }
 
   Catalog catalog() {
@@ -225,12 +229,26 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
                 () -> catalog.isReady() ? 1 : 0),
             Metric.gauge(
                 "verdigris_discovery_isolated",
-                "1 while most nodes are unreachable and their last known instances are served.",
+                "1 while most nodes are unreachable, so that their last known instances may be"
+                    + " served.",
                 () -> registry.membership().isIsolated() ? 1 : 0),
             Metric.gauge(
                 "verdigris_discovery_failed_nodes",
-                "Nodes in the catalog that are down.",
+                "Nodes in the catalog that are down, and have no unsupervised instance.",
                 () -> registry.membership().downSince().size()),
+            Metric.gauge(
+                "verdigris_discovery_unsupervised_instances",
+                "Instances that are returned because peers reach them, although their node is"
+                    + " down.",
+                () -> registry.health().failures().unsupervisedInstances()),
+            Metric.counter(
+                "verdigris_discovery_peer_probes_total",
+                "Connections that this node has attempted to the instances of other nodes.",
+                registry.health()::probes),
+            Metric.counter(
+                "verdigris_discovery_health_packets_dropped_total",
+                "Health datagrams from peers that were dropped because their queue was full.",
+                registry.health()::droppedPackets),
             Metric.gauge(
                 "verdigris_discovery_services",
                 "Service names in the catalog.",
@@ -285,6 +303,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
             new AdminRoute<ServiceRequest>(
                 ServiceRequest::fromJson, new ServiceCommands(catalog, registry))),
         Component::adminRoutes);
+  }
+
+  @Override
+  public List<WebRoute> webRoutes() {
+    return List.of(ExplainRoute.of(new ServiceCommands(catalog, registry)));
   }
 
   @Override

@@ -35,8 +35,20 @@ public record DiscoveryConfig(
 
   /// @param removeAfter how long a node is down before its rows are deleted
   /// @param deregisterAfterMin the lower bound of `DeregisterCriticalServiceAfter`
+  /// @param unsupervisedMax how long peers keep the instances of a node that is down
   public record Limits(
-      int servicesMax, int checksMax, Duration removeAfter, Duration deregisterAfterMin) {}
+      int servicesMax,
+      int checksMax,
+      Duration removeAfter,
+      Duration deregisterAfterMin,
+      Duration unsupervisedMax) {
+    static final Duration UNSUPERVISED_DEFAULT = Duration.ofMinutes(10);
+
+    public Limits(
+        int servicesMax, int checksMax, Duration removeAfter, Duration deregisterAfterMin) {
+      this(servicesMax, checksMax, removeAfter, deregisterAfterMin, UNSUPERVISED_DEFAULT);
+    }
+  }
 
   /// Returns the record of a front end.
   public <C> C frontEnd(Class<C> type) {

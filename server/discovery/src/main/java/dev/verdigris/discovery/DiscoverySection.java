@@ -46,6 +46,10 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
               Types.seconds(1, Duration.ofDays(3650).toSeconds()))
           .orElse(Duration.ofDays(3))
           .reloadable();
+  private static final Key<Duration> KEEP_UNSUPERVISED =
+      Key.of("discovery.keep_unsupervised_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
+          .orElse(DiscoveryConfig.Limits.UNSUPERVISED_DEFAULT)
+          .reloadable();
   private static final Key<Long> MAX_SERVICES = limit("discovery.max_services");
   private static final Key<Long> MAX_CHECKS = limit("discovery.max_checks");
 
@@ -98,6 +102,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
                 SERVICE_PATHS,
                 CHECK_CA_FILE,
                 REMOVE_AFTER,
+                KEEP_UNSUPERVISED,
                 MAX_SERVICES,
                 MAX_CHECKS));
     keys.addAll(ServicesSection.keys());
@@ -129,7 +134,8 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
             values.get(MAX_SERVICES).intValue(),
             values.get(MAX_CHECKS).intValue(),
             values.get(REMOVE_AFTER),
-            DEREGISTER_AFTER_MIN),
+            DEREGISTER_AFTER_MIN,
+            values.get(KEEP_UNSUPERVISED)),
         Map.copyOf(frontEnds));
   }
 

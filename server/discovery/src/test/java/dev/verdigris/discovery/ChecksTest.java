@@ -371,6 +371,10 @@ class ChecksTest {
     node.register(definition, http.getAddress().getPort());
     node.registry().updateTtl("service:idle:2", Status.PASSING, "ok");
     node.expect("idle", "a/idle=passing");
+    eventually(
+        () ->
+            assertThat(node.query("SELECT status FROM discovery_instances WHERE id = 'idle'"))
+                .containsExactly("passing"));
     long versions = node.versions();
     long index = node.catalog().index(Topic.Listing.ALL);
     long probes = node.registry().counters().probes();

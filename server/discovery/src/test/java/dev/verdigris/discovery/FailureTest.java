@@ -82,13 +82,16 @@ class FailureTest {
   }
 
   @Test
-  void minorityServesLastKnownInstancesAndRewritesItsRowsAfterHealing() throws Exception {
+  void minorityKeepsLastKnownInstancesOnlyOfEmptyServicesAndRewritesItsRowsAfterHealing()
+      throws Exception {
     TestNode a = nodes.add("a").start();
     TestNode b = nodes.add("b").start();
     TestNode c = nodes.add("c").start();
     for (TestNode each : List.of(a, b, c)) {
       each.register("{'name':'web'}");
     }
+    a.register("{'name':'api'}");
+    c.expect("api", "a/api=passing");
     for (TestNode each : List.of(a, b, c)) {
       each.expect("web", "a/web=passing", "b/web=passing", "c/web=passing");
       each.removeAfter = Duration.ofMillis(each == c ? 5000 : 1);
@@ -105,7 +108,14 @@ class FailureTest {
         () ->
             assertThat(requireNonNull(c.catalog().node("a")).liveness())
                 .isEqualTo(NodeLiveness.UNREACHABLE));
-    c.expect("web", "a/web=passing", "b/web=passing", "c/web=passing");
+    c.expect("web", "a/web=critical", "b/web=critical", "c/web=passing");
+    assertThat(c.instances("api")).containsExactly("a/api=passing");
+    c.registry().setServiceMaintenance("web", true, "");
+    assertThat(c.instances("web"))
+        .containsExactly("a/web=passing", "b/web=passing", "c/web=critical");
+    c.registry().setServiceMaintenance("web", false, "");
+    assertThat(c.instances("web"))
+        .containsExactly("a/web=critical", "b/web=critical", "c/web=passing");
 
     a.reload();
     c.reload();

@@ -114,6 +114,43 @@ class OwnershipTest {
   }
 
   @Test
+  void deregistrationRemovesOnlyTheRegistrationThatItSaw() throws Exception {
+    TestNode b = nodes.add("b").start();
+    for (String id : List.of("changed", "repeated", "untouched")) {
+      b.register("{'name':'web','id':'%s','port':80}", id);
+    }
+    a.expect("web", "b/changed=passing", "b/repeated=passing", "b/untouched=passing");
+    b.port.isCutOff = true;
+
+    b.register("{'name':'web','id':'changed','port':81}");
+    a.registry().deregister("b", "changed");
+    a.registry().deregister("b", "repeated");
+    a.registry().deregister("b", "untouched");
+    b.register("{'name':'web','id':'repeated','port':80}");
+    b.stop();
+    b.start();
+
+    b.expect("web", "b/changed=passing", "b/repeated=passing");
+    a.expect("web", "b/changed=passing", "b/repeated=passing");
+    eventually(() -> assertThat(a.query("SELECT id FROM discovery_deregistrations")).isEmpty());
+  }
+
+  @Test
+  void newHostAtAnotherAddressDoesNotInheritInstances() throws Exception {
+    TestNode old = nodes.add("worker").start();
+    old.register("{'name':'web','id':'old'}");
+    a.expect("web", "worker/old=passing");
+    old.stop();
+
+    TestNode next = nodes.add("worker");
+    next.address = "127.0.0.3";
+    next.start().register("{'name':'web','id':'new'}");
+
+    a.expect("web", "worker/new=passing");
+    assertThat(next.instances("web")).containsExactly("worker/new=passing");
+  }
+
+  @Test
   void ownerRevertsEditsOfItsRows() throws Exception {
     TestNode b = nodes.add("b").start();
     b.register("{'name':'web','port':80}");

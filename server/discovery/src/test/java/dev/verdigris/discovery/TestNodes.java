@@ -60,6 +60,11 @@ final class TestNodes implements AutoCloseable {
     return node;
   }
 
+  /// Returns how many packets did not reach a node that was cut off, or did not leave it.
+  long droppedPackets() {
+    return relay.dropped.sum();
+  }
+
   @Override
   public void close() throws IOException {
     nodes.forEach(TestNode::stop);
@@ -73,9 +78,11 @@ final class TestNodes implements AutoCloseable {
     final List<Path> schemaPaths = new ArrayList<>();
     String name;
     boolean isEnabled = true;
+    @Nullable String address;
     @Nullable Path caFile;
     int servicesMax = 100_000;
     Duration removeAfter = Duration.ofHours(1);
+    Duration unsupervisedMax = Duration.ofMinutes(10);
     Duration catchUpTimeout = Duration.ofMinutes(1);
     private final List<String> bootstrap = new ArrayList<>();
     private @Nullable NodeSupervisor supervisor;
@@ -93,11 +100,12 @@ final class TestNodes implements AutoCloseable {
     DiscoveryConfig config() {
       return new DiscoveryConfig(
           isEnabled,
-          new DiscoveryConfig.Host(name, null, "dc1", Map.of()),
+          new DiscoveryConfig.Host(name, address, "dc1", Map.of()),
           List.of(),
           List.copyOf(servicePaths),
           caFile,
-          new DiscoveryConfig.Limits(servicesMax, 100_000, removeAfter, Duration.ZERO),
+          new DiscoveryConfig.Limits(
+              servicesMax, 100_000, removeAfter, Duration.ZERO, unsupervisedMax),
           Map.of());
     }
 
@@ -128,7 +136,7 @@ final class TestNodes implements AutoCloseable {
                   ReaperConfig.OFF),
               (node, resources) -> {
                 if (isEnabled) {
-                  var started = new DiscoveryComponent(node, config);
+                  var started = new DiscoveryComponent(node, config, () -> {});
                   started.start();
                   resources.add("discovery", started::stop);
                   component = started;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards the gossip packets of test nodes, so that a test can cut one of them off.
@@ -21,6 +22,8 @@ final class TestRelay implements AutoCloseable {
 
   private final List<DatagramChannel> channels = new CopyOnWriteArrayList<>();
   private final Map<SocketAddress, Port> bySource = new ConcurrentHashMap<>();
+
+  final LongAdder dropped = new LongAdder();
 
   /// The address that one node advertises.
   final class Port {
@@ -51,6 +54,7 @@ final class TestRelay implements AutoCloseable {
     private void forward(SocketAddress source, ByteBuffer packet) throws IOException {
       Port sender = bySource.get(source);
       if (sender == null || listen == null || sender.isCutOff || isCutOff) {
+        dropped.increment();
         return;
       }
       DatagramChannel link = links.get(source);

@@ -17,6 +17,7 @@ final class EventCounters {
       case Event.SyncStarted _ -> syncs++;
       case Event.ChangesDropped(_, var count) -> dropped += count;
       case Event.MemberUp _,
+          Event.MemberCleared _,
           Event.MemberDown _,
           Event.SuspicionRefuted _,
           Event.Rejoined _,

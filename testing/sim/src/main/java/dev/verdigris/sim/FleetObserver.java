@@ -162,6 +162,7 @@ final class FleetObserver implements SimObserver {
             index, isAlive(member), healthy, reason == Event.DownReason.UNRESPONSIVE, now());
       }
       case Event.MemberUp _,
+          Event.MemberCleared _,
           Event.SuspicionRefuted _,
           Event.Rejoined _,
           Event.LeftCluster _,

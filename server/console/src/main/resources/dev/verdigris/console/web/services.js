@@ -3,6 +3,7 @@
 import { h } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { a, button, code, div, icon, li, nav, pre, span, strong, ul } from "./dom.js";
+import { Explanations } from "./explanations.js";
 import { capitalize, count, dateTime, display, matches, plural } from "./format.js";
 import { href } from "./hooks.js";
 import { existingRows, useQuery } from "./rows.js";
@@ -22,19 +23,20 @@ import {
 } from "./widgets.js";
 
 /** @typedef {"passing" | "warning" | "critical"} Health */
+/** @typedef {"instances" | "checks" | "why"} Tab */
 /** @typedef {{ node: string, id: string, name: string, instance: string, type: string, status: Health, output: string, changedAt: number }} Check */
 /** @typedef {{ service: string, node: string, id: string, address: string, tags: string[], datacenter: string, status: Health, checks: Check[] }} Instance */
 
 const ROWS_MAX = 200_000;
 const SERVICES_SHOWN_MAX = 200;
 
-/** The last column is whether the node is down, which alone makes an instance critical without a critical check. */
+/** The last column is whether the instance is unreachable, which alone makes it critical without a critical check. */
 const INSTANCES = {
   sql: `SELECT service, node, id, address, port, tags, datacenter, status,
   status = 'critical' AND NOT EXISTS (
     SELECT 1 FROM discovery_checks c
     WHERE c.node = i.node AND c.service_id IN (i.id, '') AND c.status NOT IN ('passing', 'warning')
-  ) AS is_node_down
+  ) AS is_unreachable
 FROM discovery_instances i`,
   isLive: true,
   rowsMax: ROWS_MAX,
@@ -44,6 +46,12 @@ const CHECKS = {
   isLive: true,
   rowsMax: ROWS_MAX,
 };
+
+/** @type {[Tab, string][]} */
+const LISTS = [
+  ["instances", "Instances"],
+  ["checks", "Checks"],
+];
 
 const TONES = /** @type {const} */ ({ critical: "critical", warning: "warning", passing: "good" });
 const RANKS = { critical: 0, warning: 1, passing: 2 };
@@ -164,7 +172,8 @@ export function ServicesView({ service }) {
       "split",
       h(ServiceList, { services, selected: service }),
       h(Catalog, {
-        title: service || "All services",
+        key: service ? "one" : "all",
+        service,
         instances: selected,
         checks: service ? [...new Set(selected.flatMap((instance) => instance.checks))].sort(failingFirst) : checks,
       }),
@@ -203,9 +212,10 @@ function ServiceList({ services, selected }) {
   );
 }
 
-/** @param {{ title: string, instances: Instance[], checks: Check[] }} props */
-function Catalog({ title, instances, checks }) {
-  const [tab, setTab] = useState(/** @type {"instances" | "checks"} */ ("instances"));
+/** @param {{ service: string, instances: Instance[], checks: Check[] }} props */
+function Catalog({ service, instances, checks }) {
+  const title = service || "All services";
+  const [tab, setTab] = useState(/** @type {Tab} */ ("instances"));
   const [status, setStatus] = useState(/** @type {"" | "failing" | "passing"} */ (""));
   const [filter, setFilter] = useState("");
   /** @param {{ status: Health }} item */
@@ -228,15 +238,7 @@ function Catalog({ title, instances, checks }) {
   return card(
     title,
     [
-      segmented(
-        "List",
-        [
-          ["instances", "Instances"],
-          ["checks", "Checks"],
-        ],
-        tab,
-        setTab,
-      ),
+      segmented("List", service ? [...LISTS, ["why", "Why"]] : LISTS, tab, setTab),
       segmented(
         "Status",
         [
@@ -249,9 +251,11 @@ function Catalog({ title, instances, checks }) {
       ),
       searchField("Filter by name, node or tag", filter, setFilter),
     ],
-    tab === "instances"
-      ? table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...each.tags])
-      : table(CHECK_COLUMNS, checks, (each) => [each.name, each.instance, each.output]),
+    tab === "instances" &&
+      table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...each.tags]),
+    tab === "checks" && table(CHECK_COLUMNS, checks, (each) => [each.name, each.instance, each.output]),
+    tab === "why" &&
+      h(Explanations, { key: service, service, isShown: (each) => hasStatus(each) && matches(filter, each.node, each.id) }),
   );
 }
 
@@ -306,13 +310,13 @@ function join(instanceRows, checkRows) {
       changedAt: Number(changedAt),
     };
   });
-  for (const node of new Set(rows.flatMap((row) => (row.at(-1) === "1" ? (row[1] ?? []) : [])))) {
-    const output = "The node is down. Its other checks show their last results.";
+  for (const [, node = "", instance = ""] of rows.filter((row) => row.at(-1) === "1")) {
+    const output = "The node is down, or no peer reaches the instance. Its checks show their last results.";
     checks.push({
       node,
-      id: "serfHealth",
-      name: "Node liveness",
-      instance: "",
+      id: `_reachability:${instance}`,
+      name: "Reachability",
+      instance,
       type: "gossip",
       status: "critical",
       output,

@@ -7,6 +7,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.health.Explanation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;
@@ -70,6 +71,15 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
                 + (enable ? " is in maintenance" : " is not in maintenance"));
       }
       case ServiceRequest.ListInstances(var service, var node) -> list(service, node, replies);
+      case ServiceRequest.Explain(var service) -> {
+        for (Map<String, Object> each : explain(service)) {
+          replies.json(each);
+        }
+      }
+      case ServiceRequest.Leave _ -> {
+        registry.leave();
+        replies.log("node " + self + " has withdrawn its instances and is shutting down");
+      }
     }
   }
 
@@ -92,10 +102,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
 
   private void list(String service, String node, Replies replies)
       throws IOException, RegistryException {
-    if (!catalog.isReady()) {
-      throw new RegistryException(
-          Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again");
-    }
+    requireReady();
     for (ServiceView view :
         service.isEmpty() ? catalog.services() : List.of(catalog.service(service))) {
       for (Instance each : view.instances()) {
@@ -103,6 +110,19 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
           replies.json(json(each));
         }
       }
+    }
+  }
+
+  /// Returns an [Explanation] for each instance of a service, as JSON.
+  public List<Map<String, Object>> explain(String service) throws RegistryException {
+    requireReady();
+    return registry.health().explain(service).stream().map(Explanation::toJson).toList();
+  }
+
+  private void requireReady() throws RegistryException {
+    if (!catalog.isReady()) {
+      throw new RegistryException(
+          Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again");
     }
   }
 
@@ -117,6 +137,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
     json.put("tags", instance.service().tags());
     json.put("meta", instance.service().meta());
     json.put("status", instance.status().label());
+    json.put("unsupervised", instance.isUnsupervised());
     json.put("checks", instance.allChecks().stream().map(ServiceCommands::json).toList());
     return json;
   }

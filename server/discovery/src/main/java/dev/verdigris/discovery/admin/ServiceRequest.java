@@ -25,6 +25,12 @@ public sealed interface ServiceRequest extends AdminRequest {
   /// @param node empty for all nodes
   record ListInstances(String service, String node) implements ServiceRequest {}
 
+  /// Asks why this node does or does not return each instance of a service.
+  record Explain(String service) implements ServiceRequest {}
+
+  /// Takes this node's instances out of service, and stops it.
+  record Leave() implements ServiceRequest {}
+
   @Override
   default Object toJson() {
     Map<String, Object> command =
@@ -36,6 +42,8 @@ public sealed interface ServiceRequest extends AdminRequest {
               Map.of("Maintenance", Map.of("id", id, "enable", enable, "reason", reason));
           case ListInstances(var service, var node) ->
               Map.of("List", Map.of("service", service, "node", node));
+          case Explain(var service) -> Map.of("Explain", Map.of("service", service));
+          case Leave _ -> Map.of("Leave", Map.of());
         };
     return Map.of("Service", command);
   }
@@ -57,6 +65,8 @@ public sealed interface ServiceRequest extends AdminRequest {
               ? new Maintenance(text(fields, "id"), enable, text(fields, "reason"))
               : null;
       case "List" -> new ListInstances(text(fields, "service"), text(fields, "node"));
+      case "Explain" -> new Explain(text(fields, "service"));
+      case "Leave" -> new Leave();
       default -> null;
     };
   }

@@ -1,14 +1,19 @@
 package dev.verdigris.discovery.catalog;
 
+import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.OwnerStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,6 +93,17 @@ public final class MemoryCatalog implements Catalog {
     }
   }
 
+  /// Returns the names under which anything is stored, including hidden instances and checks.
+  public List<String> storedNodeNames() {
+    return List.copyOf(entries.keySet());
+  }
+
+  /// Returns a check as its row was last stored, even if it is hidden.
+  public synchronized @Nullable Check storedCheck(String node, String id) {
+    NodeEntry entry = entries.get(node);
+    return entry == null ? null : entry.checks.get(id);
+  }
+
   /// Starts to serve lookups.
   public synchronized void markReady() {
     if (isReady) {
@@ -147,7 +163,7 @@ public final class MemoryCatalog implements Catalog {
         });
     deltas.forEach(
         (key, delta) -> {
-          publishService(key, delta, index);
+          publishService(key, delta, index, changed);
           changed.add(new Topic.OfService(key));
         });
     if (changed.contains(Topic.Listing.NODES)) {
@@ -188,7 +204,7 @@ public final class MemoryCatalog implements Catalog {
       Map<String, ServiceDelta> deltas,
       Set<Topic> changed) {
     Instance before = entry.instances.get(id);
-    Instance after = entry.buildInstance(id, before, index);
+    Instance after = entry.buildInstance(id, before, false, index);
     if (before == null && after == null) {
       return;
     }
@@ -225,7 +241,7 @@ public final class MemoryCatalog implements Catalog {
     return deltas.computeIfAbsent(lowercase(instance.service().name()), _ -> new ServiceDelta());
   }
 
-  private void publishService(String key, ServiceDelta delta, long index) {
+  private void publishService(String key, ServiceDelta delta, long index, Set<Topic> changed) {
     var instances = new ArrayList<>(service(key).instances());
     if (!delta.removed().isEmpty()) {
       instances.removeIf(delta.removed()::contains);
@@ -240,6 +256,7 @@ public final class MemoryCatalog implements Catalog {
       from = to;
     }
     merged.addAll(instances.subList(from, instances.size()));
+    applyLastResort(merged, index, changed);
     instanceCount = instanceCount() + delta.added().size() - delta.removed().size();
     if (merged.isEmpty()) {
       unknownServiceIndex = index;
@@ -248,6 +265,44 @@ public final class MemoryCatalog implements Catalog {
     } else {
       putView(key, new ServiceView(merged.getFirst().service().name(), index, List.copyOf(merged)));
     }
+  }
+
+  /// Returns the last known instances of an isolated node to a service if, and only if, it has no
+  /// other usable instance in their datacenter.
+  private void applyLastResort(List<Instance> instances, long index, Set<Topic> changed) {
+    if (instances.stream().noneMatch(this::isLastKnown)) {
+      return;
+    }
+    var served = new HashSet<String>();
+    for (Instance each : instances) {
+      if (each.status() != Status.CRITICAL && !isLastKnown(each)) {
+        served.add(each.node().datacenter());
+      }
+    }
+    instances.replaceAll(
+        each -> {
+          boolean isLastResort = !served.contains(each.node().datacenter());
+          if (!isLastKnown(each) || isLastResort != each.isUnreachable()) {
+            return each;
+          }
+          NodeEntry entry = Objects.requireNonNull(entries.get(each.node().name()));
+          String id = each.service().id();
+          Instance next =
+              Objects.requireNonNull(entry.buildInstance(id, each, isLastResort, index));
+          entry.instances.put(id, next);
+          entry.index = index;
+          changed.add(new Topic.OfNode(entry.name));
+          return next;
+        });
+  }
+
+  private boolean isLastKnown(Instance instance) {
+    NodeEntry entry =
+        instance.host().liveness() == NodeLiveness.UNREACHABLE
+            ? entries.get(instance.node().name())
+            : null;
+    return entry != null
+        && entry.ownerStatus.verdictOf(instance.service().id()) == OwnerStatus.Verdict.LAST_KNOWN;
   }
 
   private void putView(String key, ServiceView view) {

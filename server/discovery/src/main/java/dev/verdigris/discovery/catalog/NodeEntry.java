@@ -7,12 +7,15 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.OwnerStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +24,21 @@ import org.jspecify.annotations.Nullable;
 /// volatile fields and `instances`.
 final class NodeEntry {
   private static final String LIVENESS_NAME = "Serf Health Status";
+  private static final String UNCONFIRMED =
+      "Neither its agent nor a peer confirms that the instance is running";
 
   final String name;
   final Map<String, Service> services = new HashMap<>();
   final Map<String, Check> checks = new HashMap<>();
+  final AnnouncedResults results = new AnnouncedResults();
+  final Set<String> remotelyProbed = new HashSet<>();
   final ConcurrentNavigableMap<String, Instance> instances = new ConcurrentSkipListMap<>();
 
   /// Null if only instances or checks are stored, which then stay hidden.
   @Nullable Node node;
 
   NodeLiveness liveness = NodeLiveness.ALIVE;
+  OwnerStatus ownerStatus = OwnerStatus.UP;
   volatile @Nullable NodeView view;
   volatile long index;
 
@@ -47,6 +55,15 @@ final class NodeEntry {
 
   List<Check> checksOf(String serviceId) {
     return checksByService.getOrDefault(serviceId, List.of());
+  }
+
+  /// Returns the checks of an instance as its owner last reported them, in rows or announcements.
+  List<Check> reportedChecks(String serviceId) {
+    return results.applyTo(checksOf(serviceId), serviceId);
+  }
+
+  Status reportedStatus(String serviceId) {
+    return worst(worst(Status.PASSING, reportedChecks("")), reportedChecks(serviceId));
   }
 
   void link(Check check) {
@@ -76,7 +93,7 @@ final class NodeEntry {
     if (derived != null) {
       all.add(derived);
     }
-    for (Check each : checksOf("")) {
+    for (Check each : reportedChecks("")) {
       if (derived == null || !each.id().equals(Check.LIVENESS_ID)) {
         all.add(each);
       }
@@ -97,6 +114,10 @@ final class NodeEntry {
     return switch (liveness) {
       case ALIVE -> livenessCheck(Status.PASSING, "Agent alive and reachable");
       case FAILED -> livenessCheck(Status.CRITICAL, "Agent not live or unreachable");
+      case UNSUPERVISED ->
+          livenessCheck(
+              Status.PASSING,
+              "Agent unreachable; its instances are unsupervised, and peers probe them");
       case UNREACHABLE ->
           livenessCheck(
               Status.PASSING, "Most nodes are unreachable; this is the last known status");
@@ -108,8 +129,12 @@ final class NodeEntry {
     return new Check(Check.LIVENESS_ID, LIVENESS_NAME, "", "", status, output, "", 0);
   }
 
-  /// Builds the view of an instance from what is stored now.
-  @Nullable Instance buildInstance(String id, @Nullable Instance previous, long newIndex) {
+  /// Builds the view of an instance from what is stored now. This is the one place that decides an
+  /// instance's effective status.
+  ///
+  /// @param isLastResort whether its service has no other instance that could receive traffic
+  @Nullable Instance buildInstance(
+      String id, @Nullable Instance previous, boolean isLastResort, long newIndex) {
     Service service = services.get(id);
     NodeView host = view;
     if (service == null || host == null) {
@@ -123,7 +148,28 @@ final class NodeEntry {
     } else {
       ip = AddressIndex.parse(service.address());
     }
-    List<Check> own = checksOf(id);
+    List<Check> own = reportedChecks(id);
+    String unreachable =
+        switch (ownerStatus.verdictOf(id)) {
+          case SUPERVISED, UNSUPERVISED -> null;
+          case LAST_KNOWN -> isLastResort ? null : UNCONFIRMED;
+          case DROPPED -> UNCONFIRMED;
+          case UNREACHABLE -> "No peer can connect to the instance";
+        };
+    if (unreachable != null && liveness != NodeLiveness.FAILED) {
+      var all = new ArrayList<>(own);
+      all.add(
+          new Check(
+              Check.REACHABILITY_PREFIX + id,
+              "Reachability",
+              id,
+              "",
+              Status.CRITICAL,
+              unreachable,
+              "",
+              0));
+      own = List.copyOf(all);
+    }
     return new Instance(
         host,
         service,

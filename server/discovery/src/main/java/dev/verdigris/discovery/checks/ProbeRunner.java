@@ -28,9 +28,6 @@ public final class ProbeRunner implements AutoCloseable {
   /// The same limit for scripts.
   static final int SCRIPTS_MAX = 32;
 
-  /// A check's first probe runs at once, or within this time if many checks start together.
-  private static final Duration START_SPREAD_MAX = Duration.ofSeconds(1);
-
   /// Probes are started in steps of this length, so that many share one wake-up.
   private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -40,14 +37,13 @@ public final class ProbeRunner implements AutoCloseable {
   private final Slots connections = new Slots(CONNECTIONS_MAX);
   private final Slots scripts = new Slots(SCRIPTS_MAX);
   private final Set<Task> tasks = new HashSet<>();
-  private long lastAddedNanos = System.nanoTime() - TICK_NANOS;
 
   /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the JVM
   public ProbeRunner(List<X509Certificate> authorities) {
     connector = new Connector(loop, authorities);
   }
 
-  /// Starts to run a probe repeatedly.
+  /// Runs a probe now, and then repeatedly.
   ///
   /// @param onResult called on the event loop; must not block
   /// @return an action that stops the probe. A result may still arrive afterwards
@@ -56,11 +52,7 @@ public final class ProbeRunner implements AutoCloseable {
     connector.post(
         () -> {
           tasks.add(task);
-          long now = System.nanoTime();
-          boolean isBurst = now - lastAddedNanos < TICK_NANOS;
-          lastAddedNanos = now;
-          task.schedule(
-              isBurst ? ThreadLocalRandom.current().nextLong(START_SPREAD_MAX.toNanos()) : 0);
+          task.schedule(0);
         });
     return () -> connector.post(task::cancel);
   }

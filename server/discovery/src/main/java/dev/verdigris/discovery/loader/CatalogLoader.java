@@ -2,10 +2,9 @@ package dev.verdigris.discovery.loader;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
-import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.concurrent.Worker;
-import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
@@ -13,6 +12,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.swim.MemberView;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -26,11 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the catalog once this node has caught up, and then applies each change of the tables and
-/// of the membership to it. The public methods are thread-safe.
+/// Fills the catalog once this node has caught up, and then applies each change of the tables to
+/// it. The public methods are thread-safe.
 public final class CatalogLoader implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(CatalogLoader.class);
 
@@ -52,7 +52,7 @@ public final class CatalogLoader implements AutoCloseable {
     /// Rows under this node's name were written, by this node or by another.
     void ownRowsTouched(List<CatalogKey> keys);
 
-    /// The set of active members or of failed nodes has changed.
+    /// The set of active members has changed.
     void membershipChanged();
   }
 
@@ -61,23 +61,25 @@ public final class CatalogLoader implements AutoCloseable {
   private final Worker worker = new Worker("discovery-catalog");
   private final Runnable wakeForRows = worker.coalescing(() -> guarded(this::applyTableChanges));
   private final Runnable wakeForMembers = worker.coalescing(() -> guarded(this::poll));
-  private final OutageDetector outages = new OutageDetector();
+  private final HealthTracker health;
   private final Map<String, ActorId> owners = new HashMap<>();
-  private final DownReports reports = new DownReports();
 
   private final Listener listener;
-  private volatile MembershipView membership = MembershipView.UNKNOWN;
+  private volatile Map<ActorId, InetSocketAddress> activeAddresses = Map.of();
   private volatile @Nullable HealthProblem failure;
 
   private @Nullable CatalogReader reader;
   private @Nullable TableChanges changes;
   private Map<ActorId, MemberView> members = Map.of();
   private Set<ActorId> knownActors = Set.of();
+  private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
   private long firstLoadNanos;
 
-  public CatalogLoader(NodeContext node, MemoryCatalog catalog, Listener listener) {
+  public CatalogLoader(
+      NodeContext node, MemoryCatalog catalog, HealthTracker health, Listener listener) {
+    this.health = health;
     this.node = node;
     this.catalog = catalog;
     this.listener = listener;
@@ -87,12 +89,13 @@ public final class CatalogLoader implements AutoCloseable {
     worker.run(
         () -> {
           reader = new CatalogReader(node.store());
-          membership = new MembershipView(Map.of(), reader.read(CatalogRows::downNodes), false);
+          storedDownNodes = reader.read(CatalogRows::downNodes);
         });
     node.addMembershipListener(
         event -> {
-          reports.record(event, System.nanoTime());
-          wakeForMembers.run();
+          if (event instanceof Event.MemberUp || event instanceof Event.MemberDown) {
+            wakeForMembers.run();
+          }
         });
     node.catchUp().whenReady(wakeForMembers);
     node.catchUp().whenCaughtUp(wakeForMembers);
@@ -100,7 +103,11 @@ public final class CatalogLoader implements AutoCloseable {
   }
 
   public MembershipView membership() {
-    return membership;
+    var failures = health.failures();
+    return new MembershipView(
+        activeAddresses,
+        failures.downSince(),
+        failures.isIsolated() || !node.catchUp().isCaughtUp());
   }
 
   /// Returns why the catalog cannot follow the tables, or null if it can.
@@ -143,13 +150,12 @@ public final class CatalogLoader implements AutoCloseable {
     if (changes == null || hasTables != hasImportedTables) {
       hasImportedTables = hasTables;
       loadAll();
-    } else {
-      catalog.edit(this::applyLiveness);
     }
+    updateRoundTrips();
     if (!isAnnounced
         && (System.nanoTime() - firstLoadNanos > MEMBERS_WAIT_MAX.toNanos() || knowsAllOwners())) {
       isAnnounced = true;
-      catalog.edit(this::applyLiveness);
+      health.startServing(storedDownNodes);
       listener.loaded();
     }
   }
@@ -168,7 +174,7 @@ public final class CatalogLoader implements AutoCloseable {
             each ->
                 each.getKey().equals(catalog.localNode().name())
                     || knownActors.contains(each.getValue())
-                    || membership.downSince().containsKey(each.getKey()));
+                    || storedDownNodes.containsKey(each.getKey()));
   }
 
   private void readMembers() {
@@ -182,34 +188,30 @@ public final class CatalogLoader implements AutoCloseable {
       throw new NodeStoppingException();
     }
     var active = new HashMap<ActorId, MemberView>();
-    var down = new HashSet<ActorId>();
+    var addresses = new HashMap<ActorId, InetSocketAddress>();
     var known = new HashSet<ActorId>();
     for (MemberView each : all) {
       ActorId actor = each.identity().actor();
       known.add(actor);
-      if (actor.equals(node.actor())) {
-        continue;
-      }
-      if (each.liveness().isActive() || reports.isDoubted(actor, System.nanoTime())) {
+      if (each.liveness().isActive() && !actor.equals(node.actor())) {
         active.put(actor, each);
-      } else if (!reports.hasLeft(actor)) {
-        down.add(actor);
+        addresses.put(actor, Addresses.socket(each.identity().address()));
       }
     }
-    reports.retain(known);
     members = active;
     knownActors = known;
-    outages.update(active.keySet(), down, score >= FAILING_PROBES_SCORE, System.nanoTime());
+    health.setDistrustsSelf(
+        !node.catchUp().isCaughtUp() || (score >= FAILING_PROBES_SCORE && !active.isEmpty()));
+    if (!addresses.equals(activeAddresses)) {
+      activeAddresses = addresses;
+      listener.membershipChanged();
+    }
   }
 
   private void loadAll() {
     unsubscribe();
     changes = new TableChanges(node.liveQueries(), hasImportedTables, wakeForRows);
-    edit(
-        importer -> {
-          importer.loadAll();
-          return true;
-        });
+    edit(RowImporter::loadAll);
     failure = null;
     if (firstLoadNanos == 0) {
       firstLoadNanos = System.nanoTime() | 1;
@@ -237,47 +239,19 @@ public final class CatalogLoader implements AutoCloseable {
     }
   }
 
-  /// @param work returns whether the row of a node may have changed
-  private void edit(Predicate<RowImporter> work) {
-    String datacenter = catalog.localNode().datacenter();
-    catalog.edit(
-        editor -> {
-          boolean haveNodesChanged =
-              reader()
-                  .read(
-                      rows ->
-                          work.test(
-                              new RowImporter(
-                                  rows,
-                                  editor,
-                                  owners,
-                                  hasImportedTables,
-                                  datacenter,
-                                  outages::forget)));
-          if (haveNodesChanged) {
-            applyLiveness(editor);
-          }
-        });
+  private void edit(Consumer<RowImporter> work) {
+    reader()
+        .read(
+            rows -> {
+              work.accept(new RowImporter(rows, catalog, health, owners, hasImportedTables));
+              return true;
+            });
   }
 
-  private void applyLiveness(CatalogEditor editor) {
-    MembershipView before = membership;
-    boolean isCaughtUp = node.catchUp().isCaughtUp();
-    var downSince = new HashMap<String, Long>();
+  private void updateRoundTrips() {
     var roundTrips = new HashMap<String, Long>();
-    long now = System.currentTimeMillis();
     owners.forEach(
         (name, actor) -> {
-          boolean wasDown = before.downSince().containsKey(name);
-          NodeLiveness liveness =
-              actor.equals(node.actor()) ? NodeLiveness.ALIVE : outages.livenessOf(actor);
-          if (liveness == NodeLiveness.FAILED && !wasDown && !(isCaughtUp && isAnnounced)) {
-            liveness = NodeLiveness.UNREACHABLE; // this node has not had the chance to reach it
-          }
-          editor.setLiveness(name, liveness);
-          if (liveness == NodeLiveness.FAILED) {
-            downSince.put(name, before.downSince().getOrDefault(name, now));
-          }
           MemberView member = members.get(actor);
           if (member != null && !member.roundTrips().isEmpty()) {
             // Queuing only adds to a sample, so the minimum is the best measure of distance.
@@ -285,19 +259,6 @@ public final class CatalogLoader implements AutoCloseable {
           }
         });
     catalog.setRoundTrips(roundTrips);
-    var active = new HashMap<ActorId, InetSocketAddress>();
-    members.forEach(
-        (actor, each) -> active.put(actor, Addresses.socket(each.identity().address())));
-    var after = new MembershipView(active, downSince, outages.isIsolated() || !isCaughtUp);
-    if (!after.equals(before)) {
-      membership = after;
-      if (after.isIsolated() && !before.isIsolated()) {
-        LOG.log(Level.WARNING, "most nodes are unreachable; serving their last known instances");
-      } else if (before.isIsolated() && !after.isIsolated()) {
-        LOG.log(Level.INFO, "most nodes are reachable again");
-      }
-      listener.membershipChanged();
-    }
   }
 
   private CatalogReader reader() {

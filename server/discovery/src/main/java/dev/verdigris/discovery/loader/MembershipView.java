@@ -9,8 +9,6 @@ import java.util.Map;
 /// @param active the gossip address of each other member that is alive or suspected
 /// @param downSince the catalog's failed nodes, with the Unix time in milliseconds at which this
 ///     node first found them down
-/// @param isIsolated whether this node serves the last known state of nodes that it cannot reach
+/// @param isIsolated whether this node has lost most of its peers, or has not caught up with any
 public record MembershipView(
-    Map<ActorId, InetSocketAddress> active, Map<String, Long> downSince, boolean isIsolated) {
-  static final MembershipView UNKNOWN = new MembershipView(Map.of(), Map.of(), false);
-}
+    Map<ActorId, InetSocketAddress> active, Map<String, Long> downSince, boolean isIsolated) {}

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.loader;
 
 import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.jsontree.JsonTree;
 import dev.verdigris.live.EventStream;
@@ -75,7 +76,7 @@ final class TableChanges implements AutoCloseable {
         batch.importedNodes().add(node);
       } else {
         String id = key.size() > 1 ? String.valueOf(key.get(1)) : "";
-        batch.keys().add(new CatalogKey(source.kind(), node, id));
+        batch.keys().add(new CatalogKey(source.kind(), node, CatalogRows.deregisteredInstance(id)));
       }
     }
   }

@@ -1,6 +1,7 @@
-/// Keeps the in-memory catalog equal to the tables and to this node's membership view.
+/// Keeps the in-memory catalog equal to the tables.
 ///
-/// Start with [CatalogLoader]. Everything here runs on its thread, `discovery-catalog`.
+/// Start with [CatalogLoader]. It reads on its thread, `discovery-catalog`, and hands the edits to
+/// the health thread.
 @NullMarked
 package dev.verdigris.discovery.loader;
 

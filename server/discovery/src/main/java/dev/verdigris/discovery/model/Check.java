@@ -23,9 +23,25 @@ public record Check(
   /// Followed by the ID of the instance.
   public static final String SERVICE_MAINTENANCE_PREFIX = "_service_maintenance:";
 
+  /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
+  public static final String REACHABILITY_PREFIX = "_reachability:";
+
+  /// Returns the ID of the maintenance check of an instance, or of the node if the ID is empty.
+  public static String maintenanceId(String serviceId) {
+    return serviceId.isEmpty() ? NODE_MAINTENANCE_ID : SERVICE_MAINTENANCE_PREFIX + serviceId;
+  }
+
+  public static String maintenanceName(String serviceId) {
+    return serviceId.isEmpty() ? "Node Maintenance Mode" : "Service Maintenance Mode";
+  }
+
   /// Returns a check without output or notes.
   public static Check of(String id, String serviceId, Status status) {
     return new Check(id, id, serviceId, "", status, "", "", 0);
+  }
+
+  public Check withState(Status newStatus, String newOutput, long newChangedAtMillis) {
+    return new Check(id, name, serviceId, type, newStatus, newOutput, notes, newChangedAtMillis);
   }
 
   public boolean isMaintenance() {

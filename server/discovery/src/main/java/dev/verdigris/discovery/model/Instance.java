@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A service instance together with its node and its health.
 ///
 /// @param ip the value of [#address]; null if that is a host name
-/// @param checks the instance's own checks, by ID
+/// @param checks the instance's own checks, by ID, and then the one that [#isUnreachable] looks for
 /// @param status the effective status: the worst of its own checks and those of its node
 public record Instance(
     NodeView host,
@@ -39,6 +39,18 @@ public record Instance(
   /// which only a service that fails open returns, has its passing weight.
   public int weight() {
     return status == Status.WARNING ? service.weights().warning() : service.weights().passing();
+  }
+
+  /// Returns whether the instance may receive traffic although its node is down.
+  public boolean isUnsupervised() {
+    return status != Status.CRITICAL
+        && (host.liveness() == NodeLiveness.UNSUPERVISED
+            || host.liveness() == NodeLiveness.UNREACHABLE);
+  }
+
+  /// Returns whether the instance is critical because no peer reaches it, although its node is not.
+  public boolean isUnreachable() {
+    return !checks.isEmpty() && checks.getLast().id().startsWith(Check.REACHABILITY_PREFIX);
   }
 
   /// Returns whether the instance or its node is in maintenance.

@@ -3,48 +3,88 @@ package dev.verdigris.discovery.registry;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.checks.ProbeResult;
 import dev.verdigris.discovery.checks.ProbeRunner;
-import dev.verdigris.discovery.concurrent.Worker;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.registry.RegistryException.Reason;
+import dev.verdigris.health.HealthProtocol;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Drives the checks of this node: starts their probes, and runs their timers. Confined to the
-/// registry's thread.
+/// Drives the checks of this node, and announces their results. The package-private methods are
+/// thread-safe: they pass the work to the health thread, which owns all state here.
 final class CheckMonitor implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(CheckMonitor.class);
 
-  /// Receives the consequences of results and timers.
-  interface Listener {
-    void changed(String checkId);
+  /// The checks of a deregistered instance are announced as critical after this time, for the nodes
+  /// that the deletion of its rows has not reached by then.
+  private static final Duration DEREGISTRATION_DELAY = Duration.ofMillis(250);
 
-    /// A check has been critical for its `DeregisterCriticalServiceAfter`.
-    void criticalForTooLong(CheckDefinition check);
+  /// The longest time that an application gets to report again, if its TTL expired while this node
+  /// was down and could not receive the report. It also limits how long ago that may be.
+  private static final Duration TTL_GRACE_MAX = Duration.ofMinutes(5);
+
+  /// The last report of a TTL check.
+  record Heartbeat(long atMillis, Status status) {
+    static @Nullable Heartbeat parse(@Nullable String stored) {
+      if (stored == null) {
+        return null;
+      }
+      String[] parts = stored.split(" ", 2);
+      return new Heartbeat(
+          Long.parseLong(parts[0]),
+          Objects.requireNonNullElse(Status.parse(parts[1]), Status.CRITICAL));
+    }
+
+    String format() {
+      return atMillis + " " + status.label();
+    }
   }
 
-  private final Worker worker;
+  private final HealthTracker health;
   private final RegistrySettings settings;
   private final RegistryCounters counters;
-  private final Listener listener;
+  private final Consumer<String> onRowChanged;
+  private final Consumer<Running> onCriticalForTooLong;
+  private final Map<String, Running> checks = new HashMap<>();
+
+  /// For each instance, how many of its checks still have a status from before this start.
+  private final Map<String, Integer> unchecked = new HashMap<>();
 
   /// Created for the first probe.
   private @Nullable ProbeRunner probes;
 
+  private boolean isClosed;
+
+  /// The listeners run on the health thread and must not block.
+  ///
+  /// @param onRowChanged receives the ID of each check whose row is outdated
+  /// @param onCriticalForTooLong receives a check after its `DeregisterCriticalServiceAfter`
   CheckMonitor(
-      Worker worker, RegistrySettings settings, RegistryCounters counters, Listener listener) {
-    this.worker = worker;
+      HealthTracker health,
+      RegistrySettings settings,
+      RegistryCounters counters,
+      Consumer<String> onRowChanged,
+      Consumer<Running> onCriticalForTooLong) {
+    this.health = health;
     this.settings = settings;
     this.counters = counters;
-    this.listener = listener;
+    this.onRowChanged = onRowChanged;
+    this.onCriticalForTooLong = onCriticalForTooLong;
   }
 
-  /// A check that is being monitored.
+  /// A check that is being monitored. Other threads may read its final fields.
   final class Running {
     final CheckDefinition definition;
     final Source source;
@@ -52,7 +92,8 @@ final class CheckMonitor implements AutoCloseable {
     private @Nullable Runnable stopProbe;
     private @Nullable Future<?> expiry;
     private @Nullable Future<?> deregistration;
-    private boolean isStopped;
+    private boolean isUnchecked;
+    private boolean hasAnnounced;
 
     private Running(CheckDefinition definition, Source source, CheckState state) {
       this.definition = definition;
@@ -60,23 +101,60 @@ final class CheckMonitor implements AutoCloseable {
       this.state = state;
     }
 
-    /// Applies a report to a TTL check.
-    ///
-    /// @param age how long ago the report was made
-    void report(Status status, String output, Duration age) {
-      if (definition.probe() instanceof Probe.Ttl(Duration ttl)) {
-        if (age.compareTo(ttl) >= 0) {
-          expire();
-        } else {
-          expireAfter(ttl.minus(age));
-          apply(() -> state.set(status, output, System.currentTimeMillis()), status);
+    private void start() {
+      checks.put(definition.id(), this);
+      switch (definition.probe()) {
+        case Probe.Periodic probe -> {
+          if (probes == null) {
+            probes = new ProbeRunner(settings.authorities());
+          }
+          stopProbe = probes.start(probe, result -> health.execute(() -> onProbe(result)));
+        }
+        case Probe.Ttl(Duration ttl) -> expireAfter(ttl);
+        case Probe.Maintenance _ -> health.announce(current());
+      }
+    }
+
+    private Check current() {
+      return state.toCheck(definition);
+    }
+
+    private void setUnchecked(boolean value) {
+      String instance = definition.serviceId();
+      if (isUnchecked != value && !instance.isEmpty()) {
+        isUnchecked = value;
+        int count = unchecked.getOrDefault(instance, 0) + (value ? 1 : -1);
+        unchecked.compute(instance, (_, _) -> count == 0 ? null : count);
+        if (count == (value ? 1 : 0)) {
+          health.announceUnchecked(instance, value);
         }
       }
     }
 
+    /// Replays the last report from before a restart, so that the restart does not extend its TTL.
+    private void resume(Heartbeat heartbeat, Duration ttl) {
+      long ageMillis = Math.max(0, System.currentTimeMillis() - heartbeat.atMillis);
+      Duration left = ttl.minusMillis(ageMillis);
+      Check current = current();
+      if (left.isPositive()) {
+        report(
+            heartbeat.status, current.status() == heartbeat.status ? current.output() : "", left);
+      } else if (current.status() != Status.CRITICAL && left.plus(TTL_GRACE_MAX).isPositive()) {
+        setUnchecked(true);
+        expireAfter(Collections.min(List.of(ttl, TTL_GRACE_MAX)));
+      } else {
+        expire();
+      }
+    }
+
+    private void report(Status status, String output, Duration validFor) {
+      expireAfter(validFor);
+      apply(() -> state.set(status, output, System.currentTimeMillis()), status);
+    }
+
     private void expireAfter(Duration delay) {
       cancel(expiry);
-      expiry = worker.schedule(delay, this::expire);
+      expiry = health.schedule(delay, this::expire);
     }
 
     private void expire() {
@@ -86,7 +164,7 @@ final class CheckMonitor implements AutoCloseable {
     }
 
     private void onProbe(ProbeResult result) {
-      if (isStopped) {
+      if (checks.get(definition.id()) != this) {
         return;
       }
       counters.probes.increment();
@@ -103,17 +181,33 @@ final class CheckMonitor implements AutoCloseable {
     /// @param change returns whether the check's row has changed
     private void apply(BooleanSupplier change, Status result) {
       Status before = state.status();
-      if (change.getAsBoolean()) {
-        listener.changed(definition.id());
+      boolean hasRowChanged = change.getAsBoolean();
+      // Peers may hold a result that the previous run announced but never stored.
+      if (state.status() != before || !hasAnnounced) {
+        hasAnnounced = true;
+        health.announce(current());
+      } else if (hasRowChanged) {
+        health.showLocally(current());
+      }
+      setUnchecked(false);
+      if (hasRowChanged) {
+        onRowChanged.accept(definition.id());
       }
       if (state.status() != before) {
         counters.statusChanges.increment();
-        LOG.log(
-            Level.INFO,
-            "check status changed check={0} status={1}",
-            definition.id(),
-            state.status().label());
+        String status = state.status().label();
+        health.afterStep(
+            () ->
+                LOG.log(
+                    Level.INFO,
+                    "check status changed check={0} status={1}",
+                    definition.id(),
+                    status));
       }
+      updateDeregistration(result);
+    }
+
+    private void updateDeregistration(Status result) {
       if (state.status() != Status.CRITICAL) {
         cancel(deregistration);
         deregistration = null;
@@ -122,18 +216,18 @@ final class CheckMonitor implements AutoCloseable {
           && !definition.deregisterAfter().isZero()
           && !definition.serviceId().isEmpty()) {
         deregistration =
-            worker.schedule(
+            health.schedule(
                 Collections.max(
                     List.of(definition.deregisterAfter(), settings.deregisterAfterMin())),
                 () -> {
                   deregistration = null;
-                  listener.criticalForTooLong(definition);
+                  onCriticalForTooLong.accept(this);
                 });
       }
     }
 
-    void stop() {
-      isStopped = true;
+    private void stop() {
+      checks.remove(definition.id(), this);
       cancel(expiry);
       cancel(deregistration);
       if (stopProbe != null) {
@@ -142,20 +236,120 @@ final class CheckMonitor implements AutoCloseable {
     }
   }
 
-  Running start(CheckDefinition definition, Source source, CheckState state) {
+  /// Begins to repeat the results that the rows may not carry to every node.
+  void startRepeating() {
+    health.repeat(
+        HealthProtocol.REPEAT_INTERVAL,
+        () -> {
+          for (Running each : checks.values()) {
+            Check current = each.current();
+            if (current.status() != Status.PASSING || health.isAheadOfRow(current.id())) {
+              health.announce(current);
+            }
+          }
+        });
+  }
+
+  /// Starts a check.
+  ///
+  /// @param earlier its state from before this node started
+  /// @param heartbeat its last report from before this node started
+  Running start(
+      CheckDefinition definition,
+      Source source,
+      @Nullable Check earlier,
+      @Nullable Heartbeat heartbeat) {
+    var state =
+        earlier == null
+            ? new CheckState(definition.initialStatus(), "", System.currentTimeMillis())
+            : new CheckState(earlier.status(), earlier.output(), earlier.changedAtMillis());
     var check = new Running(definition, source, state);
-    switch (definition.probe()) {
-      case Probe.Periodic probe -> {
-        if (probes == null) {
-          probes = new ProbeRunner(settings.authorities());
-        }
-        check.stopProbe =
-            probes.start(probe, result -> worker.execute(() -> check.onProbe(result)));
-      }
-      case Probe.Ttl(Duration ttl) -> check.expireAfter(ttl);
-      case Probe.Maintenance _ -> {}
-    }
+    whileOpen(
+        () -> {
+          check.start();
+          check.setUnchecked(earlier != null && definition.probe() instanceof Probe.Periodic);
+          if (heartbeat != null && definition.probe() instanceof Probe.Ttl(Duration ttl)) {
+            check.resume(heartbeat, ttl);
+          }
+        });
     return check;
+  }
+
+  /// Gives a check another definition. It keeps its status.
+  Running replace(Running before, CheckDefinition definition, Source source) {
+    var check = new Running(definition, source, before.state);
+    whileOpen(
+        () -> {
+          before.stop();
+          if (!before.definition.probe().equals(definition.probe())) {
+            check.state.clearOutput();
+            health.showLocally(check.current());
+            onRowChanged.accept(definition.id());
+          }
+          check.start();
+          check.setUnchecked(before.isUnchecked);
+          before.setUnchecked(false);
+        });
+    return check;
+  }
+
+  /// Ends a check.
+  ///
+  /// @param isInstanceRemoved whether its instance is removed with it
+  void stop(Running check, boolean isInstanceRemoved) {
+    whileOpen(
+        () -> {
+          check.stop();
+          Check last = check.current();
+          long at = Math.max(System.currentTimeMillis(), last.changedAtMillis() + 1);
+          Check ended =
+              last.withState(
+                  last.isMaintenance() ? Status.PASSING : Status.CRITICAL, "Deregistered", at);
+          if (isInstanceRemoved) {
+            var _ = health.schedule(DEREGISTRATION_DELAY, () -> announceEnd(check, ended));
+          } else if (last.isMaintenance()) {
+            announceEnd(check, ended);
+          } else {
+            check.setUnchecked(false);
+          }
+        });
+  }
+
+  private void announceEnd(Running check, Check ended) {
+    if (!checks.containsKey(ended.id())) {
+      health.announce(ended);
+    }
+    check.setUnchecked(false);
+  }
+
+  private void whileOpen(Runnable task) {
+    health.execute(
+        () -> {
+          if (!isClosed) {
+            task.run();
+          }
+        });
+  }
+
+  /// Applies a report to a TTL check, and returns when this node's catalog shows it.
+  Heartbeat report(String id, Status status, String output) throws RegistryException {
+    RegistryException rejection =
+        health.call(
+            () -> {
+              Running check = checks.get(id);
+              if (check == null) {
+                return Registrations.unknownCheck(health.localName(), id);
+              }
+              if (!(check.definition.probe() instanceof Probe.Ttl(Duration ttl))) {
+                return new RegistryException(Reason.INVALID, "check " + id + " is not a TTL check");
+              }
+              check.report(status, output, ttl);
+              return null;
+            });
+    if (rejection != null) {
+      throw rejection;
+    }
+    return new Heartbeat(System.currentTimeMillis(), status);
   }
 
   private static void cancel(@Nullable Future<?> timer) {
@@ -166,8 +360,15 @@ final class CheckMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    if (probes != null) {
-      probes.close();
+    ProbeRunner runner =
+        health.call(
+            () -> {
+              isClosed = true;
+              List.copyOf(checks.values()).forEach(Running::stop);
+              return probes;
+            });
+    if (runner != null) {
+      runner.close();
     }
   }
 }

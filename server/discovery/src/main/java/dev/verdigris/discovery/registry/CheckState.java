@@ -7,63 +7,68 @@ import dev.verdigris.discovery.model.Status;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/// The status of one check, and the rules by which results change it. Not thread-safe.
+/// The status of one check, and the rules by which results change it. Only the health thread changes
+/// it, and any thread may read it.
 final class CheckState {
   /// The minimum interval between two changes of the output alone.
   static final Duration OUTPUT_INTERVAL = Duration.ofMinutes(5);
 
-  private Status status;
-  private String output;
-  private long changedAtMillis;
+  private record Value(Status status, String output, long changedAtMillis) {}
+
+  private volatile Value value;
   private int successes;
   private int failures;
+  private boolean hasResult;
   private long outputFrozenUntilMillis;
 
   CheckState(Status status, String output, long changedAtMillis) {
-    this.status = status;
-    this.output = output;
-    this.changedAtMillis = changedAtMillis;
+    value = new Value(status, output, changedAtMillis);
   }
 
   Status status() {
-    return status;
+    return value.status;
   }
 
   Check toCheck(CheckDefinition definition) {
+    Value current = value;
     return new Check(
         definition.id(),
         definition.name(),
         definition.serviceId(),
         definition.probe().type(),
-        status,
-        output,
+        current.status,
+        current.output,
         definition.notes(),
-        changedAtMillis);
+        current.changedAtMillis);
   }
 
-  /// Applies the result of a probe. A passing probe's output is kept as it first was, because it
+  /// Applies the result of a probe. The first one decides regardless of thresholds, because the
+  /// status before it is only a default or a memory. A passing probe's output is kept as it first was, because it
   /// often contains a timestamp, and an idle cluster must not write.
   ///
   /// @return whether the check's row has changed
   boolean onProbe(
       Status result, String newOutput, CheckDefinition.Thresholds thresholds, long nowMillis) {
+    Status status = value.status;
+    boolean isFirst = !hasResult;
+    hasResult = true;
     Status next;
     if (result == Status.CRITICAL) {
       successes = 0;
-      failures = Math.min(failures + 1, thresholds.critical());
+      failures = isFirst ? thresholds.critical() : Math.min(failures + 1, thresholds.critical());
       if (failures < thresholds.warning()) {
         return false;
       }
       next = failures == thresholds.critical() ? result : status.worst(Status.WARNING);
     } else {
       failures = 0;
-      successes = Math.min(successes + 1, thresholds.passing());
+      successes = isFirst ? thresholds.passing() : Math.min(successes + 1, thresholds.passing());
       if (successes < thresholds.passing()) {
         return false;
       }
       next = result;
     }
-    boolean isUnchanged = next == Status.PASSING && status == next && !output.isEmpty();
+    boolean isUnchanged = next == Status.PASSING && status == next && !value.output.isEmpty();
     return !isUnchanged && set(next, newOutput, nowMillis);
   }
 
@@ -72,22 +77,24 @@ final class CheckState {
   /// @return whether the check's row has changed
   boolean set(Status newStatus, String newOutput, long nowMillis) {
     String text = clean(newOutput);
-    if (newStatus != status) {
-      status = newStatus;
-      changedAtMillis = nowMillis;
+    Value before = value;
+    long changedAt = before.changedAtMillis;
+    if (newStatus != before.status) {
+      changedAt =
+          Math.max(nowMillis, changedAt + 1); // peers order its rows and announcements by it
       outputFrozenUntilMillis = 0;
-    } else if (text.equals(output) || nowMillis < outputFrozenUntilMillis) {
+    } else if (text.equals(before.output) || nowMillis < outputFrozenUntilMillis) {
       return false;
-    } else if (!output.isEmpty()) {
+    } else if (!before.output.isEmpty()) {
       outputFrozenUntilMillis = nowMillis + OUTPUT_INTERVAL.toMillis();
     }
-    output = text;
+    value = new Value(newStatus, text, changedAt);
     return true;
   }
 
   /// Lets the next result replace the output, which describes a probe that has been replaced.
   void clearOutput() {
-    output = "";
+    value = new Value(value.status, "", value.changedAtMillis);
     outputFrozenUntilMillis = 0;
   }
 

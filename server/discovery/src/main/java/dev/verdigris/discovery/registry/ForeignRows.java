@@ -66,7 +66,7 @@ final class ForeignRows {
           } else if (service.origin() == Origin.FILE && isAlive(host)) {
             throw Registrations.definedInFile("service " + id, host);
           } else {
-            rows.putDeregistration(host, id, System.currentTimeMillis());
+            rows.putDeregistration(host, service.service(), node.hybridTime().unixMillis());
           }
           return List.of(CatalogKey.ofService(host, id));
         });

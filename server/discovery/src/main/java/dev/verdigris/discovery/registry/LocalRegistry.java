@@ -8,10 +8,10 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
-import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
@@ -27,33 +27,38 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The implementation of [Registry]. It owns the thread `discovery-registry`, on which requests,
-/// probe results and timers change the [Registrations] and the [Publisher] writes the rows. Changes
-/// that queue up together share one transaction. The public methods are thread-safe.
+/// The implementation of [Registry]. It owns the thread `discovery-registry`, on which requests
+/// change the [Registrations] and the [RowWriter] plans their rows. That thread may wait for the disk,
+/// so check results bypass it. The public methods are thread-safe.
 public final class LocalRegistry implements Registry, AutoCloseable {
   private static final System.Logger LOG = Component.logger(LocalRegistry.class);
 
   /// The interval at which failed writes are retried and failed nodes are checked for removal.
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
 
+  /// Longer than one attempt to write the rows, whose failure gives the better message.
+  private static final Duration REQUEST_TIMEOUT = Publisher.WRITE_TIMEOUT.multipliedBy(3);
+
+  /// At this limit, further requests are rejected.
+  private static final int QUEUED_MAX = 10_000;
+
   private interface Request {
     void apply(Registrations registrations) throws RegistryException;
   }
 
-  /// What exists between [#start] and [#close]. Confined to the thread.
-  private record Parts(CatalogReader reader, Registrations registrations, Publisher publisher) {}
+  /// What exists between [#start] and [#close]. Its contents are confined to the thread.
+  private record Parts(CatalogReader reader, Registrations registrations, RowWriter rows) {}
 
   private final NodeContext node;
   private final MemoryCatalog catalog;
@@ -61,44 +66,62 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   private final ForeignRows foreignRows;
   private final RegistryCounters counters = new RegistryCounters();
   private final Worker worker = new Worker("discovery-registry");
-  private final Runnable requestFlush = worker.coalescing(this::flush);
+  private final HealthTracker health;
+  private final CheckMonitor monitor;
+  private final DeferredWrites deferred;
+  private final Runnable shutdown;
+  private final Runnable requestFlush = worker.coalescing(() -> parts().rows().flush());
 
   /// The requests whose callers are waiting, so that closing can release them.
   private final Set<CompletableFuture<Boolean>> pending = ConcurrentHashMap.newKeySet();
 
+  private final AtomicInteger queued = new AtomicInteger();
   private volatile boolean isClosed;
-  private volatile @Nullable HealthProblem failure;
+  private volatile @Nullable Parts parts;
 
-  // Confined to the thread.
-  private final Set<CatalogKey> outdated = new LinkedHashSet<>();
-  private final List<CompletableFuture<Boolean>> awaitingFlush = new ArrayList<>();
+  /// Confined to the thread.
   private RegistrySettings settings;
-  private @Nullable Parts parts;
-  private @Nullable Map<String, Long> storedDownNodes;
-  private boolean isLoaded;
 
-  public LocalRegistry(NodeContext node, MemoryCatalog catalog, RegistrySettings settings) {
+  /// @param shutdown stops the process after this node has left
+  public LocalRegistry(
+      NodeContext node, MemoryCatalog catalog, RegistrySettings settings, Runnable shutdown) {
+    this.shutdown = shutdown;
     this.node = node;
     this.catalog = catalog;
     this.settings = settings;
-    this.loader = new CatalogLoader(node, catalog, new LoaderEvents());
+    this.health = new HealthTracker(node, catalog, settings.unsupervisedMax(), requestFlush);
+    this.deferred =
+        new DeferredWrites(
+            worker,
+            id -> parts().rows().markOutdated(CatalogKey.ofCheck(catalog.localNode().name(), id)),
+            heartbeats -> parts().registrations().storeHeartbeats(heartbeats));
+    this.monitor =
+        new CheckMonitor(
+            health,
+            settings,
+            counters,
+            deferred::checkChanged,
+            check -> worker.execute(() -> parts().registrations().removeIfStillCritical(check)));
+    this.loader = new CatalogLoader(node, catalog, health, new LoaderEvents());
     this.foreignRows = new ForeignRows(node, catalog, loader);
   }
 
   private final class LoaderEvents implements CatalogLoader.Listener {
     @Override
     public void loaded() {
-      worker.execute(
-          () -> {
-            isLoaded = true;
-            parts().publisher().invalidateAll();
-            requestFlush.run();
-          });
+      worker.execute(() -> parts().rows().onLoaded());
     }
 
     @Override
     public void ownRowsTouched(List<CatalogKey> keys) {
-      worker.execute(() -> keys.forEach(LocalRegistry.this::markOutdated));
+      for (CatalogKey key : keys) {
+        if (key.kind()
+            == CatalogKey.Kind.CHECK) { // else each write of a flapping check causes the next
+          deferred.checkChanged(key.id());
+        } else {
+          worker.execute(() -> parts().rows().markOutdated(key));
+        }
+      }
     }
 
     @Override
@@ -111,6 +134,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   /// [#startPublishing], so that the definition files can be applied first.
   public void start() throws IOException {
     try {
+      health.start();
       worker.run(this::open);
     } catch (UncheckedIOException | SqliteException problem) {
       throw new IOException(
@@ -126,14 +150,18 @@ public final class LocalRegistry implements Registry, AutoCloseable {
       var file = new RegistrationFile(settings.file(), isSynced);
       String name = catalog.localNode().name();
       var registrations =
-          new Registrations(name, file, worker, settings, counters, this::markOutdated);
+          new Registrations(
+              name,
+              file,
+              monitor,
+              () -> node.hybridTime().unixMillis(),
+              settings,
+              counters,
+              key -> parts().rows().markOutdated(key));
       var reader = new CatalogReader(node.store());
-      parts =
-          new Parts(
-              reader,
-              registrations,
-              new Publisher(node, catalog, loader, reader, registrations, outdated));
-      registrations.load(reader.read(rows -> rows.checks(name)));
+      var rows = new RowWriter(node, catalog, loader, health, reader, registrations, worker);
+      parts = new Parts(reader, registrations, rows);
+      registrations.load(reader.read(stored -> stored.checks(name)));
     } catch (IOException | InvalidDefinitionException problem) {
       throw new UncheckedIOException(problem.getMessage(), new IOException(problem));
     }
@@ -141,6 +169,8 @@ public final class LocalRegistry implements Registry, AutoCloseable {
 
   /// Loads the catalog and publishes this node's rows, as soon as the node has caught up.
   public void startPublishing() {
+    health.announcePresence(false);
+    monitor.startRepeating();
     loader.start();
     worker.repeat(MAINTENANCE_INTERVAL, this::maintain);
   }
@@ -150,6 +180,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     worker.run(
         () -> {
           settings = next;
+          health.setUnsupervisedMax(next.unsupervisedMax());
           parts().registrations().reconfigure(next);
           requestFlush.run();
         });
@@ -159,12 +190,18 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     return counters;
   }
 
+  public HealthTracker health() {
+    return health;
+  }
+
   public MembershipView membership() {
     return loader.membership();
   }
 
   /// Returns what keeps the catalog from following the tables, or this node from writing its rows.
   public List<HealthProblem> problems() {
+    Parts current = parts;
+    HealthProblem failure = current == null ? null : current.rows().failure();
     return Stream.concat(Stream.ofNullable(loader.failure()), Stream.ofNullable(failure)).toList();
   }
 
@@ -210,7 +247,11 @@ public final class LocalRegistry implements Registry, AutoCloseable {
 
   @Override
   public void updateTtl(String checkId, Status status, String output) throws RegistryException {
-    call(registrations -> registrations.updateTtl(checkId, status, output));
+    try {
+      deferred.storeHeartbeat(checkId, monitor.report(checkId, status, output));
+    } catch (NodeStoppingException _) {
+      throw stopping();
+    }
   }
 
   @Override
@@ -244,6 +285,19 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     foreignRows.deregisterNode(canonical(host));
   }
 
+  @Override
+  public void leave() throws RegistryException {
+    try {
+      health.announcePresence(true);
+      shutdown.run();
+    } catch (NodeStoppingException _) {
+      throw stopping();
+    } catch (IllegalStateException embedded) {
+      health.announcePresence(false);
+      throw new RegistryException(Reason.INVALID, String.valueOf(embedded.getMessage()));
+    }
+  }
+
   /// Returns a node name as the catalog spells it.
   private String canonical(String host) {
     NodeView known = catalog.node(host);
@@ -258,8 +312,18 @@ public final class LocalRegistry implements Registry, AutoCloseable {
       if (isClosed) {
         throw stopping();
       }
+      if (queued.incrementAndGet() > QUEUED_MAX) {
+        queued.decrementAndGet();
+        throw new RegistryException(
+            Reason.UNAVAILABLE, QUEUED_MAX + " changes are waiting for the disk; try again");
+      }
       worker.execute(() -> apply(request, done));
-      done.get();
+      done.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException _) {
+      throw new RegistryException(
+          Reason.UNAVAILABLE,
+          "the disk or the database has not responded within %d s; the node will apply the change when it does"
+              .formatted(REQUEST_TIMEOUT.toSeconds()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw stopping();
@@ -274,14 +338,10 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   private void apply(Request request, CompletableFuture<Boolean> done) {
+    queued.decrementAndGet();
     try {
       request.apply(parts().registrations());
-      if (outdated.isEmpty()) {
-        done.complete(true);
-      } else {
-        awaitingFlush.add(done);
-        requestFlush.run();
-      }
+      parts().rows().completeWhenWritten(done);
     } catch (SqliteException problem) {
       done.completeExceptionally(
           new RegistryException(
@@ -292,70 +352,9 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     }
   }
 
-  private void markOutdated(CatalogKey key) {
-    if (isLoaded) { // the first publication compares every row
-      outdated.add(key);
-      requestFlush.run();
-    }
-  }
-
-  private void flush() {
-    if (!isLoaded) {
-      return;
-    }
-    List<CompletableFuture<Boolean>> waiting = List.copyOf(awaitingFlush);
-    awaitingFlush.clear();
-    try {
-      Set<CatalogKey> written = parts().publisher().publish();
-      if (!written.isEmpty()) {
-        loader.refresh(written);
-        written.forEach(this::shareWithCatalog);
-      }
-      storeDownNodes();
-      failure = null;
-      waiting.forEach(done -> done.complete(true));
-    } catch (RuntimeException problem) {
-      String reason = "cannot write to the discovery catalog: " + problem.getMessage();
-      if (failure == null && !isClosed) {
-        LOG.log(
-            Level.ERROR, "cannot write to the catalog, will retry reason={0}", problem.toString());
-        failure = new HealthProblem(Instant.now(), reason);
-      }
-      var rejection =
-          new RegistryException(
-              Reason.UNAVAILABLE, reason + "; the change is stored, and the node will publish it");
-      waiting.forEach(done -> done.completeExceptionally(rejection));
-    }
-    if (!catalog.isReady()) {
-      catalog.markReady();
-      LOG.log(
-          Level.INFO,
-          "the service catalog is ready node={0} instances={1}",
-          catalog.localNode().name(),
-          Integer.toString(catalog.instanceCount()));
-    }
-  }
-
-  /// Keeps one copy of an instance in memory instead of two.
-  private void shareWithCatalog(CatalogKey key) {
-    Instance published =
-        key.kind() == CatalogKey.Kind.SERVICE ? catalog.instance(key.node(), key.id()) : null;
-    if (published != null) {
-      parts().registrations().replaceIfEqual(published.service());
-    }
-  }
-
-  private void storeDownNodes() {
-    Map<String, Long> down = loader.membership().downSince();
-    if (!down.equals(storedDownNodes)) {
-      node.store().replaceDownNodes(down);
-      storedDownNodes = down;
-    }
-  }
-
   private void maintain() {
-    if (failure != null || parts().publisher().hasConflict()) {
-      flush();
+    if (parts().rows().needsRetry()) {
+      parts().rows().flush();
     } else if (catalog.isReady()) {
       try {
         foreignRows.removeFailedNodes(settings.removeAfter());
@@ -366,28 +365,34 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   private Parts parts() {
-    if (parts == null) {
+    Parts current = parts;
+    if (current == null) {
       throw new NodeStoppingException();
     }
-    return parts;
+    return current;
   }
 
   private static RegistryException stopping() {
     return new RegistryException(Reason.UNAVAILABLE, "the node is stopping");
   }
 
-  /// Stops the checks. The rows stay, and peers report them as critical once this node has left.
+  /// Stops the checks, and writes their last results. The rows stay, and peers probe the instances.
   @Override
   public void close() {
     isClosed = true;
+    monitor.close();
     worker.close(
         () -> {
-          if (parts != null) {
-            parts.registrations().close();
-            parts.reader().close();
+          Parts current = parts;
+          if (current != null) {
+            deferred.flush();
+            current.rows().close();
+            current.registrations().close();
+            current.reader().close();
           }
         });
     loader.close();
+    health.close();
     pending.forEach(done -> done.completeExceptionally(stopping()));
   }
 }

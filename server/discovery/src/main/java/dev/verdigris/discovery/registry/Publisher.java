@@ -37,10 +37,6 @@ final class Publisher {
 
   static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
-  /// A deregistration request is ignored if the instance was registered this much later. The
-  /// margin allows for the difference between two nodes' clocks.
-  private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
-
   /// After this time, another owner of the name is a different host, and not this node's previous
   /// actor whose failure has yet to be detected. Its registrations are then never restored here.
   private static final Duration TAKEOVER_WAIT_MAX = Duration.ofSeconds(30);
@@ -52,13 +48,14 @@ final class Publisher {
   private final Registrations registrations;
   private final Set<CatalogKey> outdated;
   private final String name;
+  private final long startedAtMillis;
   private boolean comparesAll = true;
   private boolean hasPublished;
   private @Nullable Long conflictSinceNanos;
 
   /// The writes of one transaction, and the keys that they touch.
-  private record Plan(List<Consumer<CatalogRows>> writes, Set<CatalogKey> keys) {
-    void add(CatalogKey key, Consumer<CatalogRows> write) {
+  record Plan(List<Consumer<CatalogRows>> writes, Set<CatalogKey> keys) {
+    private void add(CatalogKey key, Consumer<CatalogRows> write) {
       keys.add(key);
       writes.add(write);
     }
@@ -79,6 +76,7 @@ final class Publisher {
     this.registrations = registrations;
     this.outdated = outdated;
     this.name = catalog.localNode().name();
+    this.startedAtMillis = node.hybridTime().unixMillis();
   }
 
   /// Makes the next publication compare every row.
@@ -90,28 +88,31 @@ final class Publisher {
     return conflictSinceNanos != null;
   }
 
-  /// Writes the rows that differ, unless another node owns the name.
-  ///
-  /// @return the keys of the rows that were written
-  Set<CatalogKey> publish() {
+  /// Finds the rows that differ; none if another node owns the name. The caller must [#write] the
+  /// plan before it makes the next, or else call [#invalidateAll].
+  Plan plan() {
     Plan plan = reader.read(this::plan);
-    if (!plan.writes().isEmpty()) {
-      node.store()
-          .transact(
-              Deadline.after(WRITE_TIMEOUT),
-              session -> {
-                var rows = new CatalogRows(session::prepare);
-                plan.writes().forEach(write -> write.accept(rows));
-                return true;
-              });
-    }
     outdated.clear();
     if (!hasConflict()) {
       comparesAll = false;
       hasPublished = true;
       registrations.forgetEarlierStates();
     }
-    return plan.keys();
+    return plan;
+  }
+
+  /// Executes a plan in one transaction. Any thread may call this.
+  void write(Plan plan, Duration timeout) {
+    if (!plan.writes().isEmpty()) {
+      node.store()
+          .transact(
+              Deadline.after(timeout),
+              session -> {
+                var rows = new CatalogRows(session::prepare);
+                plan.writes().forEach(write -> write.accept(rows));
+                return true;
+              });
+    }
   }
 
   private Plan plan(CatalogRows rows) {
@@ -127,7 +128,7 @@ final class Publisher {
       plan.add(CatalogKey.ofNode(name), target -> target.put(wanted));
     }
     if (comparesAll) {
-      planAll(rows, plan);
+      planAll(rows, stored, plan);
     }
     for (CatalogKey key : List.copyOf(outdated)) {
       if (key.kind() == CatalogKey.Kind.SERVICE) {
@@ -143,10 +144,12 @@ final class Publisher {
     return plan;
   }
 
-  private void planAll(CatalogRows rows, Plan plan) {
+  private void planAll(CatalogRows rows, @Nullable NodeRow stored, Plan plan) {
     List<ServiceRow> services = rows.services(name);
     List<CheckRow> checks = rows.checks(name);
-    if (registrations.needsRestore()) {
+    if (stored != null && !stored.node().address().equals(catalog.localNode().address())) {
+      registrations.markComplete(); // the rows are those of another host
+    } else if (registrations.needsRestore()) {
       registrations.restore(services, checks);
     }
     services.forEach(row -> outdated.add(CatalogKey.ofService(name, row.service().id())));
@@ -166,7 +169,9 @@ final class Publisher {
     Long requestedAt = rows.deregistration(name, id);
     if (requestedAt != null) {
       Registrations.Registered current = registrations.service(id);
-      if (current != null && shouldObey(current, requestedAt)) {
+      if (current != null
+          && rows.isDeregistrationOf(name, current.row().service())
+          && shouldObey(current, requestedAt)) {
         LOG.log(Level.INFO, "deregistering a service at the request of a peer service={0}", id);
         registrations.remove(id);
       }
@@ -181,13 +186,13 @@ final class Publisher {
     }
   }
 
-  /// A request does not apply to a later registration, such as one that an application makes when
-  /// its host returns, before this node has received the request.
+  /// A request does not apply to a later registration, even an identical one, which writes no row.
+  /// One that a client makes before the first publication counts as later, whatever the clocks say.
   private boolean shouldObey(Registrations.Registered service, long requestedAtMillis) {
     long registeredAt = service.registeredAtMillis();
     return service.row().origin() == Origin.API
-        && (registeredAt == 0
-            || (hasPublished && registeredAt - CLOCK_SKEW_MAX.toMillis() <= requestedAtMillis));
+        && registeredAt <= requestedAtMillis
+        && (hasPublished || registeredAt < startedAtMillis);
   }
 
   private void planCheck(CatalogRows rows, CatalogKey key, Plan plan) {

@@ -21,6 +21,8 @@ final class RegistrationFile implements AutoCloseable {
   enum Kind {
     /// An instance, as JSON.
     SERVICE,
+    /// The hybrid time in milliseconds at which a client last registered an instance.
+    REGISTERED_AT,
     /// A check, as JSON.
     CHECK,
     /// A check that was restored from the replicated rows, as JSON.

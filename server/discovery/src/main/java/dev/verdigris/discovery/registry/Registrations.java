@@ -1,7 +1,6 @@
 package dev.verdigris.discovery.registry;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.discovery.concurrent.Worker;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
@@ -17,7 +16,6 @@ import dev.verdigris.discovery.tables.CheckRow;
 import dev.verdigris.discovery.tables.Origin;
 import dev.verdigris.discovery.tables.ServiceRow;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,24 +23,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The instances and checks of this node: the state that its rows must show. Each change is
 /// validated, then stored in the [RegistrationFile], and then applied, so a rejected one changes
 /// nothing. Confined to the registry's thread.
-final class Registrations implements CheckMonitor.Listener, AutoCloseable {
+final class Registrations implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(Registrations.class);
 
   /// The flag that the file is complete, so that nothing must be restored from the rows.
   private static final String COMPLETE = "complete";
 
-  /// @param registeredAtMillis when a client last registered the instance; 0 if not in this run
+  /// @param registeredAtMillis the hybrid time at which a client last registered the instance; 0
+  ///     if unknown
   record Registered(ServiceRow row, long registeredAtMillis) {}
 
   private final String node;
   private final RegistrationFile file;
   private final CheckMonitor monitor;
+  private final LongSupplier hybridMillis;
   private final RegistryCounters counters;
   private final Consumer<CatalogKey> onChange;
   private final Map<String, Registered> services = new HashMap<>();
@@ -60,7 +61,8 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
   Registrations(
       String node,
       RegistrationFile file,
-      Worker worker,
+      CheckMonitor monitor,
+      LongSupplier hybridMillis,
       RegistrySettings settings,
       RegistryCounters counters,
       Consumer<CatalogKey> onChange) {
@@ -69,7 +71,8 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
     this.settings = settings;
     this.counters = counters;
     this.onChange = onChange;
-    this.monitor = new CheckMonitor(worker, settings, counters, this);
+    this.monitor = monitor;
+    this.hybridMillis = hybridMillis;
   }
 
   /// Starts what the file stores.
@@ -80,6 +83,11 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
     earlierHeartbeats = file.read(Kind.HEARTBEAT);
     resumeFrom(rows);
     apply(StoredRegistrations.read(file), 0);
+    file.read(Kind.REGISTERED_AT)
+        .forEach(
+            (id, at) ->
+                services.computeIfPresent(
+                    id, (_, each) -> new Registered(each.row(), Long.parseLong(at))));
   }
 
   private void resumeFrom(List<CheckRow> rows) {
@@ -149,7 +157,7 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
       requireReplaceable(check);
     }
     requireCapacity(change);
-    commit(change, System.currentTimeMillis());
+    commit(change, hybridMillis.getAsLong());
   }
 
   private void requireReplaceable(CheckDefinition check) throws RegistryException {
@@ -189,14 +197,16 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
     commit(change, 0);
   }
 
-  void updateTtl(String id, Status status, String output) throws RegistryException {
-    CheckMonitor.Running check = requireCheck(id);
-    if (!(check.definition.probe() instanceof Probe.Ttl)) {
-      throw new RegistryException(Reason.INVALID, "check " + id + " is not a TTL check");
-    }
-    file.write(
-        List.of(new Entry(Kind.HEARTBEAT, id, System.currentTimeMillis() + " " + status.label())));
-    check.report(status, output, Duration.ZERO);
+  /// Stores the last reports of TTL checks, by ID, for the next start.
+  void storeHeartbeats(Map<String, CheckMonitor.Heartbeat> heartbeats) {
+    var entries = new ArrayList<Entry>();
+    heartbeats.forEach(
+        (id, each) -> {
+          if (checks.containsKey(id)) {
+            entries.add(new Entry(Kind.HEARTBEAT, id, each.format()));
+          }
+        });
+    file.write(entries);
   }
 
   /// @param serviceId empty for the node
@@ -302,13 +312,13 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
     earlierHeartbeats = Map.of();
   }
 
-  @Override
-  public void changed(String checkId) {
-    onChange.accept(CatalogKey.ofCheck(node, checkId));
-  }
-
-  @Override
-  public void criticalForTooLong(CheckDefinition check) {
+  /// Removes the instance of a check that has been critical for its `DeregisterCriticalServiceAfter`,
+  /// unless the check has been replaced or has recovered meanwhile.
+  void removeIfStillCritical(CheckMonitor.Running running) {
+    CheckDefinition check = running.definition;
+    if (checks.get(check.id()) != running || running.state.status() != Status.CRITICAL) {
+      return;
+    }
     LOG.log(
         Level.WARNING,
         "deregistering a service that has been critical for too long service={0} check={1}",
@@ -319,13 +329,19 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
 
   private void commit(Change change, long registeredAtMillis) {
     var entries = new ArrayList<Entry>();
-    change.removedServices.forEach(id -> entries.add(new Entry(Kind.SERVICE, id, null)));
+    for (String id : change.removedServices) {
+      entries.add(new Entry(Kind.SERVICE, id, null));
+      entries.add(new Entry(Kind.REGISTERED_AT, id, null));
+    }
     for (String id : change.removedChecks) {
       entries.add(StoredRegistrations.entry(running(id).definition, running(id).source, false));
       entries.add(new Entry(Kind.HEARTBEAT, id, null));
     }
     change.services.forEach(
         (id, row) -> {
+          if (registeredAtMillis != 0) {
+            entries.add(new Entry(Kind.REGISTERED_AT, id, Long.toString(registeredAtMillis)));
+          }
           Registered existing = services.get(id);
           if (existing == null ? row.origin() == Origin.API : !existing.row().equals(row)) {
             entries.add(
@@ -357,7 +373,10 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
       services.remove(id);
       onChange.accept(CatalogKey.ofService(node, id));
     }
-    change.removedChecks.forEach(this::stopCheck);
+    for (String id : change.removedChecks) {
+      CheckMonitor.Running check = removeCheck(id);
+      monitor.stop(check, change.removedServices.contains(check.definition.serviceId()));
+    }
     change.services.forEach(
         (id, row) -> {
           services.put(id, new Registered(row, registeredAtMillis));
@@ -376,52 +395,32 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
       return;
     }
     Check earlier = earlierStates.get(id);
-    CheckState state;
-    if (existing != null) {
-      stopCheck(id);
-      state = existing.state;
-      if (!existing.definition.probe().equals(definition.probe())) {
-        state.clearOutput();
-      }
-    } else if (earlier != null && earlier.type().equals(definition.probe().type())) {
-      state = new CheckState(earlier.status(), earlier.output(), earlier.changedAtMillis());
-    } else {
-      state = new CheckState(definition.initialStatus(), "", System.currentTimeMillis());
-    }
-    CheckMonitor.Running running = monitor.start(definition, check.source(), state);
+    CheckMonitor.Running running =
+        existing != null
+            ? monitor.replace(removeCheck(id), definition, check.source())
+            : monitor.start(
+                definition,
+                check.source(),
+                earlier != null && earlier.type().equals(definition.probe().type())
+                    ? earlier
+                    : null,
+                CheckMonitor.Heartbeat.parse(earlierHeartbeats.get(id)));
     checks.put(id, running);
     var ids = new ArrayList<>(checksOf(definition.serviceId()));
     ids.add(id);
     checkIdsByService.put(definition.serviceId(), List.copyOf(ids));
-    changed(id);
-    if (existing == null) {
-      resumeTtl(running);
-    }
+    onChange.accept(CatalogKey.ofCheck(node, id));
   }
 
-  /// Replays the last report from before a restart, so that the restart does not extend its TTL.
-  private void resumeTtl(CheckMonitor.Running check) {
-    String heartbeat = earlierHeartbeats.get(check.definition.id());
-    if (heartbeat != null) {
-      String[] parts = heartbeat.split(" ", 2);
-      Status status = Objects.requireNonNullElse(Status.parse(parts[1]), Status.CRITICAL);
-      Check current = check.state.toCheck(check.definition);
-      check.report(
-          status,
-          current.status() == status ? current.output() : "",
-          Duration.ofMillis(Math.max(0, System.currentTimeMillis() - Long.parseLong(parts[0]))));
-    }
-  }
-
-  private void stopCheck(String id) {
+  private CheckMonitor.Running removeCheck(String id) {
     CheckMonitor.Running check = running(id);
-    check.stop();
     checks.remove(id);
     checkIdsByService.computeIfPresent(
         check.definition.serviceId(),
         (_, ids) ->
             ids.size() == 1 ? null : ids.stream().filter(each -> !each.equals(id)).toList());
-    changed(id);
+    onChange.accept(CatalogKey.ofCheck(node, id));
+    return check;
   }
 
   private List<String> checksOf(String serviceId) {
@@ -471,10 +470,14 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
   private CheckMonitor.Running requireCheck(String id) throws RegistryException {
     CheckMonitor.Running check = checks.get(id);
     if (check == null) {
-      throw new RegistryException(
-          Reason.NOT_FOUND, "node " + node + " has no check with the ID " + id);
+      throw unknownCheck(node, id);
     }
     return check;
+  }
+
+  static RegistryException unknownCheck(String node, String id) {
+    return new RegistryException(
+        Reason.NOT_FOUND, "node " + node + " has no check with the ID " + id);
   }
 
   private void requireNotFromFile(String id) throws RegistryException {
@@ -497,7 +500,6 @@ final class Registrations implements CheckMonitor.Listener, AutoCloseable {
 
   @Override
   public void close() {
-    monitor.close();
     file.close();
   }
 }

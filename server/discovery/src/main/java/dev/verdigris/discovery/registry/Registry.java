@@ -55,4 +55,8 @@ public interface Registry {
 
   /// Removes an external or failed node with its instances and checks. Rejected for a live node.
   void deregisterNode(String node) throws RegistryException;
+
+  /// Takes all instances of this node out of every node's answers, and shuts the node down. They
+  /// return when it starts again.
+  void leave() throws RegistryException;
 }

@@ -11,10 +11,12 @@ import java.util.List;
 /// @param authorities the CAs that probes trust; empty for those of the JVM
 /// @param removeAfter how long a node is down before its rows are deleted
 /// @param deregisterAfterMin the lower bound of `DeregisterCriticalServiceAfter`
+/// @param unsupervisedMax how long peers keep the instances of a node that is down
 public record RegistrySettings(
     Path file,
     List<X509Certificate> authorities,
     int servicesMax,
     int checksMax,
     Duration removeAfter,
-    Duration deregisterAfterMin) {}
+    Duration deregisterAfterMin,
+    Duration unsupervisedMax) {}

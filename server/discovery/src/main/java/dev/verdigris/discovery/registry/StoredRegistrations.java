@@ -29,10 +29,9 @@ final class StoredRegistrations {
   private StoredRegistrations() {}
 
   static CheckDefinition maintenance(String serviceId, String reason) {
-    boolean isNode = serviceId.isEmpty();
     return new CheckDefinition(
-        isNode ? Check.NODE_MAINTENANCE_ID : Check.SERVICE_MAINTENANCE_PREFIX + serviceId,
-        isNode ? "Node Maintenance Mode" : "Service Maintenance Mode",
+        Check.maintenanceId(serviceId),
+        Check.maintenanceName(serviceId),
         serviceId,
         reason.isEmpty()
             ? "Maintenance mode is enabled; no reason was given"

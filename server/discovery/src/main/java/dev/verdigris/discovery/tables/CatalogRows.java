@@ -5,9 +5,11 @@ import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
+import dev.verdigris.hash.SeaHash;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.SqlNames;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +43,10 @@ public final class CatalogRows {
       upsert(CatalogTables.CHECKS, "node, id", CHECK_COLUMNS);
   private static final String UPSERT_DEREGISTRATION =
       upsert(CatalogTables.DEREGISTRATIONS, "node, id", "requested_at");
+
+  /// A deregistration request has a second row, whose ID has this suffix and whose value is a hash of
+  /// the instance that it saw. A new column would keep release 0.2.0 from opening the database.
+  private static final String SEEN_SUFFIX = "\nseen";
 
   private final Function<String, Statement> prepare;
   private final RowDecoder decoder = new RowDecoder();
@@ -110,9 +116,34 @@ public final class CatalogRows {
             id));
   }
 
+  /// Returns whether a pending deregistration was made for this form of an instance. A request of
+  /// release 0.2.0 does not say what it saw, and matches any.
+  public boolean isDeregistrationOf(String node, Service service) {
+    if (deregistration(node, service.id()) == null) {
+      return false;
+    }
+    Long seen = deregistration(node, service.id() + SEEN_SUFFIX);
+    return seen == null || seen == fingerprint(service);
+  }
+
+  private static long fingerprint(Service service) {
+    return SeaHash.of(
+        Json.write(DefinitionWriter.service(service)).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Returns the ID of the instance that a row of `discovery_deregistrations` concerns.
+  public static String deregisteredInstance(String rowId) {
+    return rowId.endsWith(SEEN_SUFFIX)
+        ? rowId.substring(0, rowId.length() - SEEN_SUFFIX.length())
+        : rowId;
+  }
+
   /// Returns the IDs of a node's instances with a pending deregistration.
   public List<String> deregistrations(String node) {
-    return names("SELECT id FROM discovery_deregistrations WHERE node = ?", node);
+    return names("SELECT id FROM discovery_deregistrations WHERE node = ?", node).stream()
+        .map(CatalogRows::deregisteredInstance)
+        .distinct()
+        .toList();
   }
 
   /// Returns the nodes that the local table lists as down, with the Unix time in milliseconds.
@@ -212,8 +243,10 @@ public final class CatalogRows {
         row.definition());
   }
 
-  public void putDeregistration(String node, String id, long requestedAtMillis) {
-    execute(UPSERT_DEREGISTRATION, node, id, requestedAtMillis);
+  /// Requests that a node remove an instance, if that is still as `seen`.
+  public void putDeregistration(String node, Service seen, long requestedAtMillis) {
+    execute(UPSERT_DEREGISTRATION, node, seen.id(), requestedAtMillis);
+    execute(UPSERT_DEREGISTRATION, node, seen.id() + SEEN_SUFFIX, fingerprint(seen));
   }
 
   public void deleteService(String node, String id) {
@@ -225,7 +258,11 @@ public final class CatalogRows {
   }
 
   public void deleteDeregistration(String node, String id) {
-    execute("DELETE FROM discovery_deregistrations WHERE node = ? AND id = ?", node, id);
+    execute(
+        "DELETE FROM discovery_deregistrations WHERE node = ? AND id IN (?, ?)",
+        node,
+        id,
+        id + SEEN_SUFFIX);
   }
 
   /// Deletes a node with its instances, checks and deregistration requests.

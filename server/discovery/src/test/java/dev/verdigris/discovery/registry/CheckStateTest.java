@@ -17,7 +17,9 @@ class CheckStateTest {
   @ParameterizedTest
   @CsvSource({
     "1, 1, 1, pwcp, pwcp",
-    "2, 1, 1, pcppc, cccpc",
+    "2, 1, 1, cpcppc, ccccpc",
+    "4, 1, 1, pcp, pcc",
+    "1, 4, 4, cpccc, cpppp",
     "1, 3, 3, pccpccc, ppppppc",
     "1, 2, 3, pcccp, ppwcp",
     "1, 1, 3, ccp, ccp"

@@ -104,7 +104,6 @@ public final class Endpoints {
         "operator/",
         "snapshot/",
         "agent/join/",
-        "agent/leave/",
         "agent/force-leave/",
         "agent/monitor/",
         "agent/metrics/",

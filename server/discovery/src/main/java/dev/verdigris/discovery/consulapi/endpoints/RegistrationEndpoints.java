@@ -29,6 +29,8 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
         Route.put("agent/service/deregister/", this::deregisterService),
         Route.put("agent/service/maintenance/", this::serviceMaintenance),
         Route.put("agent/maintenance", this::nodeMaintenance),
+        new Route(
+            "PUT", "agent/leave", Route.Permission.ADMIN, _ -> write(Response.OK, registry::leave)),
         Route.put("agent/check/register", this::registerCheck),
         Route.put("agent/check/deregister/", this::deregisterCheck),
         Route.put("agent/check/pass/", request -> report(request, Status.PASSING)),

@@ -1,0 +1,46 @@
+package dev.verdigris.health;
+
+import dev.verdigris.health.HealthEntry.Finding;
+import dev.verdigris.health.HealthEntry.Observation;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.List;
+
+/// What the probers of an instance have found, taken together.
+enum Evidence {
+  /// No prober reaches the instance, but not all have reported, or there are none.
+  INCOMPLETE,
+  /// At least one prober reaches the instance.
+  REACHABLE,
+  /// No prober reaches the instance.
+  UNREACHABLE,
+  /// No prober reaches the instance or its owner.
+  LOST;
+
+  /// The failures of a prober that has just entered the ring are ignored for this long. It may
+  /// return from the far side of a partition, and not have withdrawn its findings yet.
+  static final Duration PROBATION = Duration.ofSeconds(5);
+
+  static Evidence of(
+      ActorId owner, String instance, List<ActorId> probers, Ring ring, Gossip gossip, Moment now) {
+    int trusted = 0;
+    int failed = 0;
+    int lost = 0;
+    for (ActorId prober : probers) {
+      HealthLog log = gossip.logOf(prober);
+      Observation seen = log == null ? null : log.observation(owner, instance);
+      Finding finding = seen == null ? Finding.WITHDRAWN : seen.finding();
+      if (finding == Finding.REACHABLE) {
+        return REACHABLE;
+      }
+      if (prober.equals(ring.self().actor())
+          || now.isAfter(ring.enteredAt(prober).plus(PROBATION))) {
+        trusted++;
+        failed += finding == Finding.WITHDRAWN ? 0 : 1;
+        lost += finding == Finding.LOST ? 1 : 0;
+      }
+    }
+    return trusted == 0 || failed < trusted ? INCOMPLETE : lost == trusted ? LOST : UNREACHABLE;
+  }
+}

@@ -1,0 +1,136 @@
+package dev.verdigris.health;
+
+import dev.verdigris.health.HealthEntry.CheckResult;
+import dev.verdigris.health.HealthEntry.Observation;
+import dev.verdigris.health.HealthEntry.Presence;
+import dev.verdigris.health.HealthEntry.Unchecked;
+import dev.verdigris.health.HealthPacket.Head;
+import dev.verdigris.health.HealthPacket.Numbered;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The latest entry on each subject that one run of one node has announced, in sequence order.
+final class HealthLog {
+  /// After this time the rows stand in for an entry, unless its source has repeated it.
+  static final Duration RETENTION = Duration.ofMinutes(10);
+
+  /// Beyond this many entries, the oldest expires early.
+  static final int ENTRIES_MAX = 65_536;
+
+  private record InstanceKey(@Nullable ActorId observedOwner, String instance) {}
+
+  private record Stored(long sequence, HealthEntry entry, Moment at) {}
+
+  final ActorId source;
+  long run;
+
+  /// All entries up to this number have been received.
+  long sequence;
+
+  /// The highest number that is known to exist.
+  long highest;
+
+  /// When the log was created or last belonged to an active member.
+  Moment keptSince;
+
+  /// Whether the log has ever belonged to an active member.
+  boolean wasCurrent;
+
+  private final LinkedHashMap<Object, Stored> entries = new LinkedHashMap<>();
+  private final Set<String> unchecked = new LinkedHashSet<>();
+  private @Nullable Stored presence;
+
+  HealthLog(ActorId source, long run, Moment now) {
+    this.source = source;
+    this.run = run;
+    keptSince = now;
+  }
+
+  Head head() {
+    return new Head(source, run, sequence);
+  }
+
+  /// Returns whether the log is a state that its source really had. A prefix is not, because it
+  /// lacks the entries that later ones have replaced.
+  boolean isComplete() {
+    return sequence >= highest;
+  }
+
+  @Nullable Presence presence() {
+    return presence == null ? null : (Presence) presence.entry;
+  }
+
+  /// Returns whether the presence was received less than `age` ago.
+  boolean isPresenceRecent(Duration age, Moment now) {
+    return presence != null && presence.at.plus(age).isAfter(now);
+  }
+
+  /// Returns a live view of the instances that have not been checked since their owner started.
+  Set<String> unchecked() {
+    return unchecked;
+  }
+
+  @Nullable Observation observation(ActorId owner, String instance) {
+    Stored stored = entries.get(new InstanceKey(owner, instance));
+    return stored == null ? null : (Observation) stored.entry;
+  }
+
+  /// Adds an entry whose number is above all that are stored.
+  void put(long number, HealthEntry entry, Moment now) {
+    var stored = new Stored(number, entry, now);
+    switch (entry) {
+      case Presence _ -> presence = stored;
+      case CheckResult result -> entries.putLast(result.checkId(), stored);
+      case Observation seen ->
+          entries.putLast(new InstanceKey(seen.owner(), seen.instance()), stored);
+      case Unchecked(var instance, var isUnchecked) -> {
+        entries.putLast(new InstanceKey(null, instance), stored);
+        var _ = isUnchecked ? unchecked.add(instance) : unchecked.remove(instance);
+      }
+    }
+  }
+
+  /// Returns the entries with a number above `number`, in order.
+  List<Numbered> after(long number) {
+    var found = new ArrayList<Numbered>();
+    Stored pending = presence != null && presence.sequence > number ? presence : null;
+    for (Stored each : entries.sequencedValues().reversed()) {
+      if (each.sequence <= number) {
+        break;
+      }
+      if (pending != null && pending.sequence > each.sequence) {
+        found.add(new Numbered(pending.sequence, pending.entry));
+        pending = null;
+      }
+      found.add(new Numbered(each.sequence, each.entry));
+    }
+    if (pending != null) {
+      found.add(new Numbered(pending.sequence, pending.entry));
+    }
+    return found.reversed();
+  }
+
+  /// Removes the entries that are too old or too many, and passes each to `removed`.
+  void expire(Moment now, Consumer<HealthEntry> removed) {
+    for (Iterator<Stored> oldest = entries.values().iterator(); oldest.hasNext(); ) {
+      Stored each = oldest.next();
+      if (entries.size() <= ENTRIES_MAX && each.at.plus(RETENTION).isAfter(now)) {
+        return;
+      }
+      oldest.remove();
+      if (each.entry instanceof Unchecked gone) {
+        unchecked.remove(gone.instance());
+      }
+      removed.accept(each.entry);
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package dev.verdigris.health;
+
+import dev.verdigris.health.HealthEntry.CheckResult;
+import dev.verdigris.health.HealthEntry.Finding;
+import dev.verdigris.health.HealthEntry.Observation;
+import dev.verdigris.health.HealthEntry.Presence;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.time.Moment;
+import dev.verdigris.time.WallClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The health protocol of one node, as a state machine without I/O. Not thread-safe.
+///
+/// The driver reports what happens through the `on…` and `announce…` methods. After each batch of
+/// such calls, and whenever the returned time has come, it calls [#poll].
+public final class HealthProtocol {
+  /// The time after which a [HealthEffect.Probe] has failed. It equals the shortest suspicion
+  /// timeout, so an instance behind a firewall is not dropped before its owner could be down.
+  public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+  /// The interval at which to repeat an entry that must not expire.
+  public static final Duration REPEAT_INTERVAL = HealthLog.RETENTION.dividedBy(2);
+
+  /// The interval of probes and repairs. Rounds run only while there is such work.
+  static final Duration ROUND = PROBE_TIMEOUT.dividedBy(PeerProber.ATTEMPTS);
+
+  /// The interval of anti-entropy.
+  static final Duration TICK = Duration.ofSeconds(1);
+
+  /// How long a node without a ring asks a member in every round, after it has met one.
+  private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
+
+  /// About this many nodes ask a returning owner itself for its log. The others ask each other.
+  private static final int DIRECT_REQUESTS = 8;
+
+  /// @param unsupervisedMax how long peers keep the instances of an owner that is down; zero to drop
+  ///     them with the owner
+  /// @param isServing whether clients see this node's catalog
+  /// @param distrustsSelf whether this node has reason to doubt its own connectivity
+  public record Settings(Duration unsupervisedMax, boolean isServing, boolean distrustsSelf) {}
+
+  /// The latest finding of one of an instance's probers.
+  public record Report(ActorId prober, Observation observation) {}
+
+  private final Ring ring;
+  private final Gossip gossip;
+  private final PeerProber prober;
+  private final Supervisor supervisor;
+  private final RandomGenerator random;
+  private final Consumer<HealthEffect> out;
+  private @Nullable Presence presence;
+  private Moment nextRound;
+  private Moment nextTick;
+  private Moment nextRepeat;
+  private Moment searchUntil;
+
+  /// Creates the protocol. Peers ignore this node's instances until [#announcePresence].
+  public HealthProtocol(
+      Identity self,
+      Settings settings,
+      InstanceDirectory directory,
+      WallClock clock,
+      RandomGenerator random,
+      Consumer<HealthEffect> out,
+      Moment now) {
+    this.random = random;
+    this.out = out;
+    ring = new Ring(self, now);
+    gossip = new Gossip(ring, out, this::onLogChanged, now);
+    prober =
+        new PeerProber(gossip, out, () -> clock.unixNanos() / 1_000_000, this::onCatalogChanged);
+    supervisor = new Supervisor(ring, gossip, prober, directory, settings, out);
+    nextRound = now;
+    nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
+    nextRepeat = now.plus(REPEAT_INTERVAL);
+    searchUntil = now;
+  }
+
+  public void configure(Settings settings) {
+    supervisor.configure(settings);
+  }
+
+  /// Announces the status of one of this node's checks.
+  public void announceResult(CheckResult result, Moment now) {
+    gossip.append(result.truncated(), now);
+  }
+
+  /// Announces whether an instance of this node still has a status from before this start. Announce
+  /// its first results before it ceases to be unchecked.
+  public void announceUnchecked(String instance, boolean isUnchecked, Moment now) {
+    gossip.append(new HealthEntry.Unchecked(instance, isUnchecked), now);
+    supervisor.markOutdated(ring.self().actor());
+  }
+
+  /// Announces that this node supervises its instances, after it has announced the unchecked ones.
+  /// Or announces that it leaves, which drops all of them at once.
+  public void announcePresence(boolean hasLeft, Moment now) {
+    presence = new Presence(ring.self().generation(), hasLeft);
+    gossip.append(presence, now);
+    supervisor.markOutdated(ring.self().actor());
+  }
+
+  /// Applies an event of the membership protocol, and ignores all others.
+  public void onMembership(Event event, Moment now) {
+    if (event instanceof Event.MemberUp(var member)) {
+      onAlive(member, now);
+    } else if (event instanceof Event.MemberCleared(var member)) {
+      onAlive(member, now);
+    } else if (event instanceof Event.MemberSuspected(var member, _)) {
+      ring.put(member, true);
+      gossip.place(member.actor(), now);
+      supervisor.onSuspected(member, now);
+    } else if (event instanceof Event.MemberDown(var member, var reason)) {
+      ring.remove(member.actor());
+      supervisor.onDown(member, reason, now);
+    } else if (event instanceof Event.Rejoined(var self)) {
+      ring.setSelf(self);
+      if (presence != null) {
+        announcePresence(presence.hasLeft(), now);
+      }
+    }
+  }
+
+  private void onAlive(Identity member, Moment now) {
+    ring.put(member, false);
+    gossip.place(member.actor(), now);
+    supervisor.onAlive(member, now);
+    searchUntil = ring.size() == 1 ? now.plus(SEARCH_TIME) : searchUntil;
+  }
+
+  public void onPacket(HealthPacket packet, Moment now) {
+    Identity sender = packet.sender();
+    if (!packet.to().equals(ring.self().actor())
+        || !sender.cluster().equals(ring.self().cluster())) {
+      return;
+    }
+    switch (packet.body()) {
+      case HealthPacket.Updates updates -> gossip.onUpdates(sender, updates, now);
+      case HealthPacket.Digest digest -> gossip.onDigest(sender, digest, now);
+      case HealthPacket.Heads heads -> gossip.onHeads(sender, heads, now);
+      case HealthPacket.Ping _ -> gossip.send(sender, new HealthPacket.Pong());
+      case HealthPacket.Pong _ -> prober.onPong(sender.actor(), now);
+    }
+  }
+
+  private void onLogChanged(ActorId source, @Nullable HealthEntry entry) {
+    if (entry instanceof CheckResult result) {
+      out.accept(new HealthEffect.CheckChanged(source, result));
+    }
+    supervisor.markOutdated(entry instanceof Observation seen ? seen.owner() : source);
+  }
+
+  public void onProbeResult(ActorId owner, String instance, boolean isConnected, Moment now) {
+    prober.onResult(owner, instance, isConnected, now);
+  }
+
+  /// Reports that the directory's entries for an owner may have changed.
+  public void onCatalogChanged(ActorId owner) {
+    supervisor.markOutdated(owner);
+  }
+
+  /// Reports that a node of the catalog has another owner, or none if `after` is null.
+  public void onOwnerReplaced(ActorId before, @Nullable ActorId after, Moment now) {
+    supervisor.onOwnerReplaced(before, after, now);
+  }
+
+  /// Does the work that is due.
+  ///
+  /// @return when to call this again at the latest
+  public Moment poll(Moment now) {
+    if (!nextTick.isAfter(now)) {
+      tick(now);
+    }
+    supervisor.judgeOutdated(now);
+    if (needsRounds(now) && !nextRound.isAfter(now)) {
+      runRound(now);
+    }
+    Moment next = needsRounds(now) ? earlier(nextRound, nextTick) : nextTick;
+    Moment flushAt = gossip.flush(now);
+    return flushAt == null ? next : earlier(next, flushAt);
+  }
+
+  private static Moment earlier(Moment one, Moment other) {
+    return one.isAfter(other) ? other : one;
+  }
+
+  private void tick(Moment now) {
+    nextTick = now.plus(TICK);
+    gossip.expire(now);
+    supervisor.sweep();
+    gossip.sendDigest(ring.sample(random), now);
+    gossip.sendDigest(ring.sampleOffRing(random), now);
+    if (!nextRepeat.isAfter(now)) {
+      nextRepeat = now.plus(REPEAT_INTERVAL);
+      prober.repeatFindings(now);
+    }
+  }
+
+  private boolean needsRounds(Moment now) {
+    return supervisor.isBusy() || prober.isBusy() || gossip.hasIncompleteLogs() || isSearching(now);
+  }
+
+  private boolean isSearching(Moment now) {
+    return ring.size() == 1 && searchUntil.isAfter(now);
+  }
+
+  private void runRound(Moment now) {
+    nextRound = now.plus(ROUND);
+    supervisor.markPendingOutdated();
+    supervisor.judgeOutdated(now);
+    prober.runRound(now);
+    gossip.requestMissing();
+    ActorId awaited = supervisor.nextAwaited();
+    if (awaited != null) {
+      boolean isDirect = random.nextInt(ring.size()) < DIRECT_REQUESTS;
+      gossip.sendDigest(isDirect ? ring.find(awaited) : ring.sample(random), now);
+    } else if (isSearching(now)) {
+      gossip.sendDigest(ring.sampleOffRing(random), now);
+    }
+  }
+
+  public OwnerStatus statusOf(ActorId owner) {
+    return supervisor.statusOf(owner);
+  }
+
+  /// Returns the results that an owner has announced recently.
+  public List<CheckResult> resultsOf(ActorId owner) {
+    HealthLog log = gossip.logOf(owner);
+    var results = new ArrayList<CheckResult>();
+    for (var each : log == null ? List.<HealthPacket.Numbered>of() : log.after(0)) {
+      if (each.entry() instanceof CheckResult result) {
+        results.add(result);
+      }
+    }
+    return results;
+  }
+
+  /// Returns the findings of the peers that are responsible for probing an instance.
+  public List<Report> reportsOn(ActorId owner, String instance) {
+    var reports = new ArrayList<Report>();
+    for (ActorId each : ring.probersOf(owner)) {
+      HealthLog log = gossip.logOf(each);
+      Observation seen = log == null ? null : log.observation(owner, instance);
+      if (seen != null && seen.finding() != Finding.WITHDRAWN) {
+        reports.add(new Report(each, seen));
+      }
+    }
+    return reports;
+  }
+
+  /// Returns since when an owner is suspected, down or not yet announcing, or null if it is not.
+  public @Nullable Moment unsupervisedSince(ActorId owner) {
+    return supervisor.unsupervisedSince(owner);
+  }
+
+  /// Returns whether an owner has been unsupervised for longer than peers keep its instances.
+  public boolean hasOutageExpired(ActorId owner, Moment now) {
+    return supervisor.hasOutageExpired(owner, now);
+  }
+
+  /// Returns whether an owner has announced that it leaves, and has not returned.
+  public boolean hasLeft(ActorId owner) {
+    return supervisor.hasLeft(owner);
+  }
+
+  /// Returns whether peers may probe an instance.
+  public boolean isProbeable(ActorId owner, String instance) {
+    return supervisor.isProbeable(owner, instance);
+  }
+
+  /// Returns whether an owner has yet to check an instance since it started.
+  public boolean isUnchecked(ActorId owner, String instance) {
+    HealthLog log = gossip.logOf(owner);
+    return log != null && log.unchecked().contains(instance);
+  }
+
+  /// Returns whether this node has lost most of its peers.
+  public boolean isIsolated() {
+    return supervisor.isIsolated();
+  }
+}

@@ -1,0 +1,45 @@
+package dev.verdigris.health;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// What this node concludes about an owner and its instances, apart from their own checks.
+///
+/// @param exceptions the instances whose verdict is not the default for `agent`
+public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
+  public static final OwnerStatus UP = new OwnerStatus(Agent.UP, Collections.emptyMap());
+
+  /// The state of the owner itself.
+  public enum Agent {
+    /// Alive, or only suspected.
+    UP,
+    /// Declared down, or gone for another reason, and not yet supervising again.
+    DOWN,
+    /// Lost together with most other nodes, so the fault may be on this node's side.
+    UNREACHABLE
+  }
+
+  /// The judgement of one instance.
+  public enum Verdict {
+    /// Its own checks decide.
+    SUPERVISED,
+    /// Its owner is down, but it passed and still accepts connections.
+    UNSUPERVISED,
+    /// Its owner is silent, and no peer reaches it.
+    DROPPED,
+    /// As `DROPPED`, but this node is isolated. It is returned if its service has no other instance.
+    LAST_KNOWN,
+    /// It asks for probes from outside, and they all fail.
+    UNREACHABLE
+  }
+
+  public OwnerStatus {
+    exceptions = Collections.unmodifiableMap(new LinkedHashMap<>(exceptions));
+  }
+
+  public Verdict verdictOf(String instance) {
+    return exceptions.getOrDefault(
+        instance, agent == Agent.UP ? Verdict.SUPERVISED : Verdict.DROPPED);
+  }
+}

@@ -1,0 +1,442 @@
+package dev.verdigris.health;
+
+import dev.verdigris.health.HealthEntry.Presence;
+import dev.verdigris.health.OwnerStatus.Agent;
+import dev.verdigris.health.OwnerStatus.Verdict;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Judges the instances of every owner from the membership, the logs and the directory, and assigns
+/// this node's probes. An owner is judged again when one of those changes, and in every round while
+/// a verdict depends on time.
+final class Supervisor {
+  /// A member that is reported down without a suspicion has usually left. But nodes of 0.1.0 also
+  /// spread false verdicts when a partition heals, so it has this long to rejoin.
+  static final Duration DOUBT_PERIOD = Duration.ofSeconds(2);
+
+  /// How long an owner that has returned may take to announce itself, before its rows count alone.
+  static final Duration ANNOUNCEMENT_WAIT = Duration.ofSeconds(10);
+
+  /// The same for an owner that has never announced, and probably runs an earlier release.
+  static final Duration FIRST_ANNOUNCEMENT_WAIT = Duration.ofSeconds(1);
+
+  /// What this node knows about one member or owner, which may be this node itself.
+  private static final class Owner {
+    final ActorId actor;
+
+    /// The instances that ask for probes from outside, and fail them.
+    final Set<String> unreachable = new HashSet<>();
+
+    /// Null until the membership reports it.
+    @Nullable Identity identity;
+
+    @Nullable Outage outage;
+    boolean isSuspected;
+    boolean hasAnnounced;
+    boolean hasLeft;
+    OwnerStatus status = OwnerStatus.UP;
+
+    Owner(ActorId actor, Moment now) {
+      this.actor = actor;
+      outage = Outage.unwitnessed(now);
+    }
+
+    boolean isOnLoopback() {
+      return identity != null && identity.address().isLoopback();
+    }
+  }
+
+  private final ActorId self;
+  private final Ring ring;
+  private final Gossip gossip;
+  private final PeerProber prober;
+  private final InstanceDirectory directory;
+  private final Consumer<HealthEffect> out;
+  private final IsolationDetector isolation = new IsolationDetector();
+  private final Map<ActorId, Owner> owners = new LinkedHashMap<>();
+  private final LinkedHashSet<ActorId> outdated = new LinkedHashSet<>();
+
+  /// The owners whose verdicts depend on time.
+  private final Set<ActorId> pending = new LinkedHashSet<>();
+
+  private final Set<ActorId> remotelyProbed = new LinkedHashSet<>();
+
+  /// The owners that are members again, but whose announcements have not arrived.
+  private final LinkedHashSet<ActorId> awaited = new LinkedHashSet<>();
+
+  private HealthProtocol.Settings settings;
+
+  Supervisor(
+      Ring ring,
+      Gossip gossip,
+      PeerProber prober,
+      InstanceDirectory directory,
+      HealthProtocol.Settings settings,
+      Consumer<HealthEffect> out) {
+    this.self = ring.self().actor();
+    this.ring = ring;
+    this.gossip = gossip;
+    this.prober = prober;
+    this.directory = directory;
+    this.settings = settings;
+    this.out = out;
+  }
+
+  void configure(HealthProtocol.Settings next) {
+    settings = next;
+  }
+
+  private Owner owner(ActorId actor, Moment now) {
+    outdated.add(actor);
+    return owners.computeIfAbsent(actor, _ -> new Owner(actor, now));
+  }
+
+  void markOutdated(ActorId actor) {
+    outdated.add(actor);
+  }
+
+  void onAlive(Identity member, Moment now) {
+    Owner owner = owner(member.actor(), now);
+    if (owner.identity == null && !(settings.isServing() && directory.isOwner(owner.actor))) {
+      owner.outage = null; // no client has been told that it is down
+    }
+    owner.identity = member;
+    owner.isSuspected = false;
+    owner.hasLeft = false;
+    isolation.removeLost(owner.actor);
+    if (owner.outage != null && owner.outage.returnedAt == null) {
+      owner.outage.returnedAt = now;
+    }
+  }
+
+  void onSuspected(Identity member, Moment now) {
+    Owner owner = owner(member.actor(), now);
+    beginOutage(owner, now);
+    owner.identity = member;
+    owner.isSuspected = true;
+    isolation.addLost(owner.actor, now);
+  }
+
+  void onDown(Identity member, Event.DownReason reason, Moment now) {
+    Owner owner = owner(member.actor(), now);
+    Outage outage = beginOutage(owner, now);
+    if (outage.downAt == null) {
+      judge(owner, now); // the instances that pass now are kept
+      boolean isDoubted = reason == Event.DownReason.REPORTED && !owner.isSuspected;
+      outage.downAt = isDoubted ? now.plus(DOUBT_PERIOD) : now;
+    }
+    if (reason == Event.DownReason.LEFT || reason == Event.DownReason.OTHER_CLUSTER) {
+      isolation.removeLost(owner.actor);
+    }
+    owner.identity = member;
+    owner.isSuspected = false;
+  }
+
+  private static Outage beginOutage(Owner owner, Moment now) {
+    if (owner.outage == null) {
+      owner.outage = new Outage(owner.identity == null ? null : owner.identity.generation(), now);
+    } else if (owner.outage.isEnding) {
+      owner.outage.since = now;
+    }
+    owner.outage.isEnding = false;
+    owner.outage.returnedAt = null;
+    return owner.outage;
+  }
+
+  /// Continues the outage of an actor with the one that has taken over its node.
+  void onOwnerReplaced(ActorId before, @Nullable ActorId after, Moment now) {
+    isolation.removeLost(before);
+    Owner previous = owner(before, now);
+    Outage outage = previous.outage;
+    if (after != null && !after.equals(self) && outage != null) {
+      Owner next = owner(after, now);
+      outage.generation = null;
+      outage.returnedAt = ring.find(after) == null || next.isSuspected ? null : now;
+      next.outage = outage;
+      next.status = previous.status;
+      previous.outage = Outage.unwitnessed(now);
+    }
+  }
+
+  OwnerStatus statusOf(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner == null ? OwnerStatus.UP : owner.status;
+  }
+
+  /// Returns since when an owner does not supervise its instances, or null if it does.
+  @Nullable Moment unsupervisedSince(ActorId actor) {
+    Owner owner = owners.get(actor);
+    Outage outage = owner == null || actor.equals(self) ? null : owner.outage;
+    return outage == null || outage.isEnding ? null : outage.since;
+  }
+
+  boolean hasOutageExpired(ActorId actor, Moment now) {
+    Moment since = unsupervisedSince(actor);
+    return since != null && !since.plus(settings.unsupervisedMax()).isAfter(now);
+  }
+
+  boolean hasLeft(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner != null && owner.hasLeft;
+  }
+
+  boolean isProbeable(ActorId actor, String instance) {
+    Owner owner = owners.get(actor);
+    return directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
+  }
+
+  boolean isIsolated() {
+    return isolation.isIsolated();
+  }
+
+  boolean isBusy() {
+    return !pending.isEmpty();
+  }
+
+  /// Returns an owner whose announcement is overdue, each in turn, or null if there is none.
+  @Nullable ActorId nextAwaited() {
+    if (awaited.isEmpty()) {
+      return null;
+    }
+    awaited.addLast(awaited.getFirst());
+    return awaited.getLast();
+  }
+
+  void markPendingOutdated() {
+    outdated.addAll(pending);
+  }
+
+  /// Forgets the actors that are neither members nor owners, and revisits the verdicts that change
+  /// slowly with time.
+  void sweep() {
+    owners
+        .keySet()
+        .removeIf(
+            actor ->
+                ring.find(actor) == null
+                    && !directory.isOwner(actor)
+                    && !pending.contains(actor)
+                    && !prober.owners().contains(actor));
+    outdated.addAll(prober.owners());
+    outdated.addAll(remotelyProbed);
+  }
+
+  /// Judges the owners whose inputs have changed.
+  void judgeOutdated(Moment now) {
+    if (isolation.update(ring.reachableCount(), settings.distrustsSelf(), now)) {
+      outdated.addAll(owners.keySet());
+    }
+    if (ring.takeChanged()) {
+      outdated.addAll(remotelyProbed);
+    }
+    while (!outdated.isEmpty()) { // a changed finding of this node outdates its owner once more
+      ActorId actor = outdated.removeFirst();
+      if (owners.containsKey(actor) || directory.isOwner(actor)) {
+        judge(owners.computeIfAbsent(actor, _ -> new Owner(actor, now)), now);
+      }
+    }
+  }
+
+  private void judge(Owner owner, Moment now) {
+    HealthLog log = gossip.logOf(owner.actor);
+    Presence presence = log == null ? null : log.presence();
+    owner.hasAnnounced |= presence != null;
+    updateHasLeft(owner, presence, now);
+    boolean hasLeft = owner.hasLeft;
+    endOutageIfSupervising(owner, log, now);
+    Outage outage = owner.outage;
+    Set<String> remote = directory.remotelyProbed(owner.actor);
+    List<ActorId> probers =
+        outage == null && remote.isEmpty() ? List.of() : ring.probersOf(owner.actor);
+    var verdicts = new LinkedHashMap<String, Verdict>();
+    var probed = new LinkedHashSet<String>();
+    boolean isSelf = owner.actor.equals(self);
+    boolean isDown = isSelf ? hasLeft : outage != null && outage.isDown(now);
+    if (outage != null && hasLeft) {
+      outage.kept.clear();
+    } else if (outage != null) {
+      judgeUnsupervised(owner, outage, probers, verdicts, now);
+      probed.addAll(
+          settings.unsupervisedMax().isZero() ? Collections.emptySet() : outage.kept.keySet());
+    }
+    judgeRemotelyProbed(owner, remote, probers, verdicts, now);
+    remote.stream()
+        .filter(id -> outage == null || !(isDown || outage.dropped.contains(id)))
+        .forEach(probed::add);
+    probed.removeIf(id -> !isProbeable(owner.actor, id));
+    boolean isProber = probers.contains(self);
+    prober.assign(
+        owner.actor,
+        new PeerProber.Assignment(
+            isProber ? probed : Collections.emptySet(),
+            isProber && outage != null && !outage.isEnding && !isExpired(outage, now)
+                ? outage.dropped
+                : Collections.emptySet(),
+            owner.isSuspected && owner.hasAnnounced && !isDown ? owner.identity : null,
+            isDown && outage != null && outage.returnedAt == null,
+            owner.isOnLoopback()),
+        now);
+    setMember(remotelyProbed, owner.actor, !remote.isEmpty());
+    setMember(
+        pending,
+        owner.actor,
+        outage != null
+            && (!outage.kept.isEmpty() || (!isSelf && (!isDown || outage.returnedAt != null))));
+    publish(owner, isDown, verdicts);
+  }
+
+  private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
+    if (presence == null) {
+      return; // the log of a node that has left is forgotten
+    }
+    boolean hadLeft = owner.hasLeft;
+    owner.hasLeft =
+        presence.hasLeft()
+            && (owner.identity == null
+                || !owner.identity.generation().isAfter(presence.generation()));
+    if (owner.hasLeft && !owner.actor.equals(self)) {
+      beginOutage(owner, now).downAt = now;
+      isolation.removeLost(owner.actor);
+    } else if (hadLeft && owner.outage != null && ring.find(owner.actor) != null) {
+      owner.outage.returnedAt = now;
+    }
+  }
+
+  private static void setMember(Set<ActorId> set, ActorId actor, boolean isMember) {
+    var _ = isMember ? set.add(actor) : set.remove(actor);
+  }
+
+  private boolean isExpired(Outage outage, Moment now) {
+    return !outage.since.plus(settings.unsupervisedMax()).isAfter(now);
+  }
+
+  /// A refuted suspicion ends an outage at once. A new generation may be a restart, which has made
+  /// the owner's earlier results obsolete, so its log must first say what it has checked.
+  private void endOutageIfSupervising(Owner owner, @Nullable HealthLog log, Moment now) {
+    Outage outage = owner.outage;
+    Identity member = owner.identity;
+    if (outage == null || outage.returnedAt == null || member == null) {
+      awaited.remove(owner.actor);
+      return;
+    }
+    Set<String> unchecked = log == null ? Collections.emptySet() : log.unchecked();
+    if (!outage.isEnding) {
+      Duration wait = owner.hasAnnounced ? ANNOUNCEMENT_WAIT : FIRST_ANNOUNCEMENT_WAIT;
+      boolean isSupervising =
+          member.generation().equals(outage.generation)
+              || (log != null && log.isComplete() && Gossip.isCurrent(log, member))
+              || now.isAfter(outage.returnedAt.plus(wait));
+      setMember(awaited, owner.actor, !isSupervising);
+      if (!isSupervising) {
+        return;
+      }
+      outage.end(unchecked, owner.status, member.generation(), now);
+    }
+    outage.kept.keySet().retainAll(unchecked);
+    outage.dropped.retainAll(unchecked);
+    if (outage.kept.isEmpty() && outage.dropped.isEmpty()) {
+      owner.outage = null;
+    }
+  }
+
+  private void judgeUnsupervised(
+      Owner owner,
+      Outage outage,
+      List<ActorId> probers,
+      Map<String, Verdict> verdicts,
+      Moment now) {
+    ActorId actor = owner.actor;
+    HealthLog log = gossip.logOf(actor);
+    boolean isSelf = actor.equals(self);
+    // This node has no view of its own instances from before its start, so it adopts its peers'.
+    Set<String> affected =
+        (isSelf || outage.isEnding) && log != null ? log.unchecked() : directory.instancesOf(actor);
+    boolean isDown = outage.isDown(now) && !isSelf;
+    boolean isCutOff = isolation.isCutOffFrom(actor);
+    boolean isProbing = !settings.unsupervisedMax().isZero();
+    // Probers withdraw when they see the owner return, which this node may see later.
+    boolean isReturning =
+        !isSelf
+            && (outage.returnedAt != null
+                || (log != null
+                    && log.isPresenceRecent(Outage.UNBACKED_MAX, now)
+                    && isNewerThan(log.presence(), owner.identity)));
+    outage.kept.keySet().retainAll(affected);
+    for (String id : affected) {
+      if (!directory.isPassing(actor, id)) {
+        outage.kept.remove(id);
+        continue;
+      }
+      Evidence evidence =
+          isProbing ? Evidence.of(actor, id, probers, ring, gossip, now) : Evidence.INCOMPLETE;
+      boolean mayOutliveOwner =
+          (isSelf || !isExpired(outage, now))
+              && (evidence == Evidence.REACHABLE || isSelf || isProbeable(actor, id));
+      boolean isBacked = outage.kept.containsKey(id) ? isReturning : isCutOff;
+      if (outage.keeps(id, evidence, isBacked, mayOutliveOwner, now)) {
+        if (isDown) {
+          verdicts.put(id, Verdict.UNSUPERVISED);
+        }
+      } else if (isCutOff) {
+        verdicts.put(id, isProbing ? Verdict.LAST_KNOWN : Verdict.UNSUPERVISED);
+      } else if (!isDown) {
+        verdicts.put(id, Verdict.DROPPED);
+      }
+    }
+  }
+
+  private static boolean isNewerThan(@Nullable Presence presence, @Nullable Identity member) {
+    return presence != null && member != null && presence.generation().isAfter(member.generation());
+  }
+
+  /// An instance stays out until a prober reaches it, so that a change of probers does not bring it
+  /// back for a moment.
+  private void judgeRemotelyProbed(
+      Owner owner,
+      Set<String> remote,
+      List<ActorId> probers,
+      Map<String, Verdict> verdicts,
+      Moment now) {
+    owner.unreachable.retainAll(probers.isEmpty() ? Collections.emptySet() : remote);
+    for (String id : remote) {
+      switch (Evidence.of(owner.actor, id, probers, ring, gossip, now)) {
+        case REACHABLE -> owner.unreachable.remove(id);
+        case UNREACHABLE, LOST -> owner.unreachable.add(id);
+        case INCOMPLETE -> {}
+      }
+      if (owner.unreachable.contains(id) && verdicts.get(id) != Verdict.LAST_KNOWN) {
+        verdicts.put(id, Verdict.UNREACHABLE);
+      }
+    }
+  }
+
+  private void publish(Owner owner, boolean isDown, Map<String, Verdict> verdicts) {
+    boolean isUnreachable =
+        isolation.isCutOffFrom(owner.actor)
+            && (isDown || verdicts.containsValue(Verdict.LAST_KNOWN));
+    if (isUnreachable && !isDown) { // the default verdict changes with the agent's state
+      directory
+          .instancesOf(owner.actor)
+          .forEach(id -> verdicts.putIfAbsent(id, Verdict.SUPERVISED));
+    }
+    var status =
+        new OwnerStatus(
+            isUnreachable ? Agent.UNREACHABLE : isDown ? Agent.DOWN : Agent.UP, verdicts);
+    if (!status.equals(owner.status)) {
+      owner.status = status;
+      out.accept(new HealthEffect.StatusChanged(owner.actor, status));
+    }
+  }
+}

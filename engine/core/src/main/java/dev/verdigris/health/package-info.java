@@ -1,0 +1,11 @@
+/// Spreads the health of service instances without the database, and decides which instances stay in
+/// the answers while their owner is unreachable.
+///
+/// Start with [HealthProtocol]. [Gossip] replicates one in-memory log per node, [Supervisor] judges
+/// instances from those logs and the membership, and [PeerProber] runs this node's share of the
+/// probes. The classes are deterministic, perform no I/O, and belong to one thread. See
+/// `docs/adr/0089-announce-health-and-probe-from-peers.md`.
+@NullMarked
+package dev.verdigris.health;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package dev.verdigris.discovery.health;
+
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Status;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Why this node does or does not return an instance.
+///
+/// @param isReturned whether a lookup in the instance's datacenter includes it
+public record Explanation(
+    Instance instance, boolean isReturned, String reason, List<Observation> observations) {
+  /// What one node has found.
+  ///
+  /// @param subject `agent`, `port`, or `check` and the check's ID
+  /// @param sinceMillis the Unix time, by the observer's clock, since which this holds; 0 if unknown
+  public record Observation(
+      String observer, String subject, String result, long sinceMillis, String detail) {
+    static Observation of(String owner, Check check) {
+      return new Observation(
+          owner,
+          "check " + check.id(),
+          check.status().label(),
+          check.changedAtMillis(),
+          check.isMaintenance() ? check.notes() : check.output());
+    }
+
+    private Map<String, Object> toJson() {
+      var json = new LinkedHashMap<String, Object>();
+      json.put("observer", observer);
+      json.put("subject", subject);
+      json.put("result", result);
+      json.put("since", sinceMillis);
+      json.put("detail", detail);
+      return json;
+    }
+  }
+
+  public Map<String, Object> toJson() {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("service", instance.service().name());
+    json.put("id", instance.service().id());
+    json.put("node", instance.node().name());
+    json.put("datacenter", instance.node().datacenter());
+    json.put("address", instance.address());
+    json.put("port", (long) instance.service().port());
+    json.put("status", instance.status().label());
+    json.put("returned", isReturned);
+    json.put("unsupervised", instance.isUnsupervised());
+    json.put(
+        "reason",
+        isReturned && instance.status() == Status.CRITICAL
+            ? "its service fails open, although " + reason
+            : reason);
+    json.put("observations", observations.stream().map(Observation::toJson).toList());
+    return json;
+  }
+}

@@ -1,0 +1,52 @@
+package dev.verdigris.discovery.health;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.NodeView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+/// A summary of the nodes and instances that are not well, as this node sees them.
+///
+/// @param downSince the failed nodes, with the Unix time in milliseconds at which this node first
+///     found them so
+/// @param downRows the same, and also the unreachable instances of other nodes as `NODE/ID`
+/// @param isIsolated whether this node has lost most of its peers
+public record Failures(
+    Map<String, Long> downSince,
+    Map<String, Long> downRows,
+    int unsupervisedInstances,
+    boolean isIsolated) {
+  static final Failures NONE = new Failures(Map.of(), Map.of(), 0, false);
+
+  /// @param nodes the only nodes that may have failed or have an unreachable instance
+  /// @param earlierRows supplies the times of the failures that continue
+  static Failures of(
+      Catalog catalog,
+      Collection<String> nodes,
+      Map<String, Long> earlierRows,
+      boolean isIsolated) {
+    var downSince = new HashMap<String, Long>();
+    var rows = new HashMap<String, Long>();
+    int unsupervised = 0;
+    long now = System.currentTimeMillis();
+    for (String name : nodes) {
+      NodeView node = catalog.node(name);
+      if (node != null && node.liveness() == NodeLiveness.FAILED) {
+        downSince.put(name, earlierRows.getOrDefault(name, now));
+        continue;
+      }
+      for (Instance each : catalog.instancesOn(name)) {
+        unsupervised += each.isUnsupervised() ? 1 : 0;
+        if (each.isUnreachable()) {
+          String key = name + "/" + each.service().id();
+          rows.put(key, earlierRows.getOrDefault(key, now));
+        }
+      }
+    }
+    rows.putAll(downSince);
+    return new Failures(downSince, rows, unsupervised, isIsolated);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.verdigris.discovery.health;
+
+import dev.verdigris.health.HealthProtocol;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/// Opens a TCP connection to an instance of another node, and closes it without sending anything.
+/// Each attempt has its own virtual thread. Thread-safe.
+final class PortProber {
+  /// Twice what the protocol starts within one timeout. Only hanging name lookups reach this limit,
+  /// at which an attempt is skipped.
+  private static final int ATTEMPTS_MAX = 2_048;
+
+  private final Semaphore slots = new Semaphore(ATTEMPTS_MAX);
+  private final LongAdder attempts = new LongAdder();
+
+  /// Returns false if a host is an IP address that must not be probed. The addresses of a name are
+  /// checked when it is resolved.
+  static boolean mayProbe(String host, boolean allowsLoopback) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    return literal == null || isAllowed(literal, allowsLoopback);
+  }
+
+  /// A link-local or loopback address means something else on each host, such as a cloud's metadata
+  /// service. The wildcard address leads to loopback.
+  private static boolean isAllowed(InetAddress address, boolean allowsLoopback) {
+    return !address.isLinkLocalAddress()
+        && !address.isAnyLocalAddress()
+        && !address.isMulticastAddress()
+        && (allowsLoopback || !address.isLoopbackAddress());
+  }
+
+  /// @param onResult receives whether the connection was accepted, on another thread
+  void probe(InetSocketAddress endpoint, boolean allowsLoopback, Consumer<Boolean> onResult) {
+    if (slots.tryAcquire()) {
+      attempts.increment();
+      Thread.ofVirtual()
+          .name("peer-probe")
+          .start(
+              () -> {
+                try {
+                  onResult.accept(connects(endpoint, allowsLoopback));
+                } finally {
+                  slots.release();
+                }
+              });
+    }
+  }
+
+  long attempts() {
+    return attempts.sum();
+  }
+
+  /// Tries the addresses of a name in order, each for its share of the timeout.
+  private static boolean connects(InetSocketAddress endpoint, boolean allowsLoopback) {
+    List<InetAddress> addresses;
+    try {
+      addresses =
+          Arrays.stream(InetAddress.getAllByName(endpoint.getHostString()))
+              .filter(each -> isAllowed(each, allowsLoopback))
+              .toList();
+    } catch (IOException _) {
+      return false;
+    }
+    for (InetAddress each : addresses) {
+      int timeoutMillis = (int) HealthProtocol.PROBE_TIMEOUT.toMillis() / addresses.size();
+      try (var socket = new Socket(Proxy.NO_PROXY)) {
+        socket.connect(new InetSocketAddress(each, endpoint.getPort()), Math.max(1, timeoutMillis));
+        return true;
+      } catch (IOException _) {
+        // The next address may work.
+      }
+    }
+    return false;
+  }
+}

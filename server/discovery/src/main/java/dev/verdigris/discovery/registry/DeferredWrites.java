@@ -1,0 +1,105 @@
+package dev.verdigris.discovery.registry;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.discovery.concurrent.Worker;
+import dev.verdigris.sqlite.SqliteException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// Passes check results to the registry's thread, which stores them after they have been announced.
+/// At most one item per check waits, however long the disk takes. Thread-safe.
+final class DeferredWrites {
+  private static final System.Logger LOG = Component.logger(DeferredWrites.class);
+
+  /// Rows wait this long, so that writing them does not compete with the announcement for the CPU.
+  private static final Duration ROW_DELAY = Duration.ofMillis(20);
+
+  /// The least time between two transactions for check results, which bounds what a flapping check
+  /// replicates.
+  private static final Duration ROW_INTERVAL = Duration.ofMillis(200);
+
+  /// How long the reporter of a TTL check waits for the disk. It is not kept waiting longer, because
+  /// its next report would be late.
+  private static final Duration HEARTBEAT_WAIT = Duration.ofMillis(250);
+
+  private final Worker worker;
+  private final Consumer<String> markRowOutdated;
+  private final Consumer<Map<String, CheckMonitor.Heartbeat>> storeHeartbeats;
+  private final Runnable requestHeartbeatWrite;
+  private final Set<String> changedChecks = ConcurrentHashMap.newKeySet();
+  private final Map<String, CheckMonitor.Heartbeat> heartbeats = new ConcurrentHashMap<>();
+  private final AtomicBoolean areRowsScheduled = new AtomicBoolean();
+  private volatile CountDownLatch nextHeartbeatWrite = new CountDownLatch(1);
+  private volatile long rowsAllowedAtNanos = System.nanoTime();
+
+  /// The consumers run on `worker`.
+  DeferredWrites(
+      Worker worker,
+      Consumer<String> markRowOutdated,
+      Consumer<Map<String, CheckMonitor.Heartbeat>> storeHeartbeats) {
+    this.worker = worker;
+    this.markRowOutdated = markRowOutdated;
+    this.storeHeartbeats = storeHeartbeats;
+    requestHeartbeatWrite = worker.coalescing(this::writeHeartbeats);
+  }
+
+  /// Reports that the row of a check is outdated. Never blocks.
+  void checkChanged(String id) {
+    changedChecks.add(id);
+    if (areRowsScheduled.compareAndSet(false, true)) {
+      long nanos = Math.max(ROW_DELAY.toNanos(), rowsAllowedAtNanos - System.nanoTime());
+      var _ = worker.schedule(Duration.ofNanos(nanos), this::markRows);
+    }
+  }
+
+  private void markRows() {
+    rowsAllowedAtNanos = System.nanoTime() + ROW_INTERVAL.toNanos();
+    areRowsScheduled.set(false);
+    for (String id : List.copyOf(changedChecks)) {
+      changedChecks.remove(id);
+      markRowOutdated.accept(id);
+    }
+  }
+
+  /// Stores a report for the next start, and waits briefly for that.
+  void storeHeartbeat(String id, CheckMonitor.Heartbeat heartbeat) {
+    heartbeats.put(id, heartbeat);
+    CountDownLatch written = nextHeartbeatWrite;
+    requestHeartbeatWrite.run();
+    try {
+      var _ = written.await(HEARTBEAT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void writeHeartbeats() {
+    CountDownLatch written = nextHeartbeatWrite;
+    nextHeartbeatWrite = new CountDownLatch(1);
+    var batch = new HashMap<>(heartbeats);
+    try {
+      storeHeartbeats.accept(batch);
+      batch.forEach(heartbeats::remove);
+    } catch (SqliteException problem) { // the next report tries again
+      LOG.log(
+          Level.DEBUG, "cannot store the reports of TTL checks reason={0}", problem.getMessage());
+    } finally {
+      written.countDown();
+    }
+  }
+
+  /// Passes on everything that waits. Call this on the registry's thread.
+  void flush() {
+    markRows();
+    writeHeartbeats();
+  }
+}

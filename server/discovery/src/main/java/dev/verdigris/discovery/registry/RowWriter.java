@@ -1,0 +1,200 @@
+package dev.verdigris.discovery.registry;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.HealthProblem;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.concurrent.Worker;
+import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.loader.CatalogLoader;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.registry.RegistryException.Reason;
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogReader;
+import dev.verdigris.node.runtime.NodeContext;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Writes what the [Publisher] plans, and the local table of failed nodes. One write at a time runs
+/// on a thread of its own, so that maintenance and deregistrations are announced while the database
+/// is busy. Changes that queue up meanwhile share the next transaction.
+///
+/// Confined to the registry's thread, except for [#failure].
+final class RowWriter {
+  private static final System.Logger LOG = Component.logger(RowWriter.class);
+
+  /// How long a stopping node waits for each of its last two writes.
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final NodeContext node;
+  private final MemoryCatalog catalog;
+  private final CatalogLoader loader;
+  private final HealthTracker health;
+  private final Registrations registrations;
+  private final Worker worker;
+  private final Publisher publisher;
+  private final Runnable requestFlush;
+  private final Set<CatalogKey> outdated = new LinkedHashSet<>();
+  private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
+  private volatile @Nullable HealthProblem failure;
+  private @Nullable Map<String, Long> storedDownNodes;
+  private @Nullable Thread write;
+  private boolean needsFlush;
+  private boolean isLoaded;
+
+  RowWriter(
+      NodeContext node,
+      MemoryCatalog catalog,
+      CatalogLoader loader,
+      HealthTracker health,
+      CatalogReader reader,
+      Registrations registrations,
+      Worker worker) {
+    this.node = node;
+    this.catalog = catalog;
+    this.loader = loader;
+    this.health = health;
+    this.registrations = registrations;
+    this.worker = worker;
+    publisher = new Publisher(node, catalog, loader, reader, registrations, outdated);
+    requestFlush = worker.coalescing(this::flush);
+  }
+
+  /// Returns why the last write failed, or null if it succeeded.
+  @Nullable HealthProblem failure() {
+    return failure;
+  }
+
+  boolean needsRetry() {
+    return failure != null || publisher.hasConflict();
+  }
+
+  /// Compares every row, because the catalog has been loaded.
+  void onLoaded() {
+    isLoaded = true;
+    publisher.invalidateAll();
+    requestFlush.run();
+  }
+
+  void markOutdated(CatalogKey key) {
+    if (isLoaded) { // the first publication compares every row
+      outdated.add(key);
+      requestFlush.run();
+    }
+  }
+
+  /// Completes `done` once the catalog shows the rows that are outdated now.
+  void completeWhenWritten(CompletableFuture<Boolean> done) {
+    if (outdated.isEmpty()) {
+      done.complete(true);
+    } else {
+      waiting.add(done);
+    }
+  }
+
+  void flush() {
+    needsFlush = write != null;
+    if (!isLoaded || needsFlush) {
+      return;
+    }
+    List<CompletableFuture<Boolean>> callers = List.copyOf(waiting);
+    waiting.clear();
+    Publisher.Plan plan;
+    try {
+      plan = publisher.plan();
+    } catch (RuntimeException problem) {
+      onFailed(problem, callers);
+      return;
+    }
+    Map<String, Long> down = health.failures().downRows();
+    boolean hasDownChanged = !down.equals(storedDownNodes);
+    if (plan.keys().isEmpty() && !hasDownChanged) {
+      onWritten(plan, down, callers);
+      return;
+    }
+    write =
+        Thread.ofVirtual()
+            .name("discovery-rows")
+            .start(
+                () -> {
+                  try {
+                    publisher.write(plan, Publisher.WRITE_TIMEOUT);
+                    loader.refresh(plan.keys());
+                    if (hasDownChanged) {
+                      node.store().replaceDownNodes(down);
+                    }
+                    worker.execute(() -> onWritten(plan, down, callers));
+                  } catch (RuntimeException problem) {
+                    worker.execute(() -> onFailed(problem, callers));
+                  }
+                });
+  }
+
+  private void onWritten(
+      Publisher.Plan plan, Map<String, Long> down, List<CompletableFuture<Boolean>> callers) {
+    storedDownNodes = down;
+    failure = null;
+    plan.keys().forEach(this::shareWithCatalog);
+    finishWrite();
+    callers.forEach(done -> done.complete(true));
+  }
+
+  private void onFailed(RuntimeException problem, List<CompletableFuture<Boolean>> callers) {
+    publisher.invalidateAll();
+    String reason = "cannot write to the discovery catalog: " + problem.getMessage();
+    if (failure == null) {
+      LOG.log(
+          Level.ERROR, "cannot write to the catalog, will retry reason={0}", problem.toString());
+      failure = new HealthProblem(Instant.now(), reason);
+    }
+    finishWrite();
+    var rejection =
+        new RegistryException(
+            Reason.UNAVAILABLE, reason + "; the change is stored, and the node will publish it");
+    callers.forEach(done -> done.completeExceptionally(rejection));
+  }
+
+  private void finishWrite() {
+    write = null;
+    if (needsFlush) {
+      requestFlush.run();
+    }
+    if (!catalog.isReady()) {
+      catalog.markReady();
+      LOG.log(
+          Level.INFO,
+          "the service catalog is ready node={0} instances={1}",
+          catalog.localNode().name(),
+          Integer.toString(catalog.instanceCount()));
+    }
+  }
+
+  /// Keeps one copy of an instance in memory instead of two.
+  private void shareWithCatalog(CatalogKey key) {
+    Instance published =
+        key.kind() == CatalogKey.Kind.SERVICE ? catalog.instance(key.node(), key.id()) : null;
+    if (published != null) {
+      registrations.replaceIfEqual(published.service());
+    }
+  }
+
+  /// Writes the last changes if the database allows it. Otherwise the next start writes them.
+  void close() {
+    try {
+      if (!outdated.isEmpty() && (write == null || write.join(CLOSE_TIMEOUT))) {
+        publisher.write(publisher.plan(), CLOSE_TIMEOUT);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException problem) {
+      LOG.log(Level.DEBUG, "cannot write the last check results reason={0}", problem.toString());
+    }
+  }
+}

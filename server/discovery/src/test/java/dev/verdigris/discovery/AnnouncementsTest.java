@@ -1,0 +1,144 @@
+package dev.verdigris.discovery;
+
+import static dev.verdigris.discovery.TestNodes.eventually;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.discovery.TestNodes.TestNode;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.store.Deadline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/// Tests that the health of `b`'s instance reaches both nodes without their databases.
+@Execution(ExecutionMode.CONCURRENT)
+class AnnouncementsTest {
+  private static final String CHECK = "service:web";
+  private static final String STATUS = "SELECT status FROM discovery_instances";
+
+  @TempDir private Path directory;
+  private final CompletableFuture<Boolean> release = new CompletableFuture<>();
+  private TestNodes nodes;
+  private TestNode a;
+  private TestNode b;
+
+  @BeforeEach
+  void startNodes() throws Exception {
+    nodes = new TestNodes(directory);
+    a = nodes.add("a").start();
+    b = nodes.add("b").start();
+    b.register("{'name':'web','check':{'ttl':'1h','status':'passing'}}");
+    a.expect("web", "b/web=passing");
+  }
+
+  @AfterEach
+  void stopNodes() throws IOException {
+    release.complete(true);
+    nodes.close();
+  }
+
+  private void stallWriters() throws InterruptedException {
+    var stalled = new CountDownLatch(2);
+    for (TestNode each : List.of(a, b)) {
+      inBackground(
+          () ->
+              each.context()
+                  .store()
+                  .transact(
+                      Deadline.NONE,
+                      _ -> {
+                        stalled.countDown();
+                        return release.join();
+                      }));
+    }
+    stalled.await();
+  }
+
+  private static void inBackground(Callable<Object> call) {
+    Thread.ofPlatform().start(new FutureTask<>(call));
+  }
+
+  private void setMaintenance(boolean enable) {
+    inBackground(
+        () -> {
+          b.registry().setServiceMaintenance("web", enable, "deploying");
+          return true;
+        });
+  }
+
+  @Test
+  void resultsMaintenanceAndDeregistrationTakeEffectWhileBothWritersAreStalled() throws Exception {
+    stallWriters();
+
+    b.registry().updateTtl(CHECK, Status.CRITICAL, "broken");
+    assertThat(b.instances("web")).containsExactly("b/web=critical");
+    a.expect("web", "b/web=critical");
+    assertThat(requireNonNull(a.catalog().instance("b", "web")).checks().getFirst().output())
+        .isEqualTo("broken");
+    b.registry().updateTtl(CHECK, Status.WARNING, "slow");
+    a.expect("web", "b/web=warning");
+    setMaintenance(true);
+    eventually(
+        () ->
+            assertThat(requireNonNull(a.catalog().instance("b", "web")).isInMaintenance())
+                .isTrue());
+    setMaintenance(false);
+    a.expect("web", "b/web=warning");
+    inBackground(
+        () -> {
+          b.registry().deregister("b", "web");
+          return true;
+        });
+    a.expect("web", "b/web=critical");
+    assertThat(a.query(STATUS)).containsExactly("passing");
+
+    release.complete(true);
+    a.expect("web");
+  }
+
+  @Test
+  void lostAnnouncementIsRepairedWithoutTheDatabaseAndItsRowWakesNoWatcher() throws Exception {
+    stallWriters();
+    a.port.isCutOff = true;
+    b.registry().updateTtl(CHECK, Status.WARNING, "slow");
+    long dropped = nodes.droppedPackets();
+    eventually(() -> assertThat(nodes.droppedPackets()).isGreaterThan(dropped + 2));
+    a.port.isCutOff = false;
+
+    a.expect("web", "b/web=warning");
+    long index = a.catalog().service("web").index();
+    release.complete(true);
+
+    eventually(() -> assertThat(a.query(STATUS)).containsExactly("warning"));
+    b.register("{'name':'later'}");
+    a.expect("later", "b/later=passing");
+    assertThat(a.catalog().service("web").index()).isEqualTo(index);
+  }
+
+  @Test
+  void flappingCheckWritesFewRowsAndEndsRight() throws Exception {
+    long versions = b.versions();
+    long start = System.nanoTime();
+
+    for (int i = 0; i < 500; i++) {
+      b.registry().updateTtl(CHECK, i % 2 == 0 ? Status.CRITICAL : Status.PASSING, "");
+    }
+    b.registry().updateTtl(CHECK, Status.WARNING, "");
+
+    a.expect("web", "b/web=warning");
+    eventually(() -> assertThat(a.query(STATUS)).containsExactly("warning"));
+    long allowed = 2 + 5 * (System.nanoTime() - start) / 1_000_000_000;
+    assertThat(b.versions() - versions).isBetween(1L, allowed);
+  }
+}

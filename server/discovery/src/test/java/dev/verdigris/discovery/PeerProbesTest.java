@@ -1,0 +1,216 @@
+package dev.verdigris.discovery;
+
+import static dev.verdigris.discovery.TestNodes.eventually;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.discovery.TestNodes.TestNode;
+import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.health.Explanation;
+import dev.verdigris.discovery.model.NodeLiveness;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/// Tests how node `a` judges the instances of node `b` by connecting to them.
+@Execution(ExecutionMode.CONCURRENT)
+class PeerProbesTest {
+  private static final String STATUSES = "SELECT status FROM discovery_instances ORDER BY id";
+
+  @TempDir private Path directory;
+  private final List<ServerSocket> sockets = new ArrayList<>();
+  private TestNodes nodes;
+  private TestNode a;
+  private TestNode b;
+
+  @BeforeEach
+  void startNodes() throws Exception {
+    nodes = new TestNodes(directory);
+    a = nodes.add("a").start();
+    b = nodes.add("b").start();
+  }
+
+  @AfterEach
+  void stopNodes() throws IOException {
+    nodes.close();
+    for (ServerSocket each : sockets) {
+      each.close();
+    }
+  }
+
+  private ServerSocket listen(int port) throws IOException {
+    var socket = new ServerSocket();
+    socket.setReuseAddress(true);
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
+    sockets.add(socket);
+    return socket;
+  }
+
+  /// Registers an instance of `web` with a TCP check of its port.
+  private ServerSocket registerInstance(String id) throws Exception {
+    ServerSocket socket = listen(0);
+    b.register(
+        "{'name':'web','id':'%s','port':%2$d,'check':{'tcp':'127.0.0.1:%2$d','interval':'1h'}}",
+        id, socket.getLocalPort());
+    return socket;
+  }
+
+  private List<String> watch(TestNode node) {
+    var seen = new CopyOnWriteArrayList<String>();
+    node.catalog().watch(new Topic.OfService("web"), () -> seen.addAll(node.instances("web")));
+    return seen;
+  }
+
+  private Explanation explain(int instance) {
+    return a.registry().health().explain("web").get(instance);
+  }
+
+  private void awaitLiveness(NodeLiveness expected) {
+    eventually(
+        () -> assertThat(requireNonNull(a.catalog().node("b")).liveness()).isEqualTo(expected));
+  }
+
+  @Test
+  void instanceOutlivesItsAgentUntilItsPortClosesAndOnlyTheOwnerBringsItBack() throws Exception {
+    registerInstance("1");
+    ServerSocket second = registerInstance("2");
+    a.expect("web", "b/1=passing", "b/2=passing");
+    List<String> seen = watch(a);
+
+    b.kill();
+    awaitLiveness(NodeLiveness.UNSUPERVISED);
+    assertThat(seen).contains("b/2=passing").doesNotContain("b/2=critical");
+    assertThat(explain(0).reason()).startsWith("unsupervised");
+    assertThat(explain(0).observations())
+        .extracting(each -> each.observer() + " " + each.subject() + " " + each.result())
+        .containsExactly("b check service:1 passing", "a agent down", "a port open");
+    second.close();
+    a.expect("web", "b/1=passing", "b/2=critical");
+    eventually(() -> assertThat(a.query(STATUSES)).containsExactly("passing", "critical"));
+    assertThat(explain(1).isReturned()).isFalse();
+
+    listen(second.getLocalPort());
+    long probes = a.registry().health().probes();
+    eventually(() -> assertThat(a.registry().health().probes()).isGreaterThan(probes + 1));
+    assertThat(a.instances("web")).containsExactly("b/1=passing", "b/2=critical");
+    b.start();
+
+    a.expect("web", "b/1=passing", "b/2=passing");
+    eventually(() -> assertThat(a.query(STATUSES)).containsExactly("passing", "passing"));
+    assertThat(seen).doesNotContain("b/1=critical");
+  }
+
+  @Test
+  void droppedInstanceStaysOutUntilItsRestartedOwnerHasCheckedIt() throws Exception {
+    ServerSocket port = listen(0);
+    ServerSocket health = listen(0);
+    b.register(
+        "{'name':'web','port':%d,'check':{'http':'http://127.0.0.1:%d/','interval':'1h','timeout':'1h','failures_before_critical':5}}",
+        port.getLocalPort(), health.getLocalPort());
+    respond(health, "200 OK");
+    a.expect("web", "b/web=passing");
+    b.stop();
+    port.close();
+    a.expect("web", "b/web=critical");
+    List<String> seen = watch(a);
+
+    b.start();
+    awaitLiveness(NodeLiveness.ALIVE);
+
+    assertThat(explain(0).reason()).contains("has not checked it yet");
+    assertThat(b.instances("web")).containsExactly("b/web=critical");
+    respond(health, "500 Broken");
+    eventually(() -> assertThat(explain(0).reason()).isEqualTo("check service:web is critical"));
+    assertThat(seen).doesNotContain("b/web=passing");
+  }
+
+  private static void respond(ServerSocket server, String status) throws IOException {
+    try (Socket client = server.accept()) {
+      client
+          .getOutputStream()
+          .write(
+              ("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n")
+                  .getBytes(StandardCharsets.US_ASCII));
+      client.getInputStream().readAllBytes();
+    }
+  }
+
+  @Test
+  void peerSendsNothingAndKeepsAnInstanceOnlyForTheConfiguredTime() throws Exception {
+    ServerSocket port = listen(0);
+    b.register("{'name':'web','port':%d}", port.getLocalPort());
+    a.expect("web", "b/web=passing");
+    b.stop();
+    try (Socket probe = port.accept()) {
+      assertThat(probe.getInputStream().read()).isEqualTo(-1);
+    }
+    awaitLiveness(NodeLiveness.UNSUPERVISED);
+
+    a.unsupervisedMax = Duration.ofMillis(1);
+    a.reload();
+
+    awaitLiveness(NodeLiveness.FAILED);
+    assertThat(a.instances("web")).containsExactly("b/web=critical");
+    assertThat(explain(0).reason()).contains("keep_unsupervised_for");
+  }
+
+  @Test
+  void zeroTimeDropsInstancesWithTheirAgentAndProbesNothing() throws Exception {
+    a.unsupervisedMax = Duration.ZERO;
+    a.reload();
+    registerInstance("1");
+    a.expect("web", "b/1=passing");
+
+    b.stop();
+
+    a.expect("web", "b/1=critical");
+    assertThat(a.registry().health().probes()).isZero();
+  }
+
+  @Test
+  void leavingDropsReachableInstancesUntilTheNextStart() throws Exception {
+    registerInstance("1");
+    a.expect("web", "b/1=passing");
+
+    b.registry().leave();
+    assertThat(b.instances("web")).containsExactly("b/1=critical");
+    a.expect("web", "b/1=critical");
+    b.stop();
+    assertThat(explain(0).reason()).isEqualTo("its node has left");
+    b.start();
+
+    a.expect("web", "b/1=passing");
+  }
+
+  @Test
+  void instanceThatAsksForRemoteProbesIsLeftOutWhileTheyFail() throws Exception {
+    ServerSocket closed = listen(0);
+    closed.close();
+    b.register("{'name':'web','id':'1','port':%d}", closed.getLocalPort());
+    b.register(
+        "{'name':'web','id':'2','port':%d,'meta':{'probe_remotely':'true'}}",
+        closed.getLocalPort());
+
+    a.expect("web", "b/1=passing", "b/2=critical");
+    b.expect("web", "b/1=passing", "b/2=critical");
+    eventually(() -> assertThat(b.query(STATUSES)).containsExactly("passing", "critical"));
+    listen(closed.getLocalPort());
+
+    a.expect("web", "b/1=passing", "b/2=passing");
+    b.expect("web", "b/1=passing", "b/2=passing");
+  }
+}
