@@ -142,5 +142,8 @@ def test_backup_with_reset_clocks_rolls_the_cluster_back(cluster: Cluster) -> No
     cluster.start(a, b)
 
     b.execute("INSERT INTO items VALUES (3, 'new')")
+    added = cluster.new_host("added")
+    added.set_up("join", cluster.token)
+    added.start()
     cluster.await_column(ITEMS, ["kept", "new"])
-    await_equal(lambda: (a.accepts(removed), b.accepts(removed)), (False, False))
+    await_equal(lambda: [host.accepts(removed) for host in cluster.running], [False] * 3)

@@ -47,10 +47,11 @@ public final class InitCommand implements Callable<Integer> {
     if (Files.exists(pki.authority()) || Files.exists(pki.authorityKey())) {
       throw new CommandFailedException(
           "this host already belongs to a cluster; add hosts with `verdigris join-token create`, or"
-              + " delete "
+              + " give up its keys, data and users to create another cluster: delete "
               + pki.directory()
-              + " to give up its keys and create another cluster");
+              + " and move its database away");
     }
+    new ExistingDatabase(setup).checkForInit();
     TokenLimits limits = token.limits();
     Applicant first = host.applicant(List.of());
     ConfigText config = setup.prepare(first, force);

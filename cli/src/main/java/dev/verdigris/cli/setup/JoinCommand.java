@@ -114,6 +114,7 @@ public final class JoinCommand implements Callable<Integer> {
                       new CommandFailedException(
                           "specify a join token as the argument, with --token-file or in "
                               + TOKEN_VARIABLE));
+      new ExistingDatabase(setup).checkForJoin(token);
       enrollWithRetries(setup, token, previous, limit);
     }
     setup.start(!isMember, () -> awaitPeer(setup, limit));

@@ -8,6 +8,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.store.Store;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -61,7 +62,11 @@ final class PkiComponent implements Component<PkiConfig> {
     }
     try {
       int id = Integer.parseInt(Files.readString(files.clusterId()).strip());
-      if (id != context.node().store().clusterId()) {
+      // Data from other nodes keeps its cluster ID, which separates it from that of a reseed.
+      Store store = context.node().store();
+      boolean hasOnlyOwnData =
+          store.versionVector().keySet().stream().allMatch(store.actor()::equals);
+      if (id != store.clusterId() && hasOnlyOwnData) {
         context.node().moveToCluster(id);
       }
       Enrollment.delete(files.clusterId());
