@@ -4,7 +4,6 @@ import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.ServiceResolver;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
@@ -18,11 +17,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// Runs one HTTP service for each node, lets a service and a node fail, and prints how soon each
-/// node's DNS answer changes.
+/// Runs one HTTP service for each node, lets a service fail, a node restart and both die, and
+/// prints how soon each node's DNS answer changes.
 final class DiscoveryDemo implements AutoCloseable {
   private static final String SERVICE = "web";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
@@ -73,17 +75,68 @@ final class DiscoveryDemo implements AutoCloseable {
     show(failing.name() + " recovers", services, failing::firstCheckNanos);
 
     NodeProcess victim = nodes.get(1);
+    List<RoutedRequests> requests = restartUnderRequests(victim);
+
+    WebService neighbor = services.get(1);
     long killed = System.nanoTime();
     victim.kill();
-    show(victim.name() + " is killed", without(services.get(1)), () -> killed);
-    long restarted = System.nanoTime();
+    neighbor.close();
+    show(victim.name() + " and " + neighbor.name() + " die", without(neighbor), () -> killed);
+    long started = System.nanoTime();
+    neighbor.reopen();
     victim.start();
-    show(victim.name() + " restarts", services, () -> restarted);
-    out.println("\n  Times count from the health check, the kill or the start of the process.");
+    show("both start again", services, () -> started);
+    out.printf(
+        Locale.ROOT,
+        "%n  While %s restarted, DNS routed %,d requests, and %,d failed.%n",
+        victim.name(),
+        requests.stream().mapToInt(RoutedRequests::sent).sum(),
+        requests.stream().mapToInt(RoutedRequests::failed).sum());
+    out.println("  Times count from the health check, the kill or the start of the process.");
     victim.awaitReady();
     for (NodeProcess node : nodes) {
       put(node, "deregister/" + SERVICE, "");
     }
+  }
+
+  /// Stops and starts a node while a client at each other node sends requests, and prints a row.
+  private List<RoutedRequests> restartUnderRequests(NodeProcess victim)
+      throws IOException, InterruptedException {
+    String event = victim.name() + " restarts";
+    Set<Integer> ports = ports(services);
+    var isDone = new AtomicBoolean();
+    var clients = new ArrayList<Future<RoutedRequests>>();
+    Answer answer;
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (NodeProcess node : cluster.nodes()) {
+        if (node != victim) {
+          clients.add(threads.submit(() -> RoutedRequests.send(node, SERVICE, ports, isDone::get)));
+        }
+      }
+      try {
+        victim.stop();
+        victim.start();
+        answer = awaitAnswer(victim, ports, event);
+        victim.awaitReady();
+      } finally {
+        isDone.set(true);
+      }
+    }
+    var results = new ArrayList<RoutedRequests>();
+    var cells = new ArrayList<String>();
+    for (Future<RoutedRequests> client : clients) {
+      results.add(Tasks.result(client));
+      cells.add(results.getLast().hasChanged() ? "changed" : "never");
+    }
+    cells.add(cluster.nodes().indexOf(victim), "down");
+    cells.addAll(0, List.of(event, call(answer.ports())));
+    out.printf(ROW, cells.toArray());
+    out.flush();
+    return results;
+  }
+
+  private static Set<Integer> ports(List<WebService> instances) {
+    return instances.stream().map(WebService::port).collect(Collectors.toSet());
   }
 
   private List<WebService> without(WebService absent) {
@@ -95,7 +148,7 @@ final class DiscoveryDemo implements AutoCloseable {
   /// @param startNanos returns when the event began, once the nodes have reported it
   private void show(String event, List<WebService> expected, LongSupplier startNanos)
       throws IOException, InterruptedException {
-    Set<Integer> ports = expected.stream().map(WebService::port).collect(Collectors.toSet());
+    Set<Integer> ports = ports(expected);
     List<NodeProcess> running = cluster.nodes().stream().filter(NodeProcess::isRunning).toList();
     var lookups = new ArrayList<Callable<Answer>>();
     running.forEach(node -> lookups.add(() -> awaitAnswer(node, ports, event)));
@@ -133,9 +186,7 @@ final class DiscoveryDemo implements AutoCloseable {
   private String call(Set<Integer> ports) throws IOException {
     var names = new HashSet<String>();
     for (int port : ports) {
-      try (InputStream body = open(URI.create("http://127.0.0.1:" + port)).getInputStream()) {
-        names.add(new String(body.readAllBytes(), StandardCharsets.UTF_8));
-      }
+      names.add(RoutedRequests.get(port));
     }
     return services.stream()
         .map(WebService::name)

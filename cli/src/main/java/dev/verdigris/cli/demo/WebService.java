@@ -9,21 +9,35 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP server on loopback that returns its name at `/` and its health at `/health`. Thread-safe.
+/// An HTTP server on loopback that returns its name at `/` and its health at `/health`.
+/// Thread-safe, except that one thread opens and closes it.
 final class WebService implements AutoCloseable {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;
 
   private final String name;
-  private final HttpServer server;
+  private final int port;
+  private HttpServer server;
   private boolean isHealthy = true;
   private @Nullable Long firstCheckNanos;
 
   WebService(String name) throws IOException {
     this.name = name;
-    server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    server.createContext("/", this::respond);
-    server.start();
+    server = listen(0);
+    port = server.getAddress().getPort();
+  }
+
+  /// Listens on the same port again, after [#close].
+  void reopen() throws IOException {
+    server = listen(port);
+  }
+
+  private HttpServer listen(int localPort) throws IOException {
+    var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), localPort);
+    HttpServer created = HttpServer.create(address, 0);
+    created.createContext("/", this::respond);
+    created.start();
+    return created;
   }
 
   String name() {
@@ -31,7 +45,7 @@ final class WebService implements AutoCloseable {
   }
 
   int port() {
-    return server.getAddress().getPort();
+    return port;
   }
 
   synchronized void setHealthy(boolean healthy) {

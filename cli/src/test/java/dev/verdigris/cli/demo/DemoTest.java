@@ -50,8 +50,10 @@ class DemoTest {
         .containsPattern("three instances start +web-1 web-2 web-3" + time.repeat(3))
         .containsPattern("web-1 fails +web-2 web-3" + time.repeat(3))
         .containsPattern("web-1 recovers +web-1 web-2 web-3" + time.repeat(3))
-        .containsPattern("node 2 is killed +web-1 +web-3" + time + " +down" + time)
-        .containsPattern("node 2 restarts +web-1 web-2 web-3" + time.repeat(3))
+        .containsPattern("node 2 restarts +web-1 web-2 web-3 +never +down +never")
+        .containsPattern("node 2 and web-2 die +web-1 +web-3" + time + " +down" + time)
+        .containsPattern("both start again +web-1 web-2 web-3" + time.repeat(3))
+        .containsPattern("DNS routed [0-9,]{2,} requests, and 0 failed")
         .containsSubsequence("Service discovery", "Replication", "All nodes converged.");
     assertThat(data).doesNotExist();
   }
