@@ -96,8 +96,8 @@ public final class AccuracyReport {
       Score score = row.score().apply(result);
       if (score != null) {
         json.writeObjectPropertyStart(result.product().title);
-        json.writeNumberProperty("missing", Math.round(100 * score.missing()) / 100.0);
-        json.writeNumberProperty("dead", Math.round(100 * score.dead()) / 100.0);
+        json.writeNumberProperty("missing", score.missing());
+        json.writeNumberProperty("dead", score.dead());
         json.writeEndObject();
       }
     }
