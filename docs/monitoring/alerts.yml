@@ -123,7 +123,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot renew its certificate"
-          description: "Check that the signer is running and reachable over TCP. The node's log gives the cause and the expiry date."
+          description: "Check that a signer is running and reachable over TCP. The node's log gives the cause and the expiry date."
 
       - alert: VerdigrisBackupFails
         expr: verdigris_backup_failing == 1

@@ -144,6 +144,12 @@ def contains(hosts: list[Host], rows: list[int]) -> bool:
 
 def test_replace_the_signer_of_the_previous_release(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.previous())
+    early = cluster.new_host("early")  # A new host works with the previous signer.
+    early.set_up("join", cluster.token)
+    early.start()
+    early.run("node", "renew")
+    early.stop()
+
     a.stop()
     a.launcher = launchers.current()
     cluster.start(a)

@@ -190,6 +190,33 @@ class JoinCommandTest {
   }
 
   @Test
+  void rotationReachesTheOtherSignerAndAllNodes() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", run("a", "join-token", "create", "--signer"));
+    setUp("c", "join", token);
+    start("b");
+    start("c");
+    await()
+        .until(
+            () ->
+                run("a", "ca", "status").contains("\"unreported\": []")
+                    && Stream.of("b", "c")
+                        .map(this::port)
+                        .allMatch(run("a", "cluster", "members")::contains));
+    assertThat(failure("b", "ca", "rotate")).containsAnyOf("--ca-key", "try again");
+
+    run("a", "ca", "rotate");
+
+    assertThat(failure("a", "ca", "rotate")).contains("in progress");
+    await().until(() -> run("a", "ca", "status").contains("\"behind\": []"));
+    for (String file : List.of("b/data/pki/signer.pem", "c/data/pki/node.pem")) {
+      assertThat(CertificateFiles.readCertificates(directory.resolve(file)))
+          .anyMatch(each -> each.getIssuerX500Principal().getName().contains("Root CA 2"));
+    }
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =

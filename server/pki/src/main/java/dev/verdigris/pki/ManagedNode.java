@@ -316,10 +316,10 @@ final class ManagedNode implements AutoCloseable {
       }
       KeyPair keys = CertificateAuthority.newKeys();
       Optional<Signer> local = signer();
-      boolean isSuperseded =
-          needsIntermediate() && pki.revocations().isRevoked(pki.trust().retirementId());
+      boolean canSign =
+          pki.keys().issuer().filter(each -> each.root().equals(pki.trust().current())).isPresent();
       List<X509Certificate> chain =
-          local.isPresent() && !isSuperseded
+          local.isPresent() && canSign
               ? local.get().certifySelf(endpoint(), keys.getPublic())
               : send(
                       new SignerProtocol.Request.Renew(endpoint().port(), keys.getPublic()),
@@ -390,8 +390,14 @@ final class ManagedNode implements AutoCloseable {
         .forEach(each -> signers.add(Objects.requireNonNull(each.signer())));
     signers.add(Objects.requireNonNull(config.get().signer()));
     signers.removeIf(each -> signer != null && each.equals(signerAddress()));
+    // Another certificate under a replaced root would not be the one that the signers have on
+    // record.
+    List<X509Certificate> roots =
+        request instanceof SignerProtocol.Request.Renew
+            ? List.of(pki.trust().current())
+            : pki.trust().roots();
     Grant grant =
-        new SignerClient(pki.trust().roots(), "", own, pki.revocations()::isRevoked)
+        new SignerClient(roots, "", own, pki.revocations()::isRevoked)
             .send(signers, request)
             .grant();
     pki.trust().adopt(grant.rotations());

@@ -75,6 +75,10 @@ final class Signer {
   /// Returns the listener's credentials, whose chain has a certificate with the root's key.
   synchronized Credentials serviceCredentials() throws PkiException, TlsException {
     Issuer issuer = issuer();
+    if (!issuer.root().equals(pki.trust().current())
+        && pki.revocations().isRevoked(pki.trust().retirementId())) {
+      throw new PkiException("this signer's CA was retired");
+    }
     if (service == null
         || !issuer.equals(serviceIssuer)
         || service.certificate().getNotBefore().toInstant().isAfter(Instant.now())) {
