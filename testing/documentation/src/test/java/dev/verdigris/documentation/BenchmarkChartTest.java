@@ -11,13 +11,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks that the committed charts show the committed benchmark results.
 class BenchmarkChartTest {
   @ParameterizedTest
-  @ValueSource(strings = {"corrosion", "peers"})
+  @ValueSource(strings = {"accuracy", "corrosion", "peers"})
   void committedChartMatchesItsResultFile(String name) throws IOException {
     Path results = Repository.ROOT.resolve("docs/performance");
     Path generated = Repository.ROOT.resolve("testing/documentation/target/" + name + ".svg");
     Files.createDirectories(generated.resolveSibling(""));
+    byte[] json = Files.readAllBytes(results.resolve(name + ".json"));
     Files.writeString(
-        generated, BenchmarkChart.render(Files.readAllBytes(results.resolve(name + ".json"))));
+        generated,
+        name.equals("accuracy") ? AccuracyChart.render(json) : BenchmarkChart.render(json));
 
     assertThat(results.resolve(name + ".svg"))
         .as("the chart is stale; run: cp %s %s", generated, results)
