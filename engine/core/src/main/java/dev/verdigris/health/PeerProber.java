@@ -206,7 +206,14 @@ final class PeerProber {
         target.duty.assignment.isOwnerDown() || target.duty.unansweredPings >= ATTEMPTS;
     Finding finding =
         target.isReachable ? Finding.REACHABLE : isSilent ? Finding.LOST : Finding.UNREACHABLE;
-    if (target.announced == null || target.announced.finding() != finding) {
+    Finding before = target.announced == null ? null : target.announced.finding();
+    if (before == Finding.LOST && finding == Finding.UNREACHABLE) {
+      // The owner is back, so the failures from before say nothing about the instance.
+      target.isReachable = null;
+      target.attempts = 0;
+      target.dueAt = now;
+      announce(target, Finding.WITHDRAWN, now);
+    } else if (before != finding) {
       announce(target, finding, now);
     }
   }

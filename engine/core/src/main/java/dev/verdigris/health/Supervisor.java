@@ -413,8 +413,8 @@ final class Supervisor {
     for (String id : remote) {
       switch (Evidence.of(owner.actor, id, probers, ring, gossip, now)) {
         case REACHABLE -> owner.unreachable.remove(id);
-        case UNREACHABLE, LOST -> owner.unreachable.add(id);
-        case INCOMPLETE -> {}
+        case UNREACHABLE -> owner.unreachable.add(id);
+        case LOST, INCOMPLETE -> {} // the outage decides on a lost instance
       }
       if (owner.unreachable.contains(id) && verdicts.get(id) != Verdict.LAST_KNOWN) {
         verdicts.put(id, Verdict.UNREACHABLE);

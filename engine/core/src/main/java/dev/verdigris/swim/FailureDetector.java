@@ -19,6 +19,9 @@ import java.util.random.RandomGenerator;
 /// through helpers, suspects those that do not respond, and declares them down if they do not
 /// refute the suspicion in time.
 final class FailureDetector {
+  /// One silent period extends the next only moderately, because all members may really be gone.
+  private static final int PENALTY_PER_PERIOD_MAX = 2;
+
   private final SwimConfig config;
   private final LocalMember self;
   private final Members members;
@@ -40,6 +43,9 @@ final class FailureDetector {
 
   /// Whether this node was paused after it sent the pings of the current period.
   private boolean paused;
+
+  /// Whether no target and no helper responded in the last period.
+  private boolean isUnanswered;
 
   FailureDetector(
       SwimConfig config,
@@ -74,6 +80,7 @@ final class FailureDetector {
   void endPeriod(Moment now, Consumer<? super Effect> out) {
     detectPause(probeDue, now);
     List<Probe.Round> rounds = probe.end();
+    isUnanswered = false;
     if (paused) {
       return;
     }
@@ -89,10 +96,11 @@ final class FailureDetector {
       }
     }
     // Any timely response shows that this node is not slow. Silent helpers have then failed too.
+    isUnanswered = penalty > 0 && !answered && !helped;
     if (answered || helped) {
       health.improve();
     } else {
-      health.worsen(penalty);
+      health.worsen(Math.min(penalty, PENALTY_PER_PERIOD_MAX));
     }
   }
 
@@ -112,7 +120,10 @@ final class FailureDetector {
     periodStart = now;
     pingAccused(out);
     updater.releaseSuppressedUpdates(now);
-    for (Member target : probe.nextTargets(config.probing().targets(), members)) {
+    // A node that hears nothing may be the last survivor, so a longer period must not slow its
+    // search.
+    int targets = config.probing().targets() * (isUnanswered ? health.score() + 1 : 1);
+    for (Member target : probe.nextTargets(targets, members)) {
       sender.send(target, new SwimBody.Ping(probe.begin(target, now)), out);
     }
     Duration directTimeout = health.scale(config.probing().directTimeout());

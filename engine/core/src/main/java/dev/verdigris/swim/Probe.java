@@ -71,12 +71,15 @@ final class Probe {
   /// Returns up to `count` distinct active members.
   List<Member> nextTargets(int count, Members members) {
     var targets = new ArrayList<Member>(count);
-    while (targets.size() < count) {
+    int wanted = Math.min(count, members.activeCount());
+    for (int tried = 0; targets.size() < wanted && tried < 2 * wanted; tried++) {
       Member next = nextTarget(members);
-      if (next == null || targets.contains(next)) {
-        break; // There are no other active members.
+      if (next == null) {
+        break;
       }
-      targets.add(next);
+      if (!targets.contains(next)) { // A new pass may begin with a target of the last.
+        targets.add(next);
+      }
     }
     return targets;
   }

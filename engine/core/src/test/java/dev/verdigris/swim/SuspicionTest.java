@@ -249,13 +249,13 @@ class SuspicionTest extends SwimFixture {
         alive(identity(4, 4), 0),
         alive(identity(5, 5), 0));
     failProbe(); // Three targets with three helpers each, and no response from any.
-    assertThat(swim.stats().health()).isEqualTo(CONFIG.probing().healthMax());
+    assertThat(swim.stats().health()).isEqualTo(2);
     assertThat(started(new TimerKey.ProbeNext()))
         .extracting(Effect.StartTimer::after)
-        .containsExactly(CONFIG.probing().period().multipliedBy(9));
+        .containsExactly(CONFIG.probing().period().multipliedBy(3));
     assertThat(started(new TimerKey.ProbeIndirect()))
         .extracting(Effect.StartTimer::after)
-        .containsExactly(CONFIG.probing().directTimeout().multipliedBy(9));
+        .containsExactly(CONFIG.probing().directTimeout().multipliedBy(3));
   }
 
   @Test

@@ -72,15 +72,12 @@ public final class CatalogTables {
       """;
 
   /// Without `INDEXED BY`, SQLite prefers the primary key and scans all checks of the node.
-  /// `__vg_down_nodes` lists failed nodes by name, and unreachable instances as `NODE/ID`. The
-  /// redundant condition on `s.node` lets a live query find such an instance by its key.
+  /// `__vg_down_nodes` lists failed nodes by name, and unreachable instances as `NODE/ID`.
   public static final String INSTANCES_SELECT =
       """
       SELECT s.name AS service, s.node, s.id,
         iif(s.address = '', n.address, s.address) AS address, s.port, s.tags, s.meta, n.datacenter,
-        CASE WHEN EXISTS (SELECT 1 FROM __vg_down_nodes d WHERE d.name = s.node)
-          OR EXISTS (SELECT 1 FROM __vg_down_nodes d WHERE d.name = s.node || '/' || s.id
-            AND s.node = substr(d.name, 1, instr(d.name, '/') - 1)) THEN 'critical'
+        CASE WHEN EXISTS (SELECT 1 FROM __vg_down_nodes d WHERE d.name IN (s.node, s.node || '/' || s.id)) THEN 'critical'
         ELSE CASE (
           SELECT max(CASE c.status WHEN 'passing' THEN 0 WHEN 'warning' THEN 1 ELSE 2 END)
           FROM discovery_checks c INDEXED BY discovery_checks_by_service
