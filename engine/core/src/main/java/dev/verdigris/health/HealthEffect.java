@@ -11,8 +11,8 @@ public sealed interface HealthEffect {
   /// Opens a TCP connection to an instance, and closes it again. The result goes to
   /// [HealthProtocol#onProbeResult] within [HealthProtocol#PROBE_TIMEOUT].
   ///
-  /// @param allowsLoopback see [InstanceDirectory#isProbeable]
-  record Probe(ActorId owner, String instance, boolean allowsLoopback) implements HealthEffect {}
+  /// @param isOwnerOnLoopback see [InstanceDirectory#isProbeable]
+  record Probe(ActorId owner, String instance, boolean isOwnerOnLoopback) implements HealthEffect {}
 
   /// A peer has announced the status of one of its checks.
   record CheckChanged(ActorId owner, HealthEntry.CheckResult result) implements HealthEffect {}

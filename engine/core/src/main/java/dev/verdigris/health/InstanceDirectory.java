@@ -19,6 +19,6 @@ public interface InstanceDirectory {
 
   /// Returns whether the instance has an address and a port to which a peer may connect.
   ///
-  /// @param allowsLoopback whether the owner gossips on loopback, and so shares this node's host
-  boolean isProbeable(ActorId owner, String instance, boolean allowsLoopback);
+  /// @param isOwnerOnLoopback whether the owner gossips on loopback, and so shares this node's host
+  boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback);
 }

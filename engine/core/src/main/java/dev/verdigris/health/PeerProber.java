@@ -42,7 +42,7 @@ final class PeerProber {
       Set<String> settled,
       @Nullable Identity suspect,
       boolean isOwnerDown,
-      boolean allowsLoopback) {}
+      boolean isOwnerOnLoopback) {}
 
   /// The probes of one owner's instances.
   private static final class Duty {
@@ -162,7 +162,7 @@ final class PeerProber {
       }
       out.accept(
           new HealthEffect.Probe(
-              target.duty.owner, target.instance, target.duty.assignment.allowsLoopback()));
+              target.duty.owner, target.instance, target.duty.assignment.isOwnerOnLoopback()));
     }
     int pings = 0;
     for (Duty duty : duties.values()) {

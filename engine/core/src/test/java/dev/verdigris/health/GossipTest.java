@@ -222,7 +222,7 @@ class GossipTest implements InstanceDirectory {
   }
 
   @Override
-  public boolean isProbeable(ActorId owner, String instance, boolean allowsLoopback) {
+  public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
     return false;
   }
 }

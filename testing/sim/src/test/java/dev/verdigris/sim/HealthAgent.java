@@ -164,7 +164,7 @@ final class HealthAgent implements InstanceDirectory {
   }
 
   @Override
-  public boolean isProbeable(ActorId owner, String id, boolean allowsLoopback) {
+  public boolean isProbeable(ActorId owner, String id, boolean isOwnerOnLoopback) {
     return true;
   }
 }

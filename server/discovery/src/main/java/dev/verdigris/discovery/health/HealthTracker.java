@@ -160,12 +160,12 @@ public final class HealthTracker implements AutoCloseable {
   private void perform(HealthEffect effect) {
     switch (effect) {
       case HealthEffect.Send(var to, var packet) -> node.sendHealth(to, packet);
-      case HealthEffect.Probe(var owner, var instance, var allowsLoopback) -> {
+      case HealthEffect.Probe(var owner, var instance, var isOwnerOnLoopback) -> {
         InetSocketAddress endpoint = directory.endpointOf(owner, instance);
         if (endpoint != null) {
           prober.probe(
               endpoint,
-              allowsLoopback,
+              isOwnerOnLoopback,
               isConnected ->
                   thread.execute(
                       () ->

@@ -90,8 +90,8 @@ final class OwnerDirectory implements InstanceDirectory {
   }
 
   @Override
-  public boolean isProbeable(ActorId owner, String instance, boolean allowsLoopback) {
+  public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
     InetSocketAddress endpoint = endpointOf(owner, instance);
-    return endpoint != null && PortProber.mayProbe(endpoint.getHostString(), allowsLoopback);
+    return endpoint != null && PortProber.mayProbe(endpoint.getHostString(), isOwnerOnLoopback);
   }
 }

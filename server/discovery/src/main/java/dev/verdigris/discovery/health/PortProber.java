@@ -5,8 +5,10 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -23,24 +25,39 @@ final class PortProber {
   private final Semaphore slots = new Semaphore(ATTEMPTS_MAX);
   private final LongAdder attempts = new LongAdder();
 
-  /// Returns false if a host is an IP address that must not be probed. The addresses of a name are
-  /// checked when it is resolved.
-  static boolean mayProbe(String host, boolean allowsLoopback) {
+  /// Returns false if a host is known not to be probed. The addresses of a name are checked again
+  /// when it is resolved.
+  static boolean mayProbe(String host, boolean isOwnerOnLoopback) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
-    return literal == null || isAllowed(literal, allowsLoopback);
+    return literal != null
+        ? isAllowed(literal, isOwnerOnLoopback)
+        : !isOwnerOnLoopback || host.equalsIgnoreCase("localhost");
   }
 
   /// A link-local or loopback address means something else on each host, such as a cloud's metadata
-  /// service. The wildcard address leads to loopback.
-  private static boolean isAllowed(InetAddress address, boolean allowsLoopback) {
-    return !address.isLinkLocalAddress()
-        && !address.isAnyLocalAddress()
-        && !address.isMulticastAddress()
-        && (allowsLoopback || !address.isLoopbackAddress());
+  /// service, and the wildcard address leads to loopback. A cluster on loopback is a trial on one
+  /// machine, whose instances often have invented addresses, so its probes stay on that machine.
+  private static boolean isAllowed(InetAddress address, boolean isOwnerOnLoopback) {
+    if (address.isLinkLocalAddress()
+        || address.isAnyLocalAddress()
+        || address.isMulticastAddress()) {
+      return false;
+    }
+    return address.isLoopbackAddress()
+        ? isOwnerOnLoopback
+        : !isOwnerOnLoopback || isOfThisMachine(address);
+  }
+
+  private static boolean isOfThisMachine(InetAddress address) {
+    try {
+      return NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException _) {
+      return false;
+    }
   }
 
   /// @param onResult receives whether the connection was accepted, on another thread
-  void probe(InetSocketAddress endpoint, boolean allowsLoopback, Consumer<Boolean> onResult) {
+  void probe(InetSocketAddress endpoint, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
     if (slots.tryAcquire()) {
       attempts.increment();
       Thread.ofVirtual()
@@ -48,7 +65,7 @@ final class PortProber {
           .start(
               () -> {
                 try {
-                  onResult.accept(connects(endpoint, allowsLoopback));
+                  onResult.accept(connects(endpoint, isOwnerOnLoopback));
                 } finally {
                   slots.release();
                 }
@@ -61,12 +78,12 @@ final class PortProber {
   }
 
   /// Tries the addresses of a name in order, each for its share of the timeout.
-  private static boolean connects(InetSocketAddress endpoint, boolean allowsLoopback) {
+  private static boolean connects(InetSocketAddress endpoint, boolean isOwnerOnLoopback) {
     List<InetAddress> addresses;
     try {
       addresses =
           Arrays.stream(InetAddress.getAllByName(endpoint.getHostString()))
-              .filter(each -> isAllowed(each, allowsLoopback))
+              .filter(each -> isAllowed(each, isOwnerOnLoopback))
               .toList();
     } catch (IOException _) {
       return false;

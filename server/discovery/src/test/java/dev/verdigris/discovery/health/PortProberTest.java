@@ -14,9 +14,10 @@ class PortProberTest {
   /// Opens no connection.
   @ParameterizedTest
   @CsvSource({
-    "192.0.2.1, true, true",
-    "2001:db8::1, true, true",
-    "db.example, true, true",
+    "192.0.2.1, true, false",
+    "2001:db8::1, true, false",
+    "db.example, true, false",
+    "localhost, true, true",
     "127.0.0.2, false, true",
     "::1, false, true",
     "::ffff:127.0.0.1, false, true",
@@ -33,7 +34,7 @@ class PortProberTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void nameThatResolvesToLoopbackIsProbedOnlyForALocalOwner(boolean allowsLoopback)
+  void nameThatResolvesToLoopbackIsProbedOnlyForALocalOwner(boolean isOwnerOnLoopback)
       throws Exception {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var result = new CompletableFuture<Boolean>();
@@ -41,10 +42,10 @@ class PortProberTest {
       new PortProber()
           .probe(
               InetSocketAddress.createUnresolved("localhost", server.getLocalPort()),
-              allowsLoopback,
+              isOwnerOnLoopback,
               result::complete);
 
-      assertThat(result.get()).isEqualTo(allowsLoopback);
+      assertThat(result.get()).isEqualTo(isOwnerOnLoopback);
     }
   }
 }
