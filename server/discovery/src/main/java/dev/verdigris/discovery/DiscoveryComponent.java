@@ -80,7 +80,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   DiscoveryComponent(ComponentContext context, DiscoveryConfig config) {
     this(context.node(), config, context::requestShutdown);
-    var shared = new DiscoveryContext(context, catalog, registry);
+    var shared = new DiscoveryContext(context, catalog, registry, files);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
       created.add("discovery front end", frontEnd.component);

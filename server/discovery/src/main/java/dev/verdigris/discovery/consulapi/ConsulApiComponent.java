@@ -14,11 +14,9 @@ import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// Serves the Consul API.
 final class ConsulApiComponent implements Component<ConsulApiConfig> {
   private static final System.Logger LOG = Component.logger(ConsulApiComponent.class);
-
-  /// How long a `consistent` read syncs with peers.
-  private static final Duration SYNC_TIMEOUT = Duration.ofMillis(500);
 
   private record Running(KvStore kv, Listener listener) {}
 
@@ -70,12 +65,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
             context.server().identities(),
             ConsulApiConfig.isLoopback(bindings.stream().map(Listener.Binding::address).toList()),
             config.anonymous());
-    var agent =
-        new Endpoints.Agent(
-            context.server().version(),
-            node.gossipAddress().getPort(),
-            () -> node.positions().awaitSync(Deadline.after(SYNC_TIMEOUT)),
-            context.server()::reloadConfig);
+    var agent = new LocalAgent(context);
     var kv = new KvStore(node.store(), node.liveQueries(), context.catalog()::nextIndex);
     try {
       var listener =

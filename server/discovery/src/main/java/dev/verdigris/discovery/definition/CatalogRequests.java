@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Parses the bodies of `catalog/register`, `catalog/deregister` and `agent/check/update`. As in
-/// Consul, unknown fields are ignored there; `onIgnored` is called for each.
+/// Parses the bodies of `catalog/register`, `catalog/deregister` and `agent/check/update`. The
+/// parameter `onIgnored` is called for each field that is set and has no effect.
 public final class CatalogRequests {
   /// @param keepNode whether to leave an existing node unchanged
   public record Registration(
@@ -25,12 +25,11 @@ public final class CatalogRequests {
 
   private CatalogRequests() {}
 
-  public static CheckUpdate parseCheckUpdate(byte[] body, Runnable onIgnored)
-      throws InvalidDefinitionException {
+  public static CheckUpdate parseCheckUpdate(byte[] body) throws InvalidDefinitionException {
     var json = new Fields(Definitions.parseJson(body), "");
     var update =
         new CheckUpdate(status(json, json.name("Status")), json.text("Output", Integer.MAX_VALUE));
-    json.ignoreUnknown(onIgnored);
+    json.rejectUnknown();
     return update;
   }
 
@@ -49,7 +48,7 @@ public final class CatalogRequests {
     for (Object each : json.list("Checks", DefinitionLimits.CHECKS_PER_SERVICE_MAX)) {
       checks.add(check(new Fields(each, "Checks[" + checks.size() + "]"), node, onIgnored));
     }
-    ignoreOthers(json, onIgnored);
+    finish(json, onIgnored, "Locality", "WriteRequest", "Token");
     return new Registration(node, keepNode, service, checks);
   }
 
@@ -63,7 +62,7 @@ public final class CatalogRequests {
             orElse(json.name("Datacenter"), datacenter),
             json.name("ServiceID"),
             json.name("CheckID"));
-    ignoreOthers(json, onIgnored);
+    finish(json, onIgnored, "Address", "WriteRequest", "Token");
     return target;
   }
 
@@ -116,12 +115,12 @@ public final class CatalogRequests {
           }
         });
     var json = new Fields(renamed, "Service");
-    skipDerived(json, "ContentHash", "Datacenter");
+
     Service service = ServiceParser.service(json);
     if (service.name().isEmpty()) {
       throw new InvalidDefinitionException("Service.Service is required");
     }
-    ignoreOthers(json, onIgnored);
+    finish(json, onIgnored, "ContentHash", "Datacenter");
     return service;
   }
 
@@ -153,8 +152,7 @@ public final class CatalogRequests {
               + " service with agent/service/register instead");
     }
     json.rejectIfSet("there is no service mesh", "ExposedPort");
-    skipDerived(json, "ServiceName", "ServiceTags");
-    ignoreOthers(json, onIgnored);
+    finish(json, onIgnored, "ServiceName", "ServiceTags", "Interval", "Timeout");
     return check;
   }
 
@@ -166,20 +164,14 @@ public final class CatalogRequests {
     return status;
   }
 
-  /// Skips fields that the server computes, and that a client may send back.
-  private static void skipDerived(Fields json, String... keys) {
-    json.take("CreateIndex");
-    json.take("ModifyIndex");
-    for (String key : keys) {
-      json.take(key);
-    }
-  }
-
-  private static void ignoreOthers(Fields json, Runnable onIgnored)
+  /// Skips `ignored` and the indexes, which a client may send back, and rejects unknown fields.
+  private static void finish(Fields json, Runnable onIgnored, String... ignored)
       throws InvalidDefinitionException {
+    json.ignore(onIgnored, ignored);
+    json.ignore(onIgnored, "CreateIndex", "ModifyIndex");
     json.requireDefaultScope();
     json.rejectIfSet("there is no cluster peering", "PeerName");
-    json.ignoreUnknown(onIgnored);
+    json.rejectUnknown();
   }
 
   private static String orElse(String value, String absent) {

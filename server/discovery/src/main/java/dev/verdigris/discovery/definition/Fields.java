@@ -209,9 +209,13 @@ final class Fields {
     }
   }
 
-  /// Calls `onIgnored` for each field that is set and has not been read.
-  void ignoreUnknown(Runnable onIgnored) {
-    unread.values().stream().filter(each -> !isZero(each.value())).forEach(_ -> onIgnored.run());
+  /// Skips fields that have no effect here, and calls `onIgnored` for each that is set.
+  void ignore(Runnable onIgnored, String... keys) {
+    for (String key : keys) {
+      if (!isZero(take(key))) {
+        onIgnored.run();
+      }
+    }
   }
 
   /// Rejects any field that has not been read.

@@ -2,7 +2,9 @@ package dev.verdigris.discovery.frontend;
 
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.registry.DefinitionFiles;
 import dev.verdigris.discovery.registry.Registry;
 
 /// What a front end may use. Valid for the lifetime of one actor, and thread-safe.
-public record DiscoveryContext(ComponentContext server, Catalog catalog, Registry registry) {}
+public record DiscoveryContext(
+    ComponentContext server, Catalog catalog, Registry registry, DefinitionFiles files) {}

@@ -139,7 +139,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   private Reply reload() {
     return new Reply.Write(
         () -> {
-          List<String> errors = agent.reload().get();
+          List<String> errors = agent.reload();
           return errors.isEmpty() ? Response.OK : Response.text(500, String.join("\n", errors));
         });
   }
@@ -162,7 +162,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     if (!segment.isEmpty() && !segment.equals("_all")) {
       throw Request.invalid("segment", "_all, because there are no network segments", segment);
     }
-    boolean isAllDatacenters = Boolean.TRUE.equals(request.bool("wan"));
+    boolean isAllDatacenters = request.flag("wan");
     Selector<Member> selector = Selector.parse(request, MEMBER);
     String datacenter = catalog.localNode().datacenter();
     return read(

@@ -29,14 +29,24 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
   private static final JsonType<NodeServices> SERVICE_LIST =
       NODE.field("Services", JsonType.listOf(ConsulJson.SERVICE), NodeServices::instances);
 
+  private static final Response NULL = Response.json(JsonGenerator::writeNull);
+  private static final Response NO_SERVICE_LIST =
+      Response.json(
+          out ->
+              out.writeStartObject()
+                  .writeNullProperty("Node")
+                  .writeNullProperty("Services")
+                  .writeEndObject());
+
   List<Route> routes() {
     return List.of(
         Route.get("catalog/datacenters", this::datacenters),
         Route.get("catalog/nodes", this::nodes),
         Route.get("catalog/services", this::services),
         Route.get("catalog/service/", this::service),
-        Route.get("catalog/node/", request -> node(request, SERVICES_BY_ID)),
-        Route.get("catalog/node-services/", request -> node(request, SERVICE_LIST)));
+        Route.get("catalog/node/", request -> node(request, SERVICES_BY_ID, NULL)),
+        Route.get(
+            "catalog/node-services/", request -> node(request, SERVICE_LIST, NO_SERVICE_LIST)));
   }
 
   static Map<String, Instance> byId(List<Instance> instances) {
@@ -47,11 +57,8 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
 
   private Reply datacenters(Request request) {
 
-    return reader.read(
-        request,
-        Topic.Listing.NODES,
-        true,
-        () -> Response.json(ConsulJson.STRINGS, catalog.datacenters()));
+    reader.requireReady();
+    return Response.json(ConsulJson.STRINGS, catalog.datacenters());
   }
 
   private Reply nodes(Request request) {
@@ -109,7 +116,7 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         filter -> catalog.service(name).instances().stream().filter(instances.and(filter)));
   }
 
-  private Reply node(Request request, JsonType<NodeServices> type) {
+  private Reply node(Request request, JsonType<NodeServices> type, Response ifUnknown) {
     String name = request.argument("a node name");
     Predicate<Node> nodes = reader.nodes(request);
     Selector<Instance> selector = Selector.parse(request, ConsulJson.SERVICE);
@@ -120,7 +127,7 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         () -> {
           NodeView node = catalog.node(name);
           if (node == null || !nodes.test(node.node())) {
-            return Response.json(JsonGenerator::writeNull);
+            return ifUnknown;
           }
           List<Instance> instances =
               catalog.instancesOn(name).stream().filter(selector.start()).toList();

@@ -12,28 +12,36 @@ import dev.verdigris.discovery.registry.Registry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The list of all routes.
 public final class Endpoints {
-  /// What the endpoints need of this node besides its catalog.
-  ///
-  /// @param version that of Verdigris
-  /// @param sync catches up with reachable peers, for a short time at most
-  /// @param reload reads the configuration and the definition files again, and returns the errors
-  public record Agent(
-      String version, int gossipPort, Runnable sync, Supplier<List<String>> reload) {}
+  /// What the endpoints need of this node besides its catalog. Thread-safe.
+  public interface Agent {
+    /// Returns the version of Verdigris.
+    String version();
+
+    int gossipPort();
+
+    /// Catches up with reachable peers. Blocks for a short time at most.
+    void sync();
+
+    /// Reads the configuration and the definition files again, and returns the errors.
+    List<String> reload();
+
+    /// Declares that a failed node is permanently gone. Blocks.
+    void removeMember(String node);
+  }
 
   private Endpoints() {}
 
   public static List<Route> routes(Catalog catalog, Registry registry, KvStore kv, Agent agent) {
-    var reader = new CatalogReader(catalog, new SharedSync(agent.sync()));
+    var reader = new CatalogReader(catalog, new SharedSync(agent::sync));
     var routes = new ArrayList<Route>();
     routes.addAll(new HealthEndpoints(catalog, reader).routes());
     routes.addAll(new CatalogEndpoints(catalog, reader).routes());
     routes.addAll(new AgentEndpoints(catalog, reader, agent).routes());
-    routes.addAll(new RegistrationEndpoints(catalog, registry, reader).routes());
+    routes.addAll(new RegistrationEndpoints(catalog, registry, reader, agent).routes());
     routes.addAll(new KvEndpoints(kv, reader).routes());
     routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
     routes.addAll(emptyLists(reader));
@@ -68,7 +76,7 @@ public final class Endpoints {
   private static List<Route> rejectedRoutes() {
     var routes = new ArrayList<Route>();
     routes.add(rejected("session/", ApiException.needsConsensus("a session or lock")));
-    routes.add(rejected("txn/", ApiException.needsConsensus("a transaction")));
+
     reject(
         routes,
         "there is no service mesh",
@@ -104,7 +112,6 @@ public final class Endpoints {
         "operator/",
         "snapshot/",
         "agent/join/",
-        "agent/force-leave/",
         "agent/monitor/",
         "agent/metrics/",
         "agent/host/");

@@ -7,14 +7,16 @@ import dev.verdigris.discovery.consulapi.http.Response;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.consulapi.json.JsonType;
 import dev.verdigris.discovery.consulapi.kv.KeyRange;
+import dev.verdigris.discovery.consulapi.kv.KvChange;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 
-/// `/v1/kv`.
+/// `/v1/kv` and `/v1/txn`.
 record KvEndpoints(KvStore kv, CatalogReader reader) {
   /// At this number of keys, a PUT of another key is rejected.
   private static final int KEYS_MAX = 100_000;
@@ -28,6 +30,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   List<Route> routes() {
     return List.of(
         Route.get("kv/", this::get),
+        new Route("PUT", "txn", Route.Permission.WRITE, this::transact),
         new Route("PUT", "kv/", Route.Permission.WRITE, this::put),
         new Route("DELETE", "kv/", Route.Permission.WRITE, this::delete));
   }
@@ -107,11 +110,46 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     rejectConditions(request, "cas", "acquire", "release");
     String key = range(request, false).key();
     long flags = request.unsigned("flags");
+    requireCapacity(key);
+    return write(() -> kv.put(key, request.body(), flags));
+  }
+
+  private void requireCapacity(String key) {
     if (kv.size() >= KEYS_MAX && !kv.contains(key)) {
       throw ApiException.badRequest(
           "the limit of " + KEYS_MAX + " keys has been reached; delete some");
     }
-    return write(() -> kv.put(key, request.body(), flags));
+  }
+
+  private Reply transact(Request request) {
+    requireAvailable(request);
+    return new Reply.Write(guarded(() -> apply(Transactions.parse(request.body()))));
+  }
+
+  private Response apply(List<KvChange> changes) {
+    var puts = new ArrayList<KvChange.Put>();
+    for (KvChange each : changes) {
+      requireValid(each.range());
+      if (each instanceof KvChange.Put put) {
+        requireCapacity(put.key());
+        puts.add(put);
+      }
+    }
+    kv.apply(changes);
+    return Response.json(
+        out -> {
+          out.writeStartObject().writeArrayPropertyStart("Results");
+          for (KvChange.Put each : puts) {
+            long index = kv.index(each.range());
+            out.writeStartObject().writeName("KV");
+            write(
+                out,
+                new KvStore.Entry(
+                    each.key(), new byte[0], each.flags(), kv.createIndex(each.key()), index));
+            out.writeEndObject();
+          }
+          out.writeEndArray().writeNullProperty("Errors").writeEndObject();
+        });
   }
 
   private Reply delete(Request request) {
@@ -138,6 +176,11 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   }
 
   private KeyRange range(Request request, boolean isPrefix) {
+    requireAvailable(request);
+    return requireValid(new KeyRange(request.argument(), isPrefix));
+  }
+
+  private void requireAvailable(Request request) {
     String local = reader.requireKnown("");
     String requested = reader.datacenter(request);
     if (!requested.equals(local)) {
@@ -148,12 +191,18 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     if (!kv.isReady()) {
       throw new ApiException(503, "this node has not loaded the KV table yet; retry later");
     }
-    String key = isPrefix ? request.argument() : request.argument("a key");
+  }
+
+  private static KeyRange requireValid(KeyRange range) {
+    String key = range.key();
+    if (key.isEmpty() && !range.isPrefix()) {
+      throw ApiException.badRequest("the key is missing");
+    }
     if (key.length() > KvStore.KEY_CHARS_MAX || key.indexOf('\0') >= 0) {
       throw ApiException.badRequest(
           "a key must have at most " + KvStore.KEY_CHARS_MAX + " characters, and no NUL character");
     }
-    return new KeyRange(key, isPrefix);
+    return range;
   }
 
   private static Supplier<Response> guarded(Supplier<Response> access) {

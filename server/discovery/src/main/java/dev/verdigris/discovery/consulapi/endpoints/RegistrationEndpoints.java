@@ -10,13 +10,16 @@ import dev.verdigris.discovery.consulapi.json.JsonType;
 import dev.verdigris.discovery.definition.CatalogRequests;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.registry.RegistryException;
 import java.util.List;
 
 /// The writes of `/v1/agent` and `/v1/catalog`.
-record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader reader) {
+record RegistrationEndpoints(
+    Catalog catalog, Registry registry, CatalogReader reader, Endpoints.Agent agent) {
   private static final Response TRUE = Response.json(JsonType.BOOLEAN, true);
 
   private interface Change {
@@ -37,6 +40,7 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
         Route.put("agent/check/warn/", request -> report(request, Status.WARNING)),
         Route.put("agent/check/fail/", request -> report(request, Status.CRITICAL)),
         Route.put("agent/check/update/", this::updateCheck),
+        new Route("PUT", "agent/force-leave/", Route.Permission.ADMIN, this::forceLeave),
         Route.put("catalog/register", this::registerExternal),
         Route.put("catalog/deregister", this::deregisterAnywhere));
   }
@@ -92,8 +96,7 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
     String id = request.argument("a check ID");
     return agentWrite(
         () -> {
-          CatalogRequests.CheckUpdate update =
-              CatalogRequests.parseCheckUpdate(request.body(), request::countIgnored);
+          CatalogRequests.CheckUpdate update = CatalogRequests.parseCheckUpdate(request.body());
           registry.updateTtl(id, update.status(), update.output());
         });
   }
@@ -139,6 +142,25 @@ record RegistrationEndpoints(Catalog catalog, Registry registry, CatalogReader r
             if (rejected.reason() != RegistryException.Reason.NOT_FOUND) {
               throw rejected;
             }
+          }
+        });
+  }
+
+  /// As in Consul, a node that is running stays.
+  private Reply forceLeave(Request request) {
+    String name = request.argument("a node name");
+    boolean prune = request.flag("prune");
+    reader.requireReady();
+    return agentWrite(
+        () -> {
+          NodeView node = catalog.node(name);
+          if (node == null || node.liveness() == NodeLiveness.EXTERNAL) {
+            throw new ApiException(404, "No node found with name " + name);
+          } else if (node.liveness() != NodeLiveness.ALIVE) {
+            if (prune) {
+              agent.removeMember(node.name());
+            }
+            registry.deregisterNode(node.name());
           }
         });
   }

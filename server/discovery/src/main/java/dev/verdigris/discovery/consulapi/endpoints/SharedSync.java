@@ -1,6 +1,5 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
-import dev.verdigris.node.runtime.WaitFailedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -20,7 +19,7 @@ final class SharedSync {
   private @Nullable CompletableFuture<Void> next;
   private boolean isRunning;
 
-  /// @param sync blocks for a short, limited time
+  /// @param sync blocks for a short, limited time, and does not throw
   SharedSync(Runnable sync) {
     this.sync = sync;
   }
@@ -40,11 +39,7 @@ final class SharedSync {
   private void run() {
     for (CompletableFuture<Void> waiters = take(); waiters != null; waiters = take()) {
       long start = System.nanoTime();
-      try {
-        sync.run();
-      } catch (WaitFailedException _) {
-        // The reads are served from what this node has, as after a timeout.
-      }
+      sync.run();
       waiters.complete(null);
       LockSupport.parkNanos(
           Math.clamp(System.nanoTime() - start, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX));

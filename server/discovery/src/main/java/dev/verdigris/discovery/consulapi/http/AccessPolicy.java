@@ -86,8 +86,8 @@ public final class AccessPolicy {
     }
     Grants grants = user.grants();
     if (grants != null && (permission == Permission.READ || permission == Permission.WRITE)) {
-      for (String table : route.path().startsWith("kv/") ? KV_TABLES : CATALOG_TABLES) {
-        boolean writes = permission == Permission.WRITE;
+      boolean writes = permission == Permission.WRITE;
+      for (String table : writes || route.path().startsWith("kv/") ? KV_TABLES : CATALOG_TABLES) {
         if (!(writes ? grants.mayWrite(table) : grants.mayRead(table))) {
           throw denied(
               "the user "

@@ -60,22 +60,13 @@ public final class Request {
       }
       String spaced = pair.replace('+', ' ');
       int equals = spaced.indexOf('=');
-      String name = decodeOrKeep(equals < 0 ? spaced : spaced.substring(0, equals));
-      unread.add(new Parameter(name, equals < 0 ? "" : decodeOrKeep(spaced.substring(equals + 1))));
+      String name = decode(equals < 0 ? spaced : spaced.substring(0, equals));
+      unread.add(new Parameter(name, equals < 0 ? "" : decode(spaced.substring(equals + 1))));
       if (!name.equals("index") && !name.equals("wait") && !name.equals("token")) {
         key.append(pair).append('&');
       }
     }
     cacheKey = key.toString();
-  }
-
-  /// Consul accepts a malformed parameter, such as `note=100%`.
-  private static String decodeOrKeep(String encoded) {
-    try {
-      return decode(encoded);
-    } catch (ApiException _) {
-      return encoded;
-    }
   }
 
   private static String decode(String encoded) {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,12 @@ public final class KvStore implements AutoCloseable {
     return index.version(key) != null;
   }
 
+  /// Returns the index at which a key was created, or 0 if it is absent. Does not block.
+  public long createIndex(String key) {
+    KvIndex.Version version = index.version(key);
+    return version == null ? 0 : version.createIndex();
+  }
+
   /// Returns the index of the last change in a range. Does not block.
   public long index(KeyRange range) {
     return index.index(range);
@@ -142,34 +149,44 @@ public final class KvStore implements AutoCloseable {
   /// Stores a value. When this returns, the write is durable and reads on this node show it. An
   /// unchanged value is written too, because it must win over an earlier write on another node.
   public void put(String key, byte[] value, long flags) {
-    store.transact(
-        Deadline.after(TIMEOUT),
-        session -> {
-          try (Statement upsert = session.prepare(UPSERT)) {
-            upsert.bindText(1, key).bindBlob(2, value).bindLong(3, flags).run();
-          }
-          return true;
-        });
-    refresh(KeyRange.of(key));
+    apply(List.of(new KvChange.Put(key, value, flags)));
   }
 
   /// Deletes one key, or the keys with a prefix that this node has. A single key gets a tombstone
   /// even if it is absent, because an earlier put may still be on its way.
   public void delete(KeyRange range) {
+    apply(List.of(new KvChange.Delete(range)));
+  }
+
+  /// Applies changes in order, in one transaction, each like [#put] or [#delete].
+  public void apply(List<KvChange> changes) {
     store.transact(
         Deadline.after(TIMEOUT),
         session -> {
-          if (!range.isPrefix()) {
-            try (Statement insert = session.prepare(INSERT_IF_ABSENT)) {
-              insert.bindText(1, range.key()).run();
-            }
-          }
-          try (Statement delete = session.prepare("DELETE" + IN_RANGE)) {
-            bind(delete, range).run();
-          }
+          changes.forEach(each -> write(session::prepare, each));
           return true;
         });
-    refresh(range);
+    changes.forEach(each -> refresh(each.range()));
+  }
+
+  private static void write(Function<String, Statement> prepare, KvChange change) {
+    switch (change) {
+      case KvChange.Put(String key, byte[] value, long flags) -> {
+        try (Statement upsert = prepare.apply(UPSERT)) {
+          upsert.bindText(1, key).bindBlob(2, value).bindLong(3, flags).run();
+        }
+      }
+      case KvChange.Delete(KeyRange range) -> {
+        if (!range.isPrefix()) {
+          try (Statement insert = prepare.apply(INSERT_IF_ABSENT)) {
+            insert.bindText(1, range.key()).run();
+          }
+        }
+        try (Statement delete = prepare.apply("DELETE" + IN_RANGE)) {
+          bind(delete, range).run();
+        }
+      }
+    }
   }
 
   private void scan(KeyRange range, Consumer<Statement> action) {

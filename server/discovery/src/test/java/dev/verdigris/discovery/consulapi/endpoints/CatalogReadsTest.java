@@ -34,6 +34,19 @@ class CatalogReadsTest {
   private TestListener listener;
   private TestConnection client;
 
+  private record Agent(String version, int gossipPort) implements Endpoints.Agent {
+    @Override
+    public void sync() {}
+
+    @Override
+    public List<String> reload() {
+      return List.of();
+    }
+
+    @Override
+    public void removeMember(String node) {}
+  }
+
   @BeforeEach
   void start() throws IOException {
     catalog.edit(
@@ -52,9 +65,7 @@ class CatalogReadsTest {
     var reader = new CatalogReader(catalog, new SharedSync(() -> sync.run()));
     var routes = new ArrayList<Route>(new HealthEndpoints(catalog, reader).routes());
     routes.addAll(new CatalogEndpoints(catalog, reader).routes());
-    routes.addAll(
-        new AgentEndpoints(catalog, reader, new Endpoints.Agent("1.0", 8787, () -> {}, List::of))
-            .routes());
+    routes.addAll(new AgentEndpoints(catalog, reader, new Agent("1.0", 8787)).routes());
     routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
     var access = new AccessPolicy(new Identities(List.of()), true, AnonymousAccess.AUTO);
     listener = new TestListener(routes, access, Listener.Limits.forWatchers(100));

@@ -111,7 +111,7 @@ class ListenerTest {
           GET | echo/a%2Fb/../c+%C3%A9;é?v=1+%2B&&v | 200 | a/b/../c+é;é[1 +, ]
           GET | echo?ns=default&peer=               | 200 | []
           GET | echo/%FF                            | 400 | not valid percent-encoded UTF-8
-          GET | echo/?v=%4                          | 200 | [%4]
+          GET | echo/?v=%4                          | 400 | not valid percent-encoded UTF-8
           GET | nothing                             | 404 | unknown endpoint /v1/nothing
           GET | store                               | 405 | use PUT
           PUT | store?ns=team                       | 400 | no namespaces

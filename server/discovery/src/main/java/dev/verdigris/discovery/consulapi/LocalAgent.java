@@ -1,0 +1,59 @@
+package dev.verdigris.discovery.consulapi;
+
+import dev.verdigris.discovery.consulapi.endpoints.Endpoints;
+import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.node.runtime.WaitFailedException;
+import dev.verdigris.store.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Connects the endpoints to the node and the server.
+record LocalAgent(DiscoveryContext context) implements Endpoints.Agent {
+  private static final Duration SYNC_TIMEOUT = Duration.ofMillis(500);
+
+  @Override
+  public String version() {
+    return context.server().version();
+  }
+
+  @Override
+  public int gossipPort() {
+    return context.server().node().gossipAddress().getPort();
+  }
+
+  @Override
+  public void sync() {
+    try {
+      context.server().node().positions().awaitSync(Deadline.after(SYNC_TIMEOUT));
+    } catch (WaitFailedException _) {
+      // The reads are served from what this node has, as after a timeout.
+    }
+  }
+
+  @Override
+  public List<String> reload() {
+    var errors = new ArrayList<>(context.server().reloadConfig());
+    errors.addAll(context.files().reload());
+    return errors;
+  }
+
+  @Override
+  public void removeMember(String node) {
+    try {
+      for (Map.Entry<ActorId, String> each : context.server().nodeNames().entrySet()) {
+        if (each.getValue().equals(node)) {
+          context.server().node().removeMember(each.getKey());
+        }
+      }
+    } catch (IllegalArgumentException objection) {
+      throw ApiException.badRequest("cannot remove " + node + ": " + objection.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(503, "this node is stopping");
+    }
+  }
+}
