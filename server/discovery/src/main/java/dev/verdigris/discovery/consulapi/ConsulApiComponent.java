@@ -10,6 +10,7 @@ import dev.verdigris.discovery.consulapi.http.AccessPolicy;
 import dev.verdigris.discovery.consulapi.http.Listener;
 import dev.verdigris.discovery.consulapi.http.ListenerStats;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -45,15 +46,11 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   public void start() throws IOException, TlsException {
     var bindings = new ArrayList<Listener.Binding>();
     config.addresses().forEach(each -> bindings.add(new Listener.Binding(each, null)));
+    DiscoveryConfig latest = context.server().latestConfig(DiscoveryConfig.class);
     ConsulApiConfig.Tls initial = config.tls();
     if (initial != null) {
-      ConsulApiConfig.Tls latest =
-          context
-              .server()
-              .latestConfig(DiscoveryConfig.class)
-              .frontEnd(ConsulApiConfig.class)
-              .tls();
-      certificate.start(initial.files(), Objects.requireNonNullElse(latest, initial).files());
+      ConsulApiConfig.Tls current = latest.frontEnd(ConsulApiConfig.class).tls();
+      certificate.start(initial.files(), Objects.requireNonNullElse(current, initial).files());
       initial.addresses().forEach(each -> bindings.add(new Listener.Binding(each, tls)));
     }
     if (bindings.isEmpty()) {
@@ -65,7 +62,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
             context.server().identities(),
             ConsulApiConfig.isLoopback(bindings.stream().map(Listener.Binding::address).toList()),
             config.anonymous());
-    var agent = new LocalAgent(context);
+    var agent = new LocalAgent(context, latest.frontEnd(DnsConfig.class));
     var kv = new KvStore(node.store(), node.liveQueries(), context.catalog()::nextIndex);
     try {
       var listener =

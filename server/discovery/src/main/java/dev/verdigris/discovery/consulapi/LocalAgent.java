@@ -2,17 +2,19 @@ package dev.verdigris.discovery.consulapi;
 
 import dev.verdigris.discovery.consulapi.endpoints.Endpoints;
 import dev.verdigris.discovery.consulapi.http.ApiException;
+import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.runtime.WaitFailedException;
 import dev.verdigris.store.Deadline;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /// Connects the endpoints to the node and the server.
-record LocalAgent(DiscoveryContext context) implements Endpoints.Agent {
+record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.Agent {
   private static final Duration SYNC_TIMEOUT = Duration.ofMillis(500);
 
   @Override
@@ -23,6 +25,11 @@ record LocalAgent(DiscoveryContext context) implements Endpoints.Agent {
   @Override
   public int gossipPort() {
     return context.server().node().gossipAddress().getPort();
+  }
+
+  @Override
+  public List<InetSocketAddress> dnsAddresses() {
+    return dns.addresses();
   }
 
   @Override

@@ -266,6 +266,27 @@ class XdsServerTest {
   }
 
   @Test
+  void servesHundredsOfStreamsOnOneConnection() throws Exception {
+    catalog.markReady();
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    var config = new XdsConfig(address, false, true, false, null);
+    try (var large = new XdsServer(address, catalog, config, null, XdsLimits.DEFAULT, stats)) {
+      ManagedChannel shared =
+          NettyChannelBuilder.forAddress(large.address())
+              .proxyDetector(_ -> null)
+              .usePlaintext()
+              .build();
+      try {
+        for (int i = 0; i < 300; i++) {
+          assertThat(new AdsClient(shared).subscribe(EDS, "web" + i).next(EDS)).hasSize(1);
+        }
+      } finally {
+        shared.shutdownNow();
+      }
+    }
+  }
+
+  @Test
   void closesConnectionsBeyondTheLimit() throws IOException {
     var sockets = new ArrayList<Socket>();
     try {

@@ -14,6 +14,8 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Status;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -103,11 +105,20 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
             .string("Revision", _ -> revision())
             .string("Version", _ -> API_VERSION)
             .string("VerdigrisVersion", _ -> agent.version());
-    // Nomad reads from these that there is no service mesh.
+    List<InetSocketAddress> dns = agent.dnsAddresses();
+    // Nomad reads from these where DNS is, and that there is no service mesh.
     var debug =
         config
             .field("ConnectEnabled", JsonType.BOOLEAN, _ -> false)
             .field("ACLsEnabled", JsonType.BOOLEAN, _ -> false)
+            .integer("DNSPort", _ -> dns.isEmpty() ? -1 : dns.getFirst().getPort())
+            .field(
+                "DNSAddrs",
+                ConsulJson.STRINGS,
+                _ ->
+                    dns.stream()
+                        .map(each -> "udp://" + NetUtil.toSocketAddressString(each))
+                        .toList())
             .integer("GRPCPort", _ -> -1)
             .integer("GRPCTLSPort", _ -> -1)
             .string("AdvertiseAddrLAN", Node::address);

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.consulapi.http.Response;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.registry.Registry;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -22,6 +23,9 @@ public final class Endpoints {
     String version();
 
     int gossipPort();
+
+    /// Returns the configured addresses of the DNS server.
+    List<InetSocketAddress> dnsAddresses();
 
     /// Catches up with reachable peers. Blocks for a short time at most.
     void sync();

@@ -17,6 +17,7 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,8 @@ class CatalogReadsTest {
   private TestListener listener;
   private TestConnection client;
 
-  private record Agent(String version, int gossipPort) implements Endpoints.Agent {
+  private record Agent(String version, int gossipPort, List<InetSocketAddress> dnsAddresses)
+      implements Endpoints.Agent {
     @Override
     public void sync() {}
 
@@ -65,7 +67,7 @@ class CatalogReadsTest {
     var reader = new CatalogReader(catalog, new SharedSync(() -> sync.run()));
     var routes = new ArrayList<Route>(new HealthEndpoints(catalog, reader).routes());
     routes.addAll(new CatalogEndpoints(catalog, reader).routes());
-    routes.addAll(new AgentEndpoints(catalog, reader, new Agent("1.0", 8787)).routes());
+    routes.addAll(new AgentEndpoints(catalog, reader, new Agent("1.0", 8787, List.of())).routes());
     routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
     var access = new AccessPolicy(new Identities(List.of()), true, AnonymousAccess.AUTO);
     listener = new TestListener(routes, access, Listener.Limits.forWatchers(100));
