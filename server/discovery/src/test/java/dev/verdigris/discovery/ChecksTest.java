@@ -354,6 +354,23 @@ class ChecksTest {
   }
 
   @Test
+  void aliasCheckFollowsItsTargetAndOwnerKeepsTheLatestOutput() throws Exception {
+    node.register("{'name':'proxy','check':{'alias_service':'app','status':'passing'}}");
+    node.expect("proxy", "a/proxy=critical");
+    node.register("{'name':'app','check':{'ttl':'1h','status':'passing'}}");
+    node.expect("proxy", "a/proxy=passing");
+
+    for (String output : List.of("first", "second", "third")) {
+      node.registry().updateTtl("service:app", Status.WARNING, output);
+      assertThat(node.registry().latestOutput("service:app")).isEqualTo(output);
+    }
+    node.expect("proxy", "a/proxy=warning");
+    node.registry().deregister("a", "app");
+    node.expect("proxy", "a/proxy=critical");
+    node.registry().deregister("a", "proxy");
+  }
+
+  @Test
   void ttlCheckExpiresAndItsServiceIsDeregistered() throws Exception {
     node.register("{'name':'kept','check':{'ttl':'50ms','status':'passing'}}");
     node.register(

@@ -42,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// catalog.markReady();
 /// ```
 public final class MemoryCatalog implements Catalog {
+  /// Indexes are microseconds, as in earlier releases. This step leaves 14 significant digits, which
+  /// is what Lua prints of a number.
+  private static final long INDEX_STEP = 100;
+
   private static final Comparator<Instance> INSTANCE_ORDER =
       Comparator.<Instance, String>comparing(each -> each.node().name())
           .thenComparing(each -> each.service().id());
@@ -421,7 +425,7 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public long nextIndex() {
     long nowMicros = System.currentTimeMillis() * 1000;
-    return lastIndex.updateAndGet(last -> Math.max(last + 1, nowMicros));
+    return lastIndex.updateAndGet(last -> Math.max(last + INDEX_STEP, nowMicros));
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Connects the endpoints to the node and the server.
 record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.Agent {
@@ -30,6 +31,11 @@ record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.
   @Override
   public List<InetSocketAddress> dnsAddresses() {
     return dns.addresses();
+  }
+
+  @Override
+  public @Nullable String latestOutput(String checkId) {
+    return context.registry().latestOutput(checkId);
   }
 
   @Override

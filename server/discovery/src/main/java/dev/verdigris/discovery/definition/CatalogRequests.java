@@ -42,11 +42,12 @@ public final class CatalogRequests {
     Object serviceJson = json.take("Service");
     Service service = serviceJson == null ? null : service(serviceJson, onIgnored);
     var checks = new ArrayList<Check>();
-    if (json.has("Check")) {
-      checks.add(check(json.object("Check"), node, onIgnored));
-    }
+
     for (Object each : json.list("Checks", DefinitionLimits.CHECKS_PER_SERVICE_MAX)) {
       checks.add(check(new Fields(each, "Checks[" + checks.size() + "]"), node, onIgnored));
+    }
+    if (json.has("Check")) {
+      checks.add(check(json.object("Check"), node, onIgnored));
     }
     finish(json, onIgnored, "Locality", "WriteRequest", "Token");
     return new Registration(node, keepNode, service, checks);
@@ -144,13 +145,8 @@ public final class CatalogRequests {
             status(json, orElse(json.name("Status"), Status.CRITICAL.label())),
             json.text("Output", Integer.MAX_VALUE),
             json.text("Notes", DefinitionLimits.BODY_CHARS_MAX),
-            0);
-    if (json.take("Definition") instanceof Map<?, ?> definition && !Fields.isZero(definition)) {
-      throw new InvalidDefinitionException(
-          json.pathOf("Definition")
-              + " is not supported: nothing runs the checks of an external node; register the"
-              + " service with agent/service/register instead");
-    }
+            0,
+            ExternalDefinition.read(json.object("Definition")));
     json.rejectIfSet("there is no service mesh", "ExposedPort");
     finish(json, onIgnored, "ServiceName", "ServiceTags", "Interval", "Timeout");
     return check;

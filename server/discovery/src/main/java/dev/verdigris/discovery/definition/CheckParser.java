@@ -70,17 +70,17 @@ final class CheckParser {
       throw json.invalid("Status", "passing, warning or critical", label);
     }
     json.rejectIfSet(
-        "use an HTTP, TCP, gRPC, TTL or script check",
+        "use an HTTP, TCP, gRPC, TTL, alias or script check",
         "UDP",
         "H2PING",
-        "AliasNode",
-        "AliasService",
         "DockerContainerID",
         "OSService");
     json.rejectIfSet("list the program and its arguments in Args", "Script");
     json.requireDefaultScope();
     // These affect only unsupported check types, Consul's ACLs, or a limit that is fixed here.
     List.of("Shell", "H2PingUseTLS", "Token", "OutputMaxSize").forEach(json::take);
+    Probe probe = probe(json, id, allowScripts);
+    CheckDefinition.Thresholds thresholds = thresholds(json);
     var definition =
         new CheckDefinition(
             id,
@@ -88,8 +88,8 @@ final class CheckParser {
             serviceId,
             json.text("Notes", TEXT_MAX),
             status,
-            probe(json, id, allowScripts),
-            thresholds(json),
+            probe,
+            probe instanceof Probe.Alias ? CheckDefinition.Thresholds.IMMEDIATE : thresholds,
             json.duration("DeregisterCriticalServiceAfter"));
     json.rejectUnknown();
     return definition;
@@ -132,14 +132,19 @@ final class CheckParser {
     boolean followRedirects = !json.flag("DisableRedirects");
 
     boolean hasTarget = !(http + tcp + grpc).isEmpty() || !arguments.isEmpty();
-    if (hasTarget != ttl.isZero()) {
+    var alias = new Probe.Alias(json.name("AliasNode"), json.name("AliasService"));
+    boolean isAlias = !(alias.node() + alias.serviceId()).isEmpty();
+    if (isAlias && !hasTarget && ttl.isZero()) {
+      return alias;
+    }
+    if (isAlias || hasTarget != ttl.isZero()) {
       json.take("SuccessBeforePassing");
       json.take("FailuresBeforeCritical");
       json.take("FailuresBeforeWarning");
       json.take("DeregisterCriticalServiceAfter");
       json.rejectUnknown(); // a misspelled field is the more likely cause
       throw new InvalidDefinitionException(
-          "check " + id + " must have either a TTL, or one of HTTP, TCP, GRPC and Args");
+          "check " + id + " must have either a TTL, an alias, or one of HTTP, TCP, GRPC and Args");
     }
     if (!ttl.isZero()) {
       if (!interval.isZero()) {
@@ -191,7 +196,7 @@ final class CheckParser {
     return method.isEmpty() ? "GET" : method;
   }
 
-  private static Map<String, List<String>> headers(Fields json) throws InvalidDefinitionException {
+  static Map<String, List<String>> headers(Fields json) throws InvalidDefinitionException {
     var headers = new TreeMap<String, List<String>>();
     for (var header : json.map("Header", DefinitionLimits.ELEMENTS_MAX).entrySet()) {
       if (!HTTP_TOKEN.matcher(header.getKey()).matches()) {

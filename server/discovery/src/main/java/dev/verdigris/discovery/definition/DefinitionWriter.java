@@ -91,6 +91,10 @@ public final class DefinitionWriter {
       }
       case Probe.Script script -> put(json, "Args", script.arguments());
       case Probe.Ttl ttl -> put(json, "TTL", GoDuration.format(ttl.ttl()));
+      case Probe.Alias(String node, String serviceId) -> {
+        put(json, "AliasNode", node);
+        put(json, "AliasService", serviceId);
+      }
       case Probe.Maintenance _ -> {}
     }
     if (check.probe() instanceof Probe.Periodic periodic) {

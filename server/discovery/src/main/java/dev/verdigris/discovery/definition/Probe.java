@@ -16,6 +16,7 @@ public sealed interface Probe {
       case Grpc _ -> "grpc";
       case Script _ -> "script";
       case Ttl _ -> "ttl";
+      case Alias _ -> "alias";
       case Maintenance _ -> "maintenance";
     };
   }
@@ -60,6 +61,12 @@ public sealed interface Probe {
 
   /// The application reports the status, at least once per `ttl`.
   record Ttl(Duration ttl) implements Probe {}
+
+  /// Follows the health of another instance or node.
+  ///
+  /// @param node empty for this node
+  /// @param serviceId empty for the node itself
+  record Alias(String node, String serviceId) implements Probe {}
 
   /// Always critical.
   record Maintenance() implements Probe {}

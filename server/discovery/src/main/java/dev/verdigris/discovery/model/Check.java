@@ -6,6 +6,7 @@ package dev.verdigris.discovery.model;
 /// @param serviceId the instance that the check belongs to; empty for a check of the node
 /// @param type `http`, `tcp`, `grpc`, `ttl`, `script` or `maintenance`; empty if unknown
 /// @param changedAtMillis the Unix time of the last change of status; 0 if unknown
+/// @param definition how to probe an external service, as a JSON object; otherwise empty
 public record Check(
     String id,
     String name,
@@ -14,7 +15,8 @@ public record Check(
     Status status,
     String output,
     String notes,
-    long changedAtMillis) {
+    long changedAtMillis,
+    String definition) {
   /// The ID of the check that each node derives from its own membership view.
   public static final String LIVENESS_ID = "serfHealth";
 
@@ -25,6 +27,19 @@ public record Check(
 
   /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
   public static final String REACHABILITY_PREFIX = "_reachability:";
+
+  /// Creates a check without a definition.
+  public Check(
+      String id,
+      String name,
+      String serviceId,
+      String type,
+      Status status,
+      String output,
+      String notes,
+      long changedAtMillis) {
+    this(id, name, serviceId, type, status, output, notes, changedAtMillis, "");
+  }
 
   /// Returns the ID of the maintenance check of an instance, or of the node if the ID is empty.
   public static String maintenanceId(String serviceId) {
@@ -41,7 +56,8 @@ public record Check(
   }
 
   public Check withState(Status newStatus, String newOutput, long newChangedAtMillis) {
-    return new Check(id, name, serviceId, type, newStatus, newOutput, notes, newChangedAtMillis);
+    return new Check(
+        id, name, serviceId, type, newStatus, newOutput, notes, newChangedAtMillis, definition);
   }
 
   public boolean isMaintenance() {

@@ -1,6 +1,8 @@
 package dev.verdigris.discovery.registry;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.checks.AliasProbe;
 import dev.verdigris.discovery.checks.ProbeResult;
 import dev.verdigris.discovery.checks.ProbeRunner;
 import dev.verdigris.discovery.definition.CheckDefinition;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,12 +55,15 @@ final class CheckMonitor implements AutoCloseable {
     }
   }
 
+  private final Catalog catalog;
   private final HealthTracker health;
   private final RegistrySettings settings;
   private final RegistryCounters counters;
   private final Consumer<String> onRowChanged;
   private final Consumer<Running> onCriticalForTooLong;
-  private final Map<String, Running> checks = new HashMap<>();
+
+  /// Other threads may read this map.
+  private final Map<String, Running> checks = new ConcurrentHashMap<>();
 
   /// For each instance, how many of its checks still have a status from before this start.
   private final Map<String, Integer> unchecked = new HashMap<>();
@@ -72,11 +78,13 @@ final class CheckMonitor implements AutoCloseable {
   /// @param onRowChanged receives the ID of each check whose row is outdated
   /// @param onCriticalForTooLong receives a check after its `DeregisterCriticalServiceAfter`
   CheckMonitor(
+      Catalog catalog,
       HealthTracker health,
       RegistrySettings settings,
       RegistryCounters counters,
       Consumer<String> onRowChanged,
       Consumer<Running> onCriticalForTooLong) {
+    this.catalog = catalog;
     this.health = health;
     this.settings = settings;
     this.counters = counters;
@@ -110,6 +118,13 @@ final class CheckMonitor implements AutoCloseable {
           }
           stopProbe = probes.start(probe, result -> health.execute(() -> onProbe(result)));
         }
+        case Probe.Alias alias ->
+            stopProbe =
+                new AliasProbe(catalog, definition.id(), alias, this::onProbe)
+                    .start(
+                        (delay, task) -> {
+                          var _ = health.schedule(delay, task);
+                        });
         case Probe.Ttl(Duration ttl) -> expireAfter(ttl);
         case Probe.Maintenance _ -> health.announce(current());
       }
@@ -329,6 +344,11 @@ final class CheckMonitor implements AutoCloseable {
             task.run();
           }
         });
+  }
+
+  @Nullable String latestOutput(String id) {
+    Running check = checks.get(id);
+    return check == null ? null : check.state.latestOutput();
   }
 
   /// Applies a report to a TTL check, and returns when this node's catalog shows it.

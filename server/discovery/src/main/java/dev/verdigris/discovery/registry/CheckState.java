@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Status;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The status of one check, and the rules by which results change it. Only the health thread changes
 /// it, and any thread may read it.
@@ -16,6 +17,7 @@ final class CheckState {
   private record Value(Status status, String output, long changedAtMillis) {}
 
   private volatile Value value;
+  private volatile @Nullable String latestOutput;
   private int successes;
   private int failures;
   private boolean hasResult;
@@ -27,6 +29,11 @@ final class CheckState {
 
   Status status() {
     return value.status;
+  }
+
+  /// Returns the output of the last result, which the row may not have; null before the first one.
+  @Nullable String latestOutput() {
+    return latestOutput;
   }
 
   Check toCheck(CheckDefinition definition) {
@@ -52,6 +59,7 @@ final class CheckState {
     Status status = value.status;
     boolean isFirst = !hasResult;
     hasResult = true;
+    latestOutput = clean(newOutput);
     Status next;
     if (result == Status.CRITICAL) {
       successes = 0;
@@ -77,6 +85,7 @@ final class CheckState {
   /// @return whether the check's row has changed
   boolean set(Status newStatus, String newOutput, long nowMillis) {
     String text = clean(newOutput);
+    latestOutput = text;
     Value before = value;
     long changedAt = before.changedAtMillis;
     if (newStatus != before.status) {
@@ -94,6 +103,7 @@ final class CheckState {
 
   /// Lets the next result replace the output, which describes a probe that has been replaced.
   void clearOutput() {
+    latestOutput = null;
     value = new Value(value.status, "", value.changedAtMillis);
     outputFrozenUntilMillis = 0;
   }

@@ -2,7 +2,6 @@ package dev.verdigris.discovery.registry;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
@@ -10,6 +9,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogRows;
@@ -75,12 +75,7 @@ final class ForeignRows {
   void registerExternal(Node host, boolean keepNode, @Nullable Service service, List<Check> checks)
       throws RegistryException {
     String name = host.name();
-    if (!Names.isNodeName(name) || !Names.isHost(host.address())) {
-      throw new RegistryException(
-          Reason.INVALID,
-          "an external node needs a host name as its name, and an address that clients can connect"
-              + " to");
-    }
+
     NodeView namesake = catalog.node(name);
     if (namesake != null && !namesake.name().equals(name)) {
       throw new RegistryException(
@@ -131,12 +126,27 @@ final class ForeignRows {
                 CheckState.clean(check.notes()),
                 stored != null && stored.check().status() == check.status()
                     ? stored.check().changedAtMillis()
-                    : System.currentTimeMillis()),
+                    : System.currentTimeMillis(),
+                check.definition()),
             Origin.EXTERNAL,
-            "");
+            check.definition());
     if (!row.equals(stored)) {
       rows.put(host, row);
     }
+  }
+
+  /// Stores the result of an external check, unless the check has been removed or redefined.
+  void updateExternalCheck(String host, Check probed, Status status, String output)
+      throws RegistryException {
+    transact(
+        rows -> {
+          requireExternal(rows, host);
+          CheckRow stored = rows.check(host, probed.id());
+          if (stored != null && stored.check().definition().equals(probed.definition())) {
+            putExternalCheck(rows, host, stored.check().withState(status, output, 0));
+          }
+          return List.of(CatalogKey.ofCheck(host, probed.id()));
+        });
   }
 
   void deregisterExternalCheck(String host, String id) throws RegistryException {

@@ -64,6 +64,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   private final MemoryCatalog catalog;
   private final CatalogLoader loader;
   private final ForeignRows foreignRows;
+  private final ExternalChecks externalChecks;
   private final RegistryCounters counters = new RegistryCounters();
   private final Worker worker = new Worker("discovery-registry");
   private final HealthTracker health;
@@ -97,6 +98,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
             heartbeats -> parts().registrations().storeHeartbeats(heartbeats));
     this.monitor =
         new CheckMonitor(
+            catalog,
             health,
             settings,
             counters,
@@ -104,6 +106,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
             check -> worker.execute(() -> parts().registrations().removeIfStillCritical(check)));
     this.loader = new CatalogLoader(node, catalog, health, new LoaderEvents());
     this.foreignRows = new ForeignRows(node, catalog, loader);
+    this.externalChecks = new ExternalChecks(catalog, foreignRows, settings);
   }
 
   private final class LoaderEvents implements CatalogLoader.Listener {
@@ -255,6 +258,11 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   @Override
+  public @Nullable String latestOutput(String checkId) {
+    return monitor.latestOutput(checkId);
+  }
+
+  @Override
   public void setServiceMaintenance(String serviceId, boolean enable, String reason)
       throws RegistryException {
     if (serviceId.isEmpty()) {
@@ -353,6 +361,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   private void maintain() {
+    externalChecks.poll();
     if (parts().rows().needsRetry()) {
       parts().rows().flush();
     } else if (catalog.isReady()) {
@@ -383,6 +392,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     monitor.close();
     worker.close(
         () -> {
+          externalChecks.close();
           Parts current = parts;
           if (current != null) {
             deferred.flush();

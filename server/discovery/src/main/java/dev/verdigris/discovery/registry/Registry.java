@@ -34,6 +34,10 @@ public interface Registry {
   /// Reports the status of a TTL check on this node, and restarts its timer.
   void updateTtl(String checkId, Status status, String output) throws RegistryException;
 
+  /// Returns the output of the last result of a check on this node, or null if it has none. The
+  /// catalog gets new output less often. Does not block.
+  @Nullable String latestOutput(String checkId);
+
   /// Adds or removes the critical check that marks an instance on this node as in maintenance.
   ///
   /// @param reason empty for a default text
@@ -43,7 +47,7 @@ public interface Registry {
   /// Does the same as [#setServiceMaintenance] for this whole node.
   void setNodeMaintenance(boolean enable, String reason) throws RegistryException;
 
-  /// Writes the rows of a host that does not run Verdigris. Nothing runs its checks. Rejected for
+  /// Writes the rows of a host that does not run Verdigris. Rejected for
   /// a node that owns its rows.
   ///
   /// @param keepNode whether to leave the node's own row unchanged if it exists

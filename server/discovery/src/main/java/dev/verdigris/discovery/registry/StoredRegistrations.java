@@ -95,7 +95,7 @@ final class StoredRegistrations {
               && http.body().isEmpty()
               && http.url().getRawQuery() == null
               && !http.url().getRawAuthority().contains("@");
-      case Probe.Tcp _, Probe.Grpc _, Probe.Ttl _ -> true;
+      case Probe.Tcp _, Probe.Grpc _, Probe.Ttl _, Probe.Alias _ -> true;
       case Probe.Script _, Probe.Maintenance _ -> false;
     };
   }

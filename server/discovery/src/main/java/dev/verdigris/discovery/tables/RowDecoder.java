@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.tables;
 
 import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.ExternalDefinition;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.model.Check;
@@ -68,6 +69,7 @@ public final class RowDecoder {
   }
 
   CheckRow check(Statement row, boolean isImported) {
+    Origin origin = isImported ? Origin.IMPORTED : Origin.parse(text(row, 8));
     return new CheckRow(
         new Check(
             text(row, 0),
@@ -77,8 +79,9 @@ public final class RowDecoder {
             Objects.requireNonNullElse(Status.parse(text(row, 4)), Status.CRITICAL),
             shared(row, 5),
             shared(row, 6),
-            row.columnLong(7)),
-        isImported ? Origin.IMPORTED : Origin.parse(text(row, 8)),
+            row.columnLong(7),
+            origin == Origin.EXTERNAL ? ExternalDefinition.normalize(text(row, 9)) : ""),
+        origin,
         text(row, 9));
   }
 

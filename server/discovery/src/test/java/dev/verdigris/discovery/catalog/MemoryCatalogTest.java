@@ -11,6 +11,7 @@ import dev.verdigris.discovery.model.Status;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -30,6 +31,18 @@ class MemoryCatalogTest {
                 .putService("a", Service.of("1", "Web", "10.0.0.9", 80))
                 .putService("a", Service.of("2", "db", "", 5432)));
     catalog.markReady();
+  }
+
+  @Test
+  void indexesSurviveFourteenDigitsAndExceedThoseOfEarlierReleases() {
+    long previous = System.currentTimeMillis() * 1000 - 1;
+    for (int i = 0; i < 100; i++) {
+      long index = catalog.nextIndex();
+      assertThat(index).isGreaterThan(previous);
+      assertThat((long) Double.parseDouble(String.format(Locale.ROOT, "%.14g", (double) index)))
+          .isEqualTo(index);
+      previous = index;
+    }
   }
 
   @Test

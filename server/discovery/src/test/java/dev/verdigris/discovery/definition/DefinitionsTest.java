@@ -48,7 +48,7 @@ class DefinitionsTest {
           {'name':'a','check':{'http':'h/x','interval':'1s'}}    | must be a URL
           {'name':'a','check':{'http':'file:///x','interval':'1s'}} | must be a URL
           {'name':'a','check':{'htpp':'http://h','interval':'1s'}}  | unknown field "htpp"
-          {'name':'a','check':{'ttl':'1s','tcp':'h:1'}}          | either a TTL, or one of
+          {'name':'a','check':{'ttl':'1s','tcp':'h:1'}}          | either a TTL, an alias
           {'name':'a','check':{'ttl':'1s','status':'ok'}}        | passing, warning or critical
           {'name':'a','check':{'ttl':'1s','id':'serfHealth'}}    | not reserved
           {'name':'a','check':{'udp':'h:1','interval':'1s'}}     | UDP is not supported
@@ -136,6 +136,7 @@ class DefinitionsTest {
               {'tcp':'[::1]:1','tcp_use_tls':true,'interval':'1m','timeout':'1500us','notes':'n',
                'success_before_passing':2,'failures_before_critical':3,'failures_before_warning':1},
               {'grpc':'h:1/s','grpc_use_tls':true,'interval':'1h','status':'warning'},
+              {'alias_node':'n','alias_service':'s'},
               {'ttl':'5s','deregister_critical_service_after':'90m'}]}
             """
                 .formatted("n".repeat(DefinitionLimits.NAME_CHARS_MAX)));

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -35,18 +36,6 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   private static final int ALIVE = 1;
 
   private static final int FAILED = 4;
-
-  private static final ObjectType<Instance> INSTANCE_HEALTH =
-      new ObjectType<Instance>()
-          .string("AggregatedStatus", ConsulJson::aggregatedStatus)
-          .field("Service", ConsulJson.AGENT_SERVICE, each -> each)
-          .field(
-              "Checks",
-              JsonType.listOf(ConsulJson.CHECK),
-              each ->
-                  CheckEntry.affecting(each).stream()
-                      .filter(AgentEndpoints::isRegistered)
-                      .toList());
 
   private record Member(Node node, int port, boolean isAlive, Map<String, String> tags) {}
 
@@ -259,7 +248,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     return health(
         request,
         () -> List.of(localInstance(id)),
-        found -> Response.json(INSTANCE_HEALTH, found.getFirst()));
+        found -> Response.json(instanceHealth(), found.getFirst()));
   }
 
   private Reply healthByName(Request request) {
@@ -268,7 +257,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         request,
         () ->
             localInstances().filter(each -> each.service().name().equalsIgnoreCase(name)).toList(),
-        found -> Response.json(JsonType.listOf(INSTANCE_HEALTH), found));
+        found -> Response.json(JsonType.listOf(instanceHealth()), found));
   }
 
   /// Replies with a status code that a load balancer can use as a health check.
@@ -320,7 +309,31 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   private Stream<CheckEntry> localChecks() {
     return Stream.ofNullable(catalog.node(localName()))
         .flatMap(node -> CheckEntry.allOn(node, catalog))
-        .filter(AgentEndpoints::isRegistered);
+        .filter(AgentEndpoints::isRegistered)
+        .map(this::withLatestOutput);
+  }
+
+  private ObjectType<Instance> instanceHealth() {
+    return new ObjectType<Instance>()
+        .string("AggregatedStatus", ConsulJson::aggregatedStatus)
+        .field("Service", ConsulJson.AGENT_SERVICE, each -> each)
+        .field(
+            "Checks",
+            JsonType.listOf(ConsulJson.CHECK),
+            each ->
+                CheckEntry.affecting(each).stream()
+                    .filter(AgentEndpoints::isRegistered)
+                    .map(this::withLatestOutput)
+                    .toList());
+  }
+
+  private CheckEntry withLatestOutput(CheckEntry entry) {
+    Check check = entry.check();
+    String output = Objects.requireNonNullElse(agent.latestOutput(check.id()), check.output());
+    return new CheckEntry(
+        entry.node(),
+        entry.instance(),
+        check.withState(check.status(), output, check.changedAtMillis()));
   }
 
   private String localName() {

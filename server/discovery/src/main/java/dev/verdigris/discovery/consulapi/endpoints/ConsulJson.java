@@ -72,7 +72,10 @@ final class ConsulJson {
               STRINGS,
               each -> ofInstance(each, owner -> owner.service().tags(), List.<String>of()))
           .string("Type", each -> each.check().type())
-          .field("Definition", new ObjectType<CheckEntry>(), each -> each)
+          .field(
+              "Definition",
+              JsonType.VERBATIM,
+              each -> each.check().definition().isEmpty() ? "{}" : each.check().definition())
           .integer(
               "CreateIndex",
               each -> ofInstance(each, Instance::createIndex, each.node().createIndex()))

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The list of all routes.
 public final class Endpoints {
@@ -26,6 +27,9 @@ public final class Endpoints {
 
     /// Returns the configured addresses of the DNS server.
     List<InetSocketAddress> dnsAddresses();
+
+    /// See [Registry#latestOutput].
+    @Nullable String latestOutput(String checkId);
 
     /// Catches up with reachable peers. Blocks for a short time at most.
     void sync();

@@ -34,12 +34,14 @@ final class Transactions {
 
   private static KvChange change(Object operation) {
     String key = field(operation, "Key", String.class, "");
+    byte[] value =
+        Base64.getDecoder()
+            .decode(field(operation, "Value", String.class, "").replaceAll("[\r\n]", ""));
     return switch (field(operation, "Verb", String.class, "")) {
       case "set" ->
           new KvChange.Put(
               key,
-              Base64.getDecoder()
-                  .decode(field(operation, "Value", String.class, "").replaceAll("[\r\n]", "")),
+              value,
               Long.parseUnsignedLong(field(operation, "Flags", Number.class, 0).toString()));
       case "delete" -> new KvChange.Delete(new KeyRange(key, false));
       case "delete-tree" -> new KvChange.Delete(new KeyRange(key, true));

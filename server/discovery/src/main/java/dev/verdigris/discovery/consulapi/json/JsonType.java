@@ -15,6 +15,9 @@ public abstract class JsonType<T> {
   public static final JsonType<Long> INTEGER = new IntegerType();
   public static final JsonType<Boolean> BOOLEAN = new BooleanType();
 
+  /// A string that already is valid JSON. Filters cannot select it.
+  public static final JsonType<String> VERBATIM = new VerbatimType();
+
   JsonType() {}
 
   public static <E> JsonType<List<E>> listOf(JsonType<E> element) {
@@ -47,6 +50,18 @@ public abstract class JsonType<T> {
             case IsEmpty _ -> String::isEmpty;
           };
       return comparison.signed(positive);
+    }
+  }
+
+  private static final class VerbatimType extends JsonType<String> {
+    @Override
+    public void write(JsonGenerator out, String value) {
+      out.writeRawValue(value);
+    }
+
+    @Override
+    Predicate<String> compile(Comparison comparison, int depth) throws FilterException {
+      throw comparison.error("cannot be used in a filter");
     }
   }
 

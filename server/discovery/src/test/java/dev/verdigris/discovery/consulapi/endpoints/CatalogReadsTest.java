@@ -38,6 +38,11 @@ class CatalogReadsTest {
   private record Agent(String version, int gossipPort, List<InetSocketAddress> dnsAddresses)
       implements Endpoints.Agent {
     @Override
+    public String latestOutput(String checkId) {
+      return "";
+    }
+
+    @Override
     public void sync() {}
 
     @Override
