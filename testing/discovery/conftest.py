@@ -45,12 +45,11 @@ def server(request: pytest.FixtureRequest) -> str:
 @contextmanager
 def _unstarted_cluster(server: str) -> Iterator[Cluster]:
     # pytest's own temporary paths are too long for a Unix socket.
-    with tempfile.TemporaryDirectory(prefix="discovery-") as directory:
-        cluster = Cluster(AGENT_TYPES[server], Path(directory))
-        try:
-            yield cluster
-        finally:
-            cluster.stop()
+    with (
+        tempfile.TemporaryDirectory(prefix="discovery-") as directory,
+        Cluster(AGENT_TYPES[server], Path(directory)) as cluster,
+    ):
+        yield cluster
 
 
 @pytest.fixture(scope="session")

@@ -80,3 +80,13 @@ def test_lock_fails_with_the_reason(cluster: Cluster) -> None:
     )
     assert result.returncode != 0
     assert "consensus" in result.stdout
+
+
+def test_reload_applies_a_new_file_at_once(cluster: Cluster) -> None:
+    file = cluster.first.services / "web.hcl"
+    file.write_text('service {\n  name = "web"\n}\n')
+    consul(cluster.first, "reload")
+    assert cluster.first.get("agent/services").json().keys() == {"web"}
+    file.unlink()
+    consul(cluster.first, "reload")
+    assert cluster.first.get("agent/services").json() == {}

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from harness import manual, tools
+from harness import debian, manual, tools
 from harness.cluster import Cluster, VerdigrisAgent
 from harness.dig import dig
 from harness.processes import Process, await_equal, free_port, output
@@ -156,3 +156,22 @@ def test_coredns_forwards_the_current_answer(cluster: Cluster, tmp_path: Path) -
         await_answers(port, ["A 127.0.0.2", "A 127.0.0.3"], "web.service.consul")
         a.health = 500
         await_answers(port, ["A 127.0.0.3"], "web.service.consul")
+
+
+def test_large_answer_reaches_a_client_without_edns_or_tcp_through_dnsmasq(
+    cluster: Cluster, tmp_path: Path
+) -> None:
+    """This is how musl asks before version 1.2.4."""
+    answers = register_many(cluster, 40)
+    port = free_port()
+    config = tmp_path / "dnsmasq.conf"
+    config.write_text(manual.example("guides/dns.md", "dnsmasq", {"8600": cluster.second.dns_port}))
+    options = ["--no-daemon", "--no-resolv", "--no-hosts", "--bind-interfaces", f"--port={port}"]
+    options += ["--listen-address=127.0.0.1", f"--conf-file={config}"]
+
+    with Process([debian.program("dnsmasq"), *options], tmp_path / "log"):
+        await_equal(lambda: dig(port, "+noedns", "+ignore", "big.service.consul").status, "NOERROR")
+        reply = dig(port, "+noedns", "+ignore", "big.service.consul")
+
+    assert "tc" not in reply.flags
+    assert set() < set(reply.answers) < set(answers)

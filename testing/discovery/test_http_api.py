@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -9,7 +10,7 @@ from urllib.parse import quote
 
 import pytest
 
-from harness.cluster import Agent, Cluster
+from harness.cluster import Agent, Cluster, VerdigrisAgent
 from harness.processes import await_equal, await_true
 from harness.web import Backend
 
@@ -149,6 +150,40 @@ def test_external_node_is_registered_and_removed(cluster: Cluster) -> None:
     await_equal(lambda: statuses(cluster.second, "ipp"), {"paper": "warning"})
     assert cluster.second.put("catalog/deregister", {"Node": "printer"}).json() is True
     await_equal(lambda: cluster.first.get("catalog/node/printer").json(), None)
+
+
+@pytest.mark.verdigris_only
+def test_external_check_runs_on_a_configured_node_and_moves_to_another(
+    own_cluster: Cluster,
+) -> None:
+    own_cluster.start()
+    first, second = own_cluster.agents
+
+    def run_external_checks(agent: Agent, value: str) -> None:
+        assert isinstance(agent, VerdigrisAgent)
+        settings = re.sub("node_meta.*\n", "", agent.config.read_text())
+        agent.config.write_text(f'{settings}node_meta = ["run_external_checks={value}"]\n')
+        agent.write("agent/reload")
+
+    with Backend("db") as backend:
+        check = {"CheckID": "up", "ServiceID": "db", "Definition": backend.check()}
+        node = {"Node": "managed", "Address": "127.0.0.1"}
+        first.write("catalog/register", {**node, "Service": {"Service": "db"}, "Check": check})
+        assert first.get("health/checks/db").json()[0]["Definition"] == backend.check()
+        run_external_checks(second, "true")
+        await_equal(lambda: statuses(first, "db"), {"up": "passing"})
+
+        run_external_checks(second, "false")
+        run_external_checks(first, "true")
+        backend.health = 500
+        await_equal(lambda: statuses(second, "db"), {"up": "critical"})
+
+
+def test_agent_shows_the_latest_output(cluster: Cluster) -> None:
+    cluster.first.register("job", Check={"TTL": "10m"})
+    for note in ("first", "second", "third"):
+        cluster.first.write(f"agent/check/fail/service:job?note={note}")
+        assert cluster.first.get("agent/checks").json()["service:job"]["Output"] == note
 
 
 def test_checks_are_listed_by_state_and_node(web: Agent) -> None:
@@ -319,7 +354,7 @@ def test_empty_prefix_has_the_index_of_the_whole_store(cluster: Cluster) -> None
 @pytest.mark.verdigris_only
 def test_features_that_need_consensus_are_rejected(cluster: Cluster) -> None:
     agent = cluster.first
-    transaction = json.dumps([{"KV": {"Verb": "set", "Key": "guarded"}}]).encode()
+    transaction = json.dumps([{"KV": {"Verb": "cas", "Key": "guarded"}}]).encode()
     for response in (
         agent.put("session/create"),
         agent.put("kv/guarded?cas=0", b"x"),
@@ -346,6 +381,20 @@ def test_killed_node_fails_and_returns(own_cluster: Cluster) -> None:
 
     third.start()
     await_equal(lambda: first.instances("web", "passing"), ["web"])
+
+
+def test_force_leave_removes_only_a_failed_node(own_cluster: Cluster) -> None:
+    own_cluster.start()
+    first, second = own_cluster.agents
+    second.register("web")
+    await_equal(lambda: first.instances("web", "passing"), ["web"])
+    first.write("agent/force-leave/second")
+    await_equal(lambda: first.instances("web", "passing"), ["web"])
+
+    second.process.kill()
+    await_equal(lambda: first.instances("web", "passing"), [])
+    first.write("agent/force-leave/second?prune")
+    await_equal(lambda: first.get("catalog/node/second").json(), None)
 
 
 def test_watcher_misses_no_change_during_a_restart(own_cluster: Cluster) -> None:

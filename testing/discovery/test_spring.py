@@ -29,7 +29,10 @@ def test_application_registers_discovers_and_reads_its_configuration(
         "spring.cloud.consul.discovery.query-passing": "true",
         "spring.cloud.inetutils.ignored-interfaces": ".*",
     }
-    command = [*tools.spring_application(), *(f"--{k}={v}" for k, v in settings.items())]
+    command = [
+        *tools.java_application("spring", "greeter.Greeter"),
+        *(f"--{k}={v}" for k, v in settings.items()),
+    ]
     cluster.first.write("kv/config/greeter/greeting", b"hello")
     cluster.second.register("db", Port=5432)
     cluster.second.register("db", ID="down", Port=5433, Check={"TTL": "10m"})

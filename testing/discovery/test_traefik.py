@@ -36,3 +36,25 @@ def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, 
         await_equal(responders, {"a", "b"})
         a.stop()
         await_equal(responders, {"b"})
+
+
+def test_kv_provider_follows_its_keys(cluster: Cluster, tmp_path: Path) -> None:
+    port = free_port()
+    command: list[str | Path] = [
+        tools.conda("traefik"),
+        "--global.checkNewVersion=false",
+        "--global.sendAnonymousUsage=false",
+        f"--entryPoints.web.address=127.0.0.1:{port}",
+        "--providers.providersThrottleDuration=100ms",
+        f"--providers.consul.endpoints={cluster.second.address}",
+    ]
+    url = "kv/traefik/http/services/web/loadbalancer/servers/0/url"
+
+    with Backend("a") as a, Backend("b") as b:
+        cluster.first.write(url, f"http://127.0.0.1:{a.port}".encode())
+        cluster.first.write("kv/traefik/http/routers/web/rule", b"PathPrefix(`/`)")
+        cluster.first.write("kv/traefik/http/routers/web/service", b"web")
+        with Process(command, tmp_path / "log"):
+            await_equal(lambda: request(port, "GET", "/").text, "a")
+            cluster.first.write(url, f"http://127.0.0.1:{b.port}".encode())
+            await_equal(lambda: request(port, "GET", "/").text, "b")

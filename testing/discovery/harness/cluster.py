@@ -3,7 +3,7 @@
 import json
 from abc import ABC, abstractmethod
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 from harness import tools
 from harness.processes import Command, Process, await_equal, await_true, free_port
@@ -21,7 +21,8 @@ class Agent(ABC):
         self.dns_port = free_port()
         self.address = f"127.0.0.1:{self.http_port}"
         self.bootstrap: list[str] = [f"127.0.0.1:{seed.gossip_port}"] if seed else []
-        directory.mkdir()
+        self.services = directory / "services"
+        self.services.mkdir(parents=True)
         self._command = self._configure()
         self.start()
 
@@ -82,6 +83,7 @@ plaintext = true
 
 [discovery]
 node_name = "{self.name}"
+service_paths = ["{self.services}"]
 consul_api_addr = "{self.address}"
 dns_addr = "127.0.0.1:{self.dns_port}"
 xds_addr = "127.0.0.1:{self.xds_port}"
@@ -117,7 +119,7 @@ class ConsulAgent(Agent):
         }
         file = self.directory / "consul.json"
         file.write_text(json.dumps(config))
-        return [tools.conda("consul"), "agent", "-config-file", file]
+        return [tools.conda("consul"), "agent", "-config-file", file, "-config-dir", self.services]
 
 
 class Cluster:
@@ -175,3 +177,9 @@ class Cluster:
     def stop(self) -> None:
         for agent in self.agents:
             agent.process.kill()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-_PACKAGES = {"dig": "bind9-dnsutils", "haproxy": "haproxy"}
+_PACKAGES = {"dig": "bind9-dnsutils", "dnsmasq": "dnsmasq-base", "haproxy": "haproxy"}
 
 
 def program(name: str) -> Path:

@@ -12,7 +12,13 @@ SUITE = Path(__file__).resolve().parent.parent
 REPOSITORY = SUITE.parent.parent
 CACHE = Path(os.environ["VERDIGRIS_DISCOVERY_CACHE"])
 
-CONDA_VERSIONS = {"consul": "1.7.3", "coredns": "1.8.4", "prometheus": "2.34.0", "traefik": "3.7.1"}
+CONDA_VERSIONS = {
+    "consul": "1.7.3",
+    "coredns": "1.8.4",
+    "nomad": "1.11.3",
+    "prometheus": "2.34.0",
+    "traefik": "3.7.1",
+}
 
 
 def verdigris() -> Path:
@@ -56,9 +62,9 @@ def go(package: str) -> Path:
 
 
 @cache
-def spring_application() -> list[str | Path]:
-    """Returns the command that starts the application in spring/."""
-    pom = SUITE / "spring/pom.xml"
+def java_application(name: str, main_class: str) -> list[str | Path]:
+    """Returns the command that starts the application in a directory of the suite."""
+    pom = SUITE / name / "pom.xml"
 
     def install(directory: Path) -> None:
         _run(
@@ -71,12 +77,28 @@ def spring_application() -> list[str | Path]:
             f"-DoutputDirectory={directory}",
         )
 
-    libraries = installed(f"spring-{hashlib.sha256(pom.read_bytes()).hexdigest()[:12]}", install)
+    libraries = installed(f"{name}-{_digest(pom)}", install)
     jdk = Path(subprocess.check_output([REPOSITORY / "build/find-jdk"], text=True).strip())
-    classes = CACHE / "spring-classes"
-    _run(jdk / "bin/javac", "-d", classes, "-cp", f"{libraries}/*", SUITE / "spring/Greeter.java")
+    classes = CACHE / f"{name}-classes"
+    _run(jdk / "bin/javac", "-d", classes, "-cp", f"{libraries}/*", *pom.parent.glob("*.java"))
     options = ["-XX:TieredStopAtLevel=1", "-cp", f"{classes}:{libraries}/*"]
-    return [jdk / "bin/java", *options, "greeter.Greeter"]
+    return [jdk / "bin/java", *options, main_class]
+
+
+def node_modules() -> Path:
+    """Returns the directory with the packages of node/package.json."""
+    manifest = SUITE / "node/package.json"
+
+    def install(directory: Path) -> None:
+        directory.mkdir()
+        shutil.copy(manifest, directory)
+        _run("npm", "install", "--silent", "--ignore-scripts", "--no-audit", cwd=directory)
+
+    return installed(f"node-{_digest(manifest)}", install) / "node_modules"
+
+
+def _digest(file: Path) -> str:
+    return hashlib.sha256(file.read_bytes()).hexdigest()[:12]
 
 
 def _run(*command: str | Path, cwd: Path = SUITE) -> None:

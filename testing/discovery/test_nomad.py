@@ -1,0 +1,110 @@
+"""Nomad, as a server and client in one process."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from harness import tools
+from harness.cluster import Cluster
+from harness.processes import Command, Process, await_equal, await_true, free_port
+from harness.web import Backend, request
+
+# Nomad needs Consul 1.8 or later.
+pytestmark = pytest.mark.verdigris_only
+
+SECOND = 10**9
+
+
+def configuration(directory: Path, port: int, consul: str) -> dict[str, Any]:
+    return {
+        "data_dir": str(directory / "data"),
+        "bind_addr": "127.0.0.1",
+        "advertise": dict.fromkeys(("http", "rpc", "serf"), "127.0.0.1"),
+        "ports": {"http": port, "rpc": free_port(), "serf": free_port()},
+        "disable_update_check": True,
+        "consul": {"address": consul},
+        "server": {"enabled": True, "bootstrap_expect": 1},
+        "plugin": {"raw_exec": {"config": {"enabled": True}}},
+        "client": {
+            "enabled": True,
+            "network_interface": "lo",
+            "cpu_total_compute": 1000,
+            "options": {
+                "driver.allowlist": "raw_exec",
+                # These would contact the metadata addresses of cloud providers.
+                "fingerprint.denylist": "env_aws,env_gce,env_azure,env_digitalocean",
+            },
+        },
+    }
+
+
+def job(port: int) -> dict[str, Any]:
+    check = {"Type": "http", "Path": "/health", "Interval": SECOND, "Timeout": SECOND}
+    template = {
+        "EmbeddedTmpl": '{{ key "greeting" }}{{ range service "db" }} {{ .Port }}{{ end }}',
+        "DestPath": "local/settings",
+        "ChangeMode": "noop",
+        "Wait": {"Min": 0, "Max": 0},
+    }
+    task = {
+        "Name": "web",
+        "Driver": "raw_exec",
+        "Config": {"command": "sleep", "args": ["120"]},
+        "Resources": {"CPU": 20, "MemoryMB": 32},
+        "Templates": [template],
+    }
+    group = {
+        "Name": "web",
+        "Networks": [{"ReservedPorts": [{"Label": "http", "Value": port}]}],
+        "Services": [{"Name": "web", "PortLabel": "http", "Checks": [check]}],
+        "Update": {"HealthCheck": "checks", "MinHealthyTime": SECOND},
+        "Tasks": [task],
+    }
+    return {"ID": "web", "Datacenters": ["dc1"], "TaskGroups": [group]}
+
+
+def test_job_is_placed_registered_and_deployed(cluster: Cluster, tmp_path: Path) -> None:
+    port = free_port()
+    file = tmp_path / "nomad.json"
+    file.write_text(json.dumps(configuration(tmp_path, port, cluster.first.address)))
+    cluster.second.write("kv/greeting", b"hello")
+    cluster.second.register("db", Port=5432)
+
+    def nomad(path: str, method: str = "GET", body: object = None) -> Any:
+        return request(port, method, f"/v1/{path}", body).json()
+
+    def outputs() -> str:
+        return "".join(each["Output"] for each in cluster.second.get("health/checks/web").json())
+
+    def settings() -> list[str]:
+        return [each.read_text() for each in tmp_path.glob("data/alloc/*/web/local/settings")]
+
+    def tasks() -> set[str]:
+        return {each["ClientStatus"] for each in nomad("job/web/allocations")}
+
+    command: Command = [tools.conda("nomad"), "agent", "-config", file]
+    with Backend("web") as backend, Process(command, tmp_path / "log") as process:
+        backend.health = 500
+        await_true("a node", lambda: '"Status":"ready"' in request(port, "GET", "/v1/nodes").text)
+        nomad("jobs", "POST", {"Job": job(backend.port)})
+        try:
+            await_true("the check to fail", lambda: "500 Internal" in outputs())
+            assert nomad("job/web/deployment")["Status"] == "running"
+            backend.health = 200
+            await_equal(lambda: nomad("job/web/deployment")["Status"], "successful")
+
+            await_equal(settings, ["hello 5432"])
+            cluster.second.register("db", Port=5433)
+            await_equal(settings, ["hello 5433"])
+            assert len(cluster.second.instances("nomad-client", "passing")) == 1
+        finally:
+            nomad("job/web", "DELETE")  # A task would outlive the agent.
+            await_true("the task to stop", lambda: "running" not in tasks())
+        await_equal(lambda: cluster.second.instances("web"), [])
+        complaints = ("[WARN]", "[ERROR]")
+        lines = process.log.read_text().splitlines()
+        assert [
+            each for each in lines if "consul:" in each and any(map(each.count, complaints))
+        ] == []

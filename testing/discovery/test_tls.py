@@ -1,0 +1,65 @@
+"""Clients with their default TLS settings, and the certificates that `verdigris tls` generates."""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from harness import manual, tools
+from harness.cluster import Cluster, VerdigrisAgent
+from harness.processes import Command, await_equal, free_port, run
+from harness.web import Backend, request
+from test_xds import GUIDE, envoy
+
+pytestmark = pytest.mark.verdigris_only
+
+
+def generate(directory: Path, *commands: str) -> None:
+    for command in commands:
+        subprocess.run([tools.verdigris(), "tls", *command.split()], cwd=directory, check=True)
+
+
+def test_envoy_and_the_consul_command_connect(own_cluster: Cluster, tmp_path: Path) -> None:
+    generate(tmp_path, "ca generate", "server generate 127.0.0.1", "client generate")
+    own_cluster.start(("first",))
+    agent = own_cluster.first
+    assert isinstance(agent, VerdigrisAgent)
+    https, front = free_port(), free_port()
+    files = {
+        "/etc/verdigris/consul-cert.pem": tmp_path / "server_cert.pem",
+        "/etc/verdigris/consul-key.pem": tmp_path / "server_key.pem",
+    }
+    agent.process.kill()
+    with agent.config.open("a") as config:
+        config.write(manual.example("reference/consul-api.md", "toml", {"8501": https, **files}))
+        config.write(f"""
+[discovery.xds_tls]
+cert_file = "{tmp_path}/server_cert.pem"
+key_file = "{tmp_path}/server_key.pem"
+ca_file = "{tmp_path}/ca_cert.pem"
+""")
+    agent.start()
+    agent.await_ready()
+
+    def register(scheme: str, port: int) -> int:
+        command: Command = [
+            tools.conda("consul"),
+            "services",
+            "register",
+            "-name=web",
+            f"-port={port}",
+        ]
+        address = f"{scheme}://127.0.0.1:{https}"
+        ca_file = str(tmp_path / "ca_cert.pem")
+        return run(command, {"CONSUL_HTTP_ADDR": address, "CONSUL_CACERT": ca_file}).returncode
+
+    socket = manual.example(GUIDE, "yaml", {}, index=2).replace("/etc/envoy", str(tmp_path))
+    replacements = {
+        "8502": agent.xds_port,
+        "10000": front,
+        "\n  listeners:": f"\n{socket}  listeners:",
+    }
+    with Backend("a") as a, envoy(manual.example(GUIDE, "yaml", replacements), tmp_path):
+        assert register("http", a.port) != 0
+        assert register("https", a.port) == 0
+        await_equal(lambda: request(front, "GET", "/").text, "a")
