@@ -20,7 +20,7 @@ final class Hcl {
       Pattern.compile("-?(?:0[xX]\\p{XDigit}++|\\d++)(?![\\w.])");
   private static final Pattern FLOAT =
       Pattern.compile("-?\\d++(?:\\.\\d*+)?(?:[eE][+-]?\\d++)?\\b");
-  private static final Pattern HEREDOC = Pattern.compile("<<(-?)(\\w++)\\n");
+  private static final Pattern HEREDOC = Pattern.compile("<<(-?)(\\w++)[ \\t]*+\\n");
   private static final Pattern ESCAPE =
       Pattern.compile(
           "[abfnrtv\\\\\"]|[0-3][0-7]{2}|x\\p{XDigit}{2}|u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}");
@@ -160,7 +160,7 @@ final class Hcl {
   }
 
   private String heredoc(String marker, boolean isIndented) throws InvalidDefinitionException {
-    Matcher end = Pattern.compile("(?md)^([ \\t]*+)" + marker + "$").matcher(text);
+    Matcher end = Pattern.compile("(?md)^([ \\t]*+)" + marker + "[ \\t]*+$").matcher(text);
     if (!end.find(offset)) {
       throw expected("a line with " + marker + " after this text");
     }

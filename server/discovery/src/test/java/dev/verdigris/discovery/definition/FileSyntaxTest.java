@@ -58,6 +58,7 @@ class FileSyntaxTest {
 
     assertThat(parse("web.hcl", HCL)).isEqualTo(expected);
     assertThat(parse("web.hcl", HCL.replace("\n", "\r\n"))).isEqualTo(expected);
+    assertThat(parse("web.hcl", HCL.replaceAll("(-|  )END\n", "$1END \n"))).isEqualTo(expected);
     assertThat(parse("web.hcl", JSON)).isEqualTo(expected);
     assertThat(parse("web.json", Json.write(Hcl.parse(HCL)))).isEqualTo(expected);
     assertThat(FileSyntax.agentSettings(Hcl.parse(HCL))).containsExactly("datacenter", "acl");
