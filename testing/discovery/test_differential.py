@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from differential.cases import Case, Generator
+from differential.cases import RARE_CASES, Case, Generator
 from differential.compare import compare
 from differential.known import Known
 from harness.cluster import Agent, Cluster, ConsulAgent
@@ -76,6 +76,7 @@ def test_every_difference_from_consul_is_documented(own_cluster: Cluster) -> Non
         generator = Generator(SEED, target.port)
         # Consul's catalog follows its agent with a delay, so the reads come before any change.
         cases = [make() for make in [generator.read] * READS + [generator.write] * WRITES]
+        cases += RARE_CASES
         with ThreadPoolExecutor() as pool:
             agents = (own_cluster.first, consul.first)
             ours, theirs = pool.map(lambda agent: [send(agent, each) for each in cases], agents)

@@ -55,7 +55,7 @@ def test_resolves_nodes_and_the_zone(cluster: Cluster) -> None:
     assert soa.endswith(" 3600 600 86400 0")
 
 
-def test_distinguishes_a_missing_name_from_a_missing_type(cluster: Cluster) -> None:
+def test_distinguishes_a_missing_name_from_a_missing_type(cluster: Cluster, server: str) -> None:
     cluster.first.register("web", Port=80)
     port = cluster.second.dns_port
     await_answers(port, ["A 127.0.0.1"], "web.service.consul")
@@ -69,7 +69,9 @@ def test_distinguishes_a_missing_name_from_a_missing_type(cluster: Cluster) -> N
         reply = dig(port, name, "AAAA")
         assert (reply.status, reply.answers) == (status, []), name
         assert reply.section("AUTHORITY")[0].startswith("consul. SOA "), name
-    assert dig(port, "web.service.dc9.consul").status == "SERVFAIL"
+    # Releases of Consul after 1.7 also respond with NXDOMAIN.
+    unknown_datacenter = "SERVFAIL" if server == "consul" else "NXDOMAIN"
+    assert dig(port, "web.service.dc9.consul").status == unknown_datacenter
 
 
 def test_failed_instance_leaves_the_answer_and_returns(cluster: Cluster) -> None:

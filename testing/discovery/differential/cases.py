@@ -174,6 +174,26 @@ CHECK_FIELDS: dict[str, Sequence[Any]] = {
 }
 
 
+# The differences that a seed may not produce.
+RARE_CASES = [
+    Case(
+        "PUT",
+        "agent/service/register",
+        {"ID": "new", "Name": "n" * 300},
+        undo=[("PUT", "agent/service/deregister/new", None)],
+        reasons={Known.LIMIT},
+    ),
+    Case(
+        "PUT",
+        "agent/reload",
+        b'service { name = "new", check { ttl = "1h", notes = "a" }, checks = [{ ttl = "1h" }] }',
+        "new.hcl",
+        ["agent/checks?filter=ServiceID==new"],
+        reasons={Known.NUMBERING},
+    ),
+]
+
+
 class Generator:
     """All checks that it defines target `port` on loopback."""
 
@@ -337,7 +357,10 @@ class Generator:
 
     def _kv(self) -> Case:
         method = self._random.choice(["PUT", "PUT", "DELETE"])
-        own: dict[str, Sequence[Any]] = {"cas": [Differs(Known.CONSENSUS, "0")]}
+        own: dict[str, Sequence[Any]] = {
+            "cas": [Differs(Known.CONSENSUS, "0")],
+            "consistent": lenient(""),
+        }
         if method == "PUT":
             own["flags"] = ["7", str(2**64 - 1), *invalid("-1", "x")]
         key = "new/" + self._draw(["a", "a/", "a%20b", "%C3%A9", "a+b", "a%3Fb"])
@@ -357,7 +380,7 @@ class Generator:
         operation = Object({"Verb": "set", "Key": "new/a", "Value": "YQ=="}, fields)
         first = {"KV": {"Verb": "set", "Key": "new/b", "Value": "Yg=="}}
         body = [first, {"KV": self._draw([operation])}]
-        case = self._case("PUT", "txn", {})
+        case = self._case("PUT", "txn", {"consistent": lenient("")})
         case.body = self._respell(body)
         case.read_back = ["kv/new/?recurse"]
         case.undo = [("DELETE", "kv/new/?recurse", None)]
