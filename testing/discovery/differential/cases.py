@@ -117,7 +117,7 @@ READS: list[tuple[str, Sequence[Any], Options]] = [
     ("agent/service/", ["a", "b", "nothing"], {"hash": ["", "outdated"]}),
     ("agent/health/service/id/", ["a", "b", "nothing"], {"format": ["text", "json", "xml"]}),
     ("agent/health/service/name/", ["web", "nothing"], {"format": ["text", "json"]}),
-    ("status/", ["leader", "peers"], {}),
+    ("status/", ["leader", "peers"], {"consistent": lenient("")}),
     ("kv/", ["app/a", "app/", "app/b/c", "app", "nothing", ""], KEYS),
     ("", ["session/list", "session/node/first", "query", "acl/tokens", "nothing"], {}),
 ]
