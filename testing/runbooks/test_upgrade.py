@@ -1,7 +1,11 @@
 """The procedures of docs/operations/upgrade.md, with the previous release."""
 
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
+from socket import create_server
+from threading import Event
 
 from harness import launchers
 from harness.cluster import Cluster
@@ -29,6 +33,40 @@ def test_rolling_upgrade_and_downgrade(cluster: Cluster) -> None:
         for host in b, a:
             switch(cluster, host, launcher)
             await_equal(partial(host.accepts, token), True)
+
+
+def test_upgraded_nodes_return_every_instance_during_the_upgrade(cluster: Cluster) -> None:
+    hosts = cluster.create("a", "b", "c", launcher=launchers.previous())
+    addresses = sorted(each.ip for each in hosts)
+    upgraded: list[Host] = []
+    stop = Event()
+
+    def look_up() -> None:
+        while not stop.wait(0.05):
+            for each in upgraded:
+                assert each.lookup("shop") == addresses, each.name
+
+    with ExitStack() as stack, ThreadPoolExecutor(1) as executor:
+        for host in hosts:
+            port = stack.enter_context(create_server((host.ip, 0), backlog=1024)).getsockname()[1]
+            check = {"TCP": f"{host.ip}:{port}", "Interval": "1h"}
+            service = {"Name": "shop", "Port": port, "Check": check}
+            host.consul("PUT", "/v1/agent/service/register", service).ok()
+        for host in hosts:
+            await_equal(partial(host.lookup, "shop"), addresses)
+        lookups = executor.submit(look_up)
+        try:
+            for host in hosts:
+                switch(cluster, host, launchers.current())
+                await_equal(partial(host.lookup, "shop"), addresses)
+                upgraded.append(host)
+        finally:
+            stop.set()
+        lookups.result()
+
+        a, b, c = hosts
+        c.consul("PUT", "/v1/agent/leave").ok()
+        await_equal(partial(a.lookup, "shop"), sorted([a.ip, b.ip]))
 
 
 def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:

@@ -10,6 +10,11 @@ public sealed interface HealthEntry {
   /// fits in a datagram.
   int TEXT_BYTES_MAX = 960;
 
+  /// Returns whether an entry can carry an ID. Only a forged row has a longer one.
+  static boolean canCarry(String id) {
+    return id.length() <= TEXT_BYTES_MAX / 3 || utf8Length(id) <= TEXT_BYTES_MAX;
+  }
+
   /// The node supervises its instances under this membership generation, or has left.
   record Presence(Timestamp generation, boolean hasLeft) implements HealthEntry {}
 

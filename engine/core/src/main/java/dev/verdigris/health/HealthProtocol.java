@@ -87,7 +87,7 @@ public final class HealthProtocol {
     supervisor.configure(settings);
   }
 
-  /// Announces the status of one of this node's checks.
+  /// Announces the status of one of this node's checks, whose ID must [fit][HealthEntry#canCarry].
   public void announceResult(CheckResult result, Moment now) {
     gossip.append(result.truncated(), now);
   }

@@ -194,7 +194,8 @@ final class Supervisor {
 
   boolean isProbeable(ActorId actor, String instance) {
     Owner owner = owners.get(actor);
-    return directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
+    return HealthEntry.canCarry(instance)
+        && directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
   }
 
   boolean isIsolated() {

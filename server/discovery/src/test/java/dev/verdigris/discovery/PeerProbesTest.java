@@ -169,6 +169,21 @@ class PeerProbesTest {
   }
 
   @Test
+  void forgedRowWithAnOverlongIdIsNotProbed() throws Exception {
+    ServerSocket port = registerInstance("1");
+    a.expect("web", "b/1=passing");
+    b.port.isCutOff = true;
+    a.execute(
+        "INSERT INTO discovery_services (node, id, name, port) VALUES ('b', hex(zeroblob(1000)), 'web', %d)"
+            .formatted(port.getLocalPort()));
+
+    awaitLiveness(NodeLiveness.UNSUPERVISED);
+
+    assertThat(explain(0).reason()).contains("no address and port that peers may probe");
+    assertThat(explain(1).isReturned()).isTrue();
+  }
+
+  @Test
   void zeroTimeDropsInstancesWithTheirAgentAndProbesNothing() throws Exception {
     a.unsupervisedMax = Duration.ZERO;
     a.reload();

@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/// Measures the time from killing an agent until both other agents omit its instance from DNS. For
-/// Consul the victim is a follower, so no election is needed. The victims take turns, because
-/// Verdigris waits longer for a member that has failed repeatedly.
+/// Measures the time from killing an agent until both other agents omit its instance, whose port is
+/// closed, from DNS. For Consul the victim is a follower, so no election is needed.
 final class Failover {
   private static final Service SERVICE = new Service("redundant", 0, 3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

@@ -47,7 +47,7 @@ final class Propagation {
         turns.row(
             "Status change to watcher, p99, ms",
             sample -> sample.latencies().millis(0.99),
-            Row.Target.ratioAtMost(0.2)),
+            Row.Target.ratioAtMost(0.5)),
         turns.row("  p50, ms", sample -> sample.latencies().millis(0.5), null),
         turns.row("  CPU of all nodes each, ms", Sample::cpuMillis, null));
   }

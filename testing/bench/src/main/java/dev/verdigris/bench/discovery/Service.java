@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// A generated service. Its instances have consecutive loopback addresses, which nothing contacts.
+/// A generated service. Its instances have consecutive loopback addresses, on which nothing listens.
 ///
 /// @param first the number of its first instance, which determines the address
 record Service(String name, int first, int instances) {
