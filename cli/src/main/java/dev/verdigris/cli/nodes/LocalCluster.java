@@ -5,6 +5,7 @@ import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.store.ClusterIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -158,6 +159,9 @@ public final class LocalCluster implements AutoCloseable {
       certificateAuthority
           .issueClient(now)
           .save(files.clientCertificate(), files.clientKey(), Existing.REPLACE);
+      if (Files.exists(files.database())) { // an earlier run of this cluster had another CA
+        ClusterIdentity.of(files.database()).acceptingNewAuthority(true).saveTo(files.database());
+      }
       nodes.add(new NodeProcess(name, files, detached));
     }
   }
