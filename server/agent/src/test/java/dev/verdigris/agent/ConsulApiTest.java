@@ -188,12 +188,12 @@ class ConsulApiTest {
         List.of(
             "kv/guarded/a?cas=1",
             "kv/guarded/a?flags=-1",
-            "kv/guarded/a?dc=dc2",
             "kv/guarded/%00",
             "kv/guarded/" + "x".repeat(1024),
             "kv/")) {
       assertThat(put(path, "new").statusCode()).as(path).isEqualTo(400);
     }
+    assertThat(put("kv/guarded/a?dc=dc2", "new").statusCode()).as("as in Consul").isEqualTo(500);
     assertThat(send(port, "DELETE", "/v1/kv/guarded?recurse&cas=1", "").join().statusCode())
         .isEqualTo(400);
     assertThat(get("kv/guarded?keys").body()).isEqualTo("[\"guarded/a\"]");

@@ -57,6 +57,8 @@ class RegistryTest {
     a.registry().updateTtl("service:1", Status.WARNING, "half \ud83d of a pair\0");
     a.register("{'name':'web','id':'2'}");
     a.registry().setServiceMaintenance("2", true, "");
+    eventually(
+        () -> assertThat(a.query("SELECT status FROM discovery_checks")).contains("warning"));
     List<Service> services = a.catalog().instancesOn("a").stream().map(Instance::service).toList();
     long index = a.catalog().lastIndex();
     long versions = a.versions();

@@ -18,9 +18,9 @@ class ScenarioTest {
   void plainSwimDeclaresFarMoreLiveNodesDown() {
     FleetConfig config =
         small(Scenario.FALSE_ALARMS, 60, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)));
-    FleetReport lifeguard = Fleet.run(config, 1);
+    FleetReport lifeguard = Fleet.run(config, 3);
     FleetReport plain =
-        Fleet.run(Objects.requireNonNull(Scenario.FALSE_ALARMS.baselineFor(config)), 1);
+        Fleet.run(Objects.requireNonNull(Scenario.FALSE_ALARMS.baselineFor(config)), 3);
     assertThat(plain.members().falseDowns()).isGreaterThan(2 * lifeguard.members().falseDowns());
     assertThat(plain.members().falseDownsOfHealthy()).isPositive();
     assertThat(lifeguard.members().falseDownsOfHealthy()).isZero();
