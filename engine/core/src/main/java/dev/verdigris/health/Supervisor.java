@@ -414,10 +414,14 @@ final class Supervisor {
     for (String id : remote) {
       switch (Evidence.of(owner.actor, id, probers, ring, gossip, now)) {
         case REACHABLE -> owner.unreachable.remove(id);
-        case UNREACHABLE -> owner.unreachable.add(id);
-        case LOST, INCOMPLETE -> {} // the outage decides on a lost instance
+        case UNREACHABLE -> {
+          if (unsupervisedSince(owner.actor) == null) {
+            owner.unreachable.add(id);
+          }
+        }
+        case LOST, INCOMPLETE -> {} // during an outage, that decides
       }
-      if (owner.unreachable.contains(id) && verdicts.get(id) != Verdict.LAST_KNOWN) {
+      if (owner.unreachable.contains(id)) {
         verdicts.put(id, Verdict.UNREACHABLE);
       }
     }

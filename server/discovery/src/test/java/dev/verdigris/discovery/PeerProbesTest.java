@@ -136,6 +136,10 @@ class PeerProbesTest {
     respond(health, "500 Broken");
     eventually(() -> assertThat(explain(0).reason()).isEqualTo("check service:web is critical"));
     assertThat(seen).doesNotContain("b/web=passing");
+    eventually(
+        () ->
+            assertThat(a.query("SELECT status FROM discovery_checks")).containsExactly("critical"));
+    assertThat(a.query("SELECT name FROM __vg_down_nodes")).containsExactly("b/web");
   }
 
   private static void respond(ServerSocket server, String status) throws IOException {
@@ -194,6 +198,20 @@ class PeerProbesTest {
 
     a.expect("web", "b/1=critical");
     assertThat(a.registry().health().probes()).isZero();
+  }
+
+  @Test
+  void isolatedNodeDoesNotRestoreAnInstanceThatFailedItsRemoteProbes() throws Exception {
+    nodes.add("c").start();
+    ServerSocket closed = listen(0);
+    closed.close();
+    b.register("{'name':'web','port':%d,'meta':{'probe_remotely':'true'}}", closed.getLocalPort());
+    a.expect("web", "b/web=critical");
+
+    a.port.isCutOff = true;
+
+    awaitLiveness(NodeLiveness.UNREACHABLE);
+    assertThat(a.instances("web")).containsExactly("b/web=critical");
   }
 
   @Test

@@ -4,8 +4,10 @@ import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Status;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 
 /// A summary of the nodes and instances that are not well, as this node sees them.
@@ -21,7 +23,7 @@ public record Failures(
     boolean isIsolated) {
   static final Failures NONE = new Failures(Map.of(), Map.of(), 0, false);
 
-  /// @param nodes the only nodes that may have failed or have an unreachable instance
+  /// @param nodes the nodes that may have failed or have an unreachable instance
   /// @param earlierRows supplies the times of the failures that continue
   static Failures of(
       Catalog catalog,
@@ -32,7 +34,9 @@ public record Failures(
     var rows = new HashMap<String, Long>();
     int unsupervised = 0;
     long now = System.currentTimeMillis();
-    for (String name : nodes) {
+    var affected = new HashSet<>(nodes);
+    earlierRows.keySet().forEach(key -> affected.add(key.split("/", 2)[0]));
+    for (String name : affected) {
       NodeView node = catalog.node(name);
       if (node != null && node.liveness() == NodeLiveness.FAILED) {
         downSince.put(name, earlierRows.getOrDefault(name, now));
@@ -40,8 +44,12 @@ public record Failures(
       }
       for (Instance each : catalog.instancesOn(name)) {
         unsupervised += each.isUnsupervised() ? 1 : 0;
-        if (each.isUnreachable()) {
-          String key = name + "/" + each.service().id();
+        String key = name + "/" + each.service().id();
+        // After an outage, the rows of its checks may still show that it passed.
+        boolean staysOut =
+            each.status() == Status.CRITICAL
+                && (earlierRows.containsKey(key) || earlierRows.containsKey(name));
+        if (each.isUnreachable() || staysOut) {
           rows.put(key, earlierRows.getOrDefault(key, now));
         }
       }
