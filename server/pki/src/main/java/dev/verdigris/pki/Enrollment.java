@@ -112,9 +112,10 @@ public final class Enrollment {
       throw new PkiException(
           "the token belongs to another cluster than "
               + files.authority()
-              + "; to move this host to that cluster, delete "
+              + "; to move this host to that cluster, move "
               + files.directory()
-              + " and its database");
+              + " and all files whose names start with that of the database, including its service"
+              + " registrations, to another directory");
     }
   }
 
