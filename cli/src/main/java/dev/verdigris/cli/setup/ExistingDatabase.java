@@ -22,18 +22,39 @@ final class ExistingDatabase {
         setup.memberConfig().map(config -> config.db().path()).orElse(setup.layout().database());
   }
 
+  Path file() {
+    return file;
+  }
+
   /// A host that still has its keys can only rejoin their cluster, whose CA may have rotated since.
   void checkForJoin(JoinToken token) throws IOException {
     List<String> trusted = ClusterAuthorities.in(setup.pki().authority());
+    if (trusted.isEmpty()) {
+      rejectOrphanedRegistrations();
+    }
     if (identity().isForeignTo(trusted.isEmpty() ? List.of(token.pin()) : trusted)) {
       throw new CommandFailedException(ClusterGuard.describeForeign(file));
     }
   }
 
   void checkForInit() {
+    rejectOrphanedRegistrations();
     ClusterIdentity identity = identity();
     if (!identity.authorities().isEmpty() && !identity.acceptsNewAuthority()) {
       throw new CommandFailedException(ClusterGuard.describeForeign(file));
+    }
+  }
+
+  /// Without the database and the keys, nothing shows which cluster the services belong to.
+  private void rejectOrphanedRegistrations() {
+    Path registrations = file.resolveSibling(file.getFileName() + "-discovery");
+    if (Files.exists(registrations) && !Files.exists(file)) {
+      throw new CommandFailedException(
+          """
+          %s has the services of an earlier node, possibly of another cluster, and this node would \
+          publish them; move the files %s* to another directory\
+          """
+              .formatted(registrations, file));
     }
   }
 

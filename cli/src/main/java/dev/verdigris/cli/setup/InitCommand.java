@@ -44,14 +44,17 @@ public final class InitCommand implements Callable<Integer> {
       throws IOException, TlsException, PkiException, AgentException, InterruptedException {
     var setup = new HostSetup(spec, host);
     PkiFiles pki = setup.pki();
+    var database = new ExistingDatabase(setup);
     if (Files.exists(pki.authority()) || Files.exists(pki.authorityKey())) {
       throw new CommandFailedException(
           "this host already belongs to a cluster; add hosts with `verdigris join-token create`, or"
-              + " give up its keys, data and users to create another cluster: delete "
+              + " give up its keys, data and users to create another cluster: move "
               + pki.directory()
-              + " and move its database away");
+              + " and all files "
+              + database.file()
+              + "* to another directory");
     }
-    new ExistingDatabase(setup).checkForInit();
+    database.checkForInit();
     TokenLimits limits = token.limits();
     Applicant first = host.applicant(List.of());
     ConfigText config = setup.prepare(first, force);

@@ -169,7 +169,7 @@ public final class JoinCommand implements Callable<Integer> {
     try {
       token = token();
       if (token.isPresent()) {
-        Enrollment.requireSameCluster(pki, token.get());
+        Enrollment.requireSameCluster(pki, token.get(), new ExistingDatabase(setup).file());
       }
     } catch (PkiException | CommandFailedException failure) {
       if (token.isPresent() && failure instanceof PkiException known && known.isRejection()) {
@@ -225,6 +225,8 @@ public final class JoinCommand implements Callable<Integer> {
               + " --advertise, or another signer with --via");
     }
     PkiFiles pki = setup.pki();
+    var database = new ExistingDatabase(setup);
+    Enrollment.requireSameCluster(pki, token, database.file());
     if (previous != null && setup.memberConfig().isPresent() && !setup.isConfigGenerated()) {
       Enrollment.join(pki, node, token);
       HostSetup.transferOwnership(pki);

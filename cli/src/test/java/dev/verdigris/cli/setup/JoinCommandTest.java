@@ -217,6 +217,26 @@ class JoinCommandTest {
   }
 
   @Test
+  void servicesOfAnotherClusterPreventJoinAndInit() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("staging", "init");
+    start("staging");
+    stop("staging");
+    Path data = directory.resolve("staging/data");
+    String registrations = data.resolve("state.db-discovery").toString();
+    assertThat(failure("staging", "join", "--no-start", token)).contains("move", registrations);
+
+    Files.move(data.resolve("pki"), directory.resolve("pki"));
+    Files.move(data.resolve("state.db"), directory.resolve("state.db"));
+    assertThat(failure("staging", "join", "--no-start", token)).contains(registrations);
+    assertThat(failure("staging", "init", "--no-start")).contains(registrations);
+
+    Files.delete(Path.of(registrations));
+    setUp("staging", "join", token);
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =
@@ -311,6 +331,10 @@ class JoinCommandTest {
 
   private void start(String name) throws Exception {
     agents.put(name, Agent.start(Config.load(config(name), NO_FIXED_PORTS)));
+  }
+
+  private void stop(String name) {
+    requireNonNull(agents.remove(name)).close();
   }
 
   private String port(String name) {

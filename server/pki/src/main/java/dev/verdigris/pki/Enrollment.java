@@ -94,10 +94,23 @@ public final class Enrollment {
 
   /// Checks that a token is for the cluster of the CA in the directory, if there is one. If the token's
   /// root is unknown, this asks a signer for the rotations that the host has missed.
-  public static void requireSameCluster(PkiFiles files, JoinToken token)
+  public static void requireSameCluster(PkiFiles files, JoinToken token, Path database)
+      throws PkiException, TlsException {
+    if (!isSameCluster(files, token)) {
+      throw new PkiException(
+          """
+          the token belongs to another cluster than %s; to join that cluster, stop the node, and \
+          move %s and all files %3$s* to another directory, including %3$s-discovery, which has \
+          its services\
+          """
+              .formatted(files.authority(), files.directory(), database));
+    }
+  }
+
+  private static boolean isSameCluster(PkiFiles files, JoinToken token)
       throws PkiException, TlsException {
     if (!Files.exists(files.authority())) {
-      return;
+      return true;
     }
     var trust = new TrustStore(files);
     Predicate<X509Certificate> isPinned = root -> Digests.pin(root).equals(token.pin());
@@ -108,22 +121,16 @@ public final class Enrollment {
               .grant()
               .rotations());
     }
-    if (trust.allRoots().stream().noneMatch(isPinned)) {
-      throw new PkiException(
-          "the token belongs to another cluster than "
-              + files.authority()
-              + "; to move this host to that cluster, move "
-              + files.directory()
-              + " and all files whose names start with that of the database, including its service"
-              + " registrations, to another directory");
-    }
+    return trust.allRoots().stream().anyMatch(isPinned);
   }
 
   /// Obtains a certificate from a signer, and stores it in an existing directory. A host that has
   /// never joined stores nothing if the request fails.
   public static Admission join(PkiFiles files, Applicant applicant, JoinToken token)
       throws PkiException, TlsException {
-    requireSameCluster(files, token);
+    if (!isSameCluster(files, token)) {
+      throw new PkiException("the token belongs to another cluster than " + files.authority());
+    }
     KeyPair keys = CertificateAuthority.newKeys();
     KeyPair signerKeys = CertificateAuthority.newKeys();
     SignerClient.Response response =
