@@ -3,9 +3,12 @@ package dev.verdigris.cli.setup;
 import dev.verdigris.cli.support.ClusterAuthorities;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.node.storage.ClusterGuard;
+import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.JoinToken;
+import dev.verdigris.pki.PkiException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ClusterIdentity;
+import dev.verdigris.store.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +37,14 @@ final class ExistingDatabase {
     }
     if (identity().isForeignTo(trusted.isEmpty() ? List.of(token.pin()) : trusted)) {
       throw new CommandFailedException(ClusterGuard.describeForeign(file));
+    }
+  }
+
+  /// Rejects a member's database that missed a rollback. Its node would find no peer.
+  void checkClusterId(JoinToken token) throws PkiException {
+    ClusterIdentity identity = identity();
+    if (!identity.authorities().isEmpty() && !identity.acceptsNewAuthority()) {
+      Enrollment.requireClusterId(token, file, SnapshotFile.cluster(file));
     }
   }
 

@@ -8,14 +8,15 @@ import dev.verdigris.discovery.DiscoveryConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
-import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.Enrollment.Membership;
+import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -227,17 +228,28 @@ public final class JoinCommand implements Callable<Integer> {
     PkiFiles pki = setup.pki();
     var database = new ExistingDatabase(setup);
     Enrollment.requireSameCluster(pki, token, database.file());
+    database.checkClusterId(token);
     if (previous != null && setup.memberConfig().isPresent() && !setup.isConfigGenerated()) {
-      Enrollment.join(pki, node, token);
+      admit(pki, node, token, database);
       HostSetup.transferOwnership(pki);
       setup.report("The configuration is unchanged.");
     } else {
       ConfigText config = setup.prepare(node, force);
-      Enrollment.Admission admission = Enrollment.join(setup.layout().pki(), node, token);
+      Enrollment.Admission admission = admit(setup.layout().pki(), node, token, database);
       setup.writeConfig(config, admission.signer(), admission.peers(), node.equals(previous));
     }
     setup.report(
         "Received a certificate for the node " + node.name() + " at " + node.endpoint() + ".");
+  }
+
+  private static Enrollment.Admission admit(
+      PkiFiles pki, Applicant node, JoinToken token, ExistingDatabase database)
+      throws PkiException, TlsException {
+    Enrollment.Admission admission = Enrollment.join(pki, node, token);
+    if (!Files.exists(database.file())) { // also on a host that has joined before
+      Enrollment.assignClusterId(pki, admission.clusterId());
+    }
+    return admission;
   }
 
   private void awaitPeer(HostSetup setup, Duration limit) {

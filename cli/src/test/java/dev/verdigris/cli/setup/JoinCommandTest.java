@@ -237,6 +237,40 @@ class JoinCommandTest {
   }
 
   @Test
+  void hostThatMissedARollbackRejoinsOnlyWithoutItsDatabase() throws Exception {
+    String token = setUp("a", "init", "--uses", "2").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    start("b");
+    String backup = directory.resolve("backup.db").toString();
+    insert("a", "kept");
+    run("a", "backup", backup);
+    insert("a", "discarded");
+    awaitRow("b", "discarded");
+    stop("a");
+    await().until(() -> run("b", "cluster", "members").isBlank());
+    stop("b");
+    run("a", "reseed", backup);
+    start("a");
+
+    start("b");
+    await().until(() -> problems("b").contains("cluster_id_mismatch"));
+    assertThat(execute("b", 3, "doctor").out()).contains("fault: the database has the cluster ID 0");
+    stop("b");
+    assertThat(failure("b", "join", "--force", "--no-start", token)).contains("verdigris reseed");
+
+    try (var files = Files.newDirectoryStream(directory.resolve("b/data"), "state.db*")) {
+      for (Path file : files) {
+        Files.move(file, directory.resolve(file.getFileName()));
+      }
+    }
+    run("b", "join", "--force", "--no-start", token); // its last use
+    start("b");
+    awaitRow("b", "kept");
+    assertThat(rows("a") + rows("b")).doesNotContain("discarded");
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =

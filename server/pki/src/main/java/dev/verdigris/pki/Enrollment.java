@@ -25,7 +25,7 @@ public final class Enrollment {
 
   /// @param signer the one that admitted the node
   /// @param peers running members
-  public record Admission(Endpoint signer, List<Endpoint> peers) {}
+  public record Admission(Endpoint signer, List<Endpoint> peers, int clusterId) {}
 
   /// The state of the certificate in a directory.
   public enum Membership {
@@ -146,8 +146,7 @@ public final class Enrollment {
     } else {
       TrustStore.create(files, grant.roots(), grant.rotations());
       // A node that joins again keeps its cluster ID, which stops data from before a reseed.
-      CertificateFiles.writeSecret(
-          files.clusterId(), String.valueOf(grant.clusterId()).getBytes(StandardCharsets.US_ASCII));
+      assignClusterId(files, grant.clusterId());
     }
     CertificateFiles.writeRevocations(files.revocations(), grant.revocations());
     delete(files.ledger()); // these belong to the host's previous identity
@@ -157,7 +156,39 @@ public final class Enrollment {
           files.signer(), grant.signerChain(), signerKeys.getPrivate());
     }
     CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.getPrivate());
-    return new Admission(response.signer(), grant.peers());
+    return new Admission(response.signer(), grant.peers(), grant.clusterId());
+  }
+
+  /// Makes the node adopt a cluster ID when it starts, unless it has data from other nodes.
+  public static void assignClusterId(PkiFiles files, int id) throws TlsException {
+    CertificateFiles.writeSecret(
+        files.clusterId(), String.valueOf(id).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /// Checks that a database has the signer's cluster ID. Does not use the token.
+  public static void requireClusterId(JoinToken token, Path database, int id) throws PkiException {
+    Grant status;
+    try {
+      status = SignerClient.of(token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
+    } catch (PkiException failure) {
+      if (failure.isRejection()) {
+        return; // A signer of version 0.2.0 does not report its cluster ID.
+      }
+      throw failure;
+    }
+    if (status.clusterId() != id) {
+      throw new PkiException(describeOtherClusterId(database, id, status.clusterId()));
+    }
+  }
+
+  static String describeOtherClusterId(Path database, int own, int signers) {
+    return """
+    the database has the cluster ID %s, but the signer has %s, so they ignore each other. If this \
+    host missed a rollback, stop the node, and either run `verdigris reseed` with the same backup, \
+    or move the files %s* to another directory and run `verdigris join --force` with a token. Do \
+    not use `verdigris cluster set-id` then, because the discarded rows would return\
+    """
+        .formatted(own, signers, database);
   }
 
   static void delete(Path file) throws PkiException {

@@ -54,6 +54,7 @@ final class ManagedNode implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal thread
   private @Nullable Long lastStatusNanos; // likewise
+  private volatile List<NodeProblem> clusterIdProblem = List.of();
   private volatile Credentials own;
   private volatile @Nullable Signer signer;
   private volatile @Nullable SignerServer server;
@@ -92,6 +93,7 @@ final class ManagedNode implements AutoCloseable {
     }
     rejectWritesIfRevoked();
     node.problems().addSource(this::problems);
+    node.problems().addSource(() -> clusterIdProblem);
     sync.start();
     threads.add(
         repeat(
@@ -235,6 +237,9 @@ final class ManagedNode implements AutoCloseable {
   /// Asks a signer whether this node was revoked or the CA was replaced. Peers disconnect a node in
   /// both cases, possibly before they have replicated the reason to it.
   private void checkStatusIfDue() {
+    if (!clusterIdProblem.isEmpty() && pki.cluster().running().size() > 1) {
+      clusterIdProblem = List.of();
+    }
     Duration elapsed =
         lastStatusNanos == null
             ? STATUS_INTERVAL
@@ -251,7 +256,7 @@ final class ManagedNode implements AutoCloseable {
       if (isFirst
           || pki.cluster().running().size() == 1
           || !roster.signers("").stream().allMatch(roster::isReportedUp)) {
-        send(new SignerProtocol.Request.Status(), List.of());
+        compareClusterId(send(new SignerProtocol.Request.Status(), List.of()));
       }
     } catch (PkiException | TlsException | StoreException | SqliteException failure) {
       boolean isUntrusted =
@@ -260,6 +265,19 @@ final class ManagedNode implements AutoCloseable {
           isFirst && isUntrusted ? Level.WARNING : Level.DEBUG,
           "cannot ask a signer for this node''s status reason={0}",
           failure.getMessage());
+    }
+  }
+
+  private void compareClusterId(Grant status) {
+    int id = pki.cluster().id();
+    boolean isLegacy = !status.chain().isEmpty(); // version 0.2.0 reports no cluster ID
+    if (isLegacy || status.clusterId() == id || pki.cluster().running().size() > 1) {
+      clusterIdProblem = List.of();
+    } else if (clusterIdProblem.isEmpty()) {
+      String message =
+          Enrollment.describeOtherClusterId(node.settings().storage().database(), id, status.clusterId());
+      clusterIdProblem =
+          List.of(new NodeProblem(ProblemCode.CLUSTER_ID_MISMATCH, Instant.now(), message));
     }
   }
 
