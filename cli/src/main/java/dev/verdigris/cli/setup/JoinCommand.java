@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
         "Join a cluster with a token, unless this host is already a member, and start the node.")
 public final class JoinCommand implements Callable<Integer> {
   private static final String TOKEN_VARIABLE = "VERDIGRIS_JOIN_TOKEN";
+  private static final String REVOKED = "this host's node was revoked; add --force to join as a new node";
   private static final long RETRY_MILLIS_MIN = 500;
   private static final long RETRY_MILLIS_MAX = 8_000;
 
@@ -98,8 +99,7 @@ public final class JoinCommand implements Callable<Integer> {
     PkiFiles pki = setup.pki();
     Membership membership = Enrollment.membership(pki);
     if (membership == Membership.REVOKED && !force) {
-      throw new CommandFailedException(
-          "this host's node was revoked; add --force to join as a new node");
+      throw new CommandFailedException(REVOKED);
     }
     Optional<Config> config = setup.memberConfig();
     Applicant previous =
@@ -252,12 +252,23 @@ public final class JoinCommand implements Callable<Integer> {
     return admission;
   }
 
+  private static boolean isRevoked(HostSetup setup) {
+    try {
+      return Enrollment.membership(setup.pki()) == Membership.REVOKED;
+    } catch (IOException | PkiException | TlsException unreadable) {
+      throw new CommandFailedException(String.valueOf(unreadable.getMessage()));
+    }
+  }
+
   private void awaitPeer(HostSetup setup, Duration limit) {
     long start = System.nanoTime();
     // A node lists the members of its previous run at once, but has measured only those that
     // responded.
     while (setup.members().orElse(List.of()).stream()
         .noneMatch(each -> each instanceof Map<?, ?> member && member.get("rtts") != null)) {
+      if (isRevoked(setup)) { // a node that was down learns this from a signer
+        throw new CommandFailedException(REVOKED);
+      }
       if (Duration.ofNanos(System.nanoTime() - start).compareTo(limit) > 0) {
         throw new CommandFailedException(
             "the node has met no peer within "

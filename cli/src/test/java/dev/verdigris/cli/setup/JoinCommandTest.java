@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -268,6 +269,21 @@ class JoinCommandTest {
     start("b");
     awaitRow("b", "kept");
     assertThat(rows("a") + rows("b")).doesNotContain("discarded");
+  }
+
+  @Test
+  void revocationIsReportedWithItsCauseAndRemedy() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("b", "join", token);
+    run("a", "node", "revoke", "b");
+    stop("a");
+    start("b");
+    var join = new FutureTask<>(() -> failure("b", "join", "--timeout", "60s"));
+    Thread.ofPlatform().start(join);
+    start("a");
+
+    assertThat(join.get()).contains("already the node b", "was revoked; add --force");
   }
 
   @Test
