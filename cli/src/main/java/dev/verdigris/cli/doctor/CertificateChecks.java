@@ -90,7 +90,9 @@ public final class CertificateChecks {
         findings.add(
             Finding.fault(
                 "peers will reject " + objection,
-                "generate a certificate for this address: `verdigris tls server generate "
+                remediesFor(files.server()).equals(MANAGED_NODE)
+                    ? MANAGED_NODE.expired()
+                    : "generate a certificate for this address: `verdigris tls server generate "
                     + advertised.getHostAddress()
                     + "`"));
       }

@@ -14,6 +14,7 @@ import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
+import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.types.CheckReport;
@@ -112,7 +113,7 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  /// @return whether the node is reachable and can be examined further
+  /// @return whether the node is reachable and should accept writes
   private boolean checkNode(Target target) {
     try (AdminClient admin = target.admin()) {
       List<AdminResponse> problems = problems(admin);
@@ -138,7 +139,8 @@ public final class DoctorCommand implements Callable<Integer> {
       findings.addAll(DataChecks.conflicts(status));
       findings.addAll(DataChecks.unusedSpace(status));
       findings.addAll(OpenFileChecks.examine(status.number("pid")));
-      return true;
+      // A revoked node rejects writes, and has reported why.
+      return !ProblemChecks.has(problems, ProblemCode.CERTIFICATE_INVALID);
     } catch (ClientException unreachable) {
       addFault(
           String.valueOf(unreachable.getMessage()),

@@ -34,6 +34,10 @@ final class ProblemChecks {
     return problems.stream().anyMatch(problem -> codes.contains(problem.text("code")));
   }
 
+  static boolean has(List<AdminResponse> problems, ProblemCode code) {
+    return problems.stream().anyMatch(problem -> problem.text("code").equals(code.code()));
+  }
+
   private static List<Finding> findings(ProblemCode code, String text) {
     return switch (code) {
       case CORRUPT_DATABASE ->

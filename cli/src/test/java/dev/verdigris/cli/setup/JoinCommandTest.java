@@ -284,6 +284,10 @@ class JoinCommandTest {
     start("a");
 
     assertThat(join.get()).contains("already the node b", "was revoked; add --force");
+    await().until(() -> problems("b").contains("certificate_invalid"));
+    assertThat(execute("b", 3, "doctor").out())
+        .contains("join --force")
+        .doesNotContain("tls server generate", "locked the database");
   }
 
   @Test
