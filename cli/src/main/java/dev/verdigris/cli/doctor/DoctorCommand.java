@@ -15,6 +15,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.pki.PkiRequest;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.store.types.CheckReport;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -126,7 +128,7 @@ public final class DoctorCommand implements Callable<Integer> {
           PeerChecks.examine(
               stats,
               send(admin, BasicCommand.CLUSTER_LAG),
-              send(admin, BasicCommand.UNREACHABLE_PEERS)));
+              unreachablePeers(admin)));
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       findings.addAll(
           DataChecks.examine(
@@ -155,6 +157,21 @@ public final class DoctorCommand implements Callable<Integer> {
           "run `verdigris doctor` from the same release as the node");
       return true;
     }
+  }
+
+  /// Omits addresses that only revoked nodes have had. A rollback discards the removal of a member,
+  /// but keeps its revocation and its entry in `gossip.bootstrap`.
+  private static List<AdminResponse> unreachablePeers(AdminClient admin) {
+    List<AdminResponse> peers = send(admin, BasicCommand.UNREACHABLE_PEERS);
+    var isRevoked = new HashMap<String, Boolean>();
+    try {
+      for (AdminResponse node : send(admin, new PkiRequest.ListNodes())) {
+        isRevoked.merge(node.text("addr"), node.flag("revoked"), Boolean::logicalAnd);
+      }
+    } catch (ClientException _) {
+      return peers; // The node does not use [pki].
+    }
+    return peers.stream().filter(peer -> !isRevoked.getOrDefault(peer.text("addr"), false)).toList();
   }
 
   private static List<AdminResponse> problems(AdminClient admin) {

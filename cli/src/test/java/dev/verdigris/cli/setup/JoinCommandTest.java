@@ -291,6 +291,24 @@ class JoinCommandTest {
   }
 
   @Test
+  void doctorOmitsABootstrapPeerThatWasRevoked() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("gone", "join", token);
+    stop("a");
+    String gone = "127.0.0.1:" + Config.load(config("gone"), Map.of()).gossip().bindAddr().getPort();
+    Files.writeString(
+        config("a"),
+        Files.readString(config("a")).replace("bootstrap = []", "bootstrap = ['" + gone + "']"));
+    start("a");
+    await().until(() -> doctor("a").contains(gone + " has been unreachable"));
+
+    run("a", "node", "revoke", "gone");
+
+    assertThat(doctor("a")).doesNotContain(gone + " has been unreachable");
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =
@@ -406,6 +424,12 @@ class JoinCommandTest {
     var cli = new Cli();
     cli.execute("health", "--config", config(name).toString());
     return cli.out() + cli.err();
+  }
+
+  private String doctor(String name) {
+    var cli = new Cli();
+    cli.execute("doctor", "--config", config(name).toString());
+    return cli.out();
   }
 
   private void insert(String name, String text) {
