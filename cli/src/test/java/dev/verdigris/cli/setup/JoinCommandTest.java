@@ -206,10 +206,13 @@ class JoinCommandTest {
                         .map(this::port)
                         .allMatch(run("a", "cluster", "members")::contains));
     assertThat(failure("b", "ca", "rotate")).containsAnyOf("--ca-key", "try again");
+    Path key = Files.copy(directory.resolve("a/data/pki/ca.key"), directory.resolve("offline.key"));
 
     run("a", "ca", "rotate");
 
     assertThat(failure("a", "ca", "rotate")).contains("in progress");
+    await().until(() -> run("b", "ca", "status").contains("Root CA 2"));
+    assertThat(failure("b", "ca", "rotate", "--ca-key", key.toString())).contains("in progress");
     await().until(() -> run("a", "ca", "status").contains("\"behind\": []"));
     for (String file : List.of("b/data/pki/signer.pem", "c/data/pki/node.pem")) {
       assertThat(CertificateFiles.readCertificates(directory.resolve(file)))

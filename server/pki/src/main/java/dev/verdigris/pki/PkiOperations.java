@@ -8,6 +8,8 @@ import dev.verdigris.pki.SigningKeys.Issuer;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -23,6 +25,7 @@ import java.util.function.Function;
 /// Executes the admin requests of a node. Thread-safe.
 record PkiOperations(ManagedNode node, NodePki pki) {
   private static final System.Logger LOG = Component.logger(PkiOperations.class);
+  private static final Duration ROTATION_TIMEOUT = Duration.ofMinutes(10);
 
   void handle(PkiRequest request, AdminHandler.Replies replies) throws Exception {
     switch (request) {
@@ -83,8 +86,8 @@ record PkiOperations(ManagedNode node, NodePki pki) {
                 + Chains.nameOf(pki.trust().current())
                 + ", whose key is in "
                 + pki.files().authorityKey()
-                + "; follow the rotation with `verdigris ca status`, then back up that key and"
-                + " create new join tokens");
+                + "; follow the rotation with `verdigris ca status`. If it ends with this CA, and not"
+                + " with another signer's, back up that key and create new join tokens");
       }
       case PkiRequest.Status _ -> replies.json(status());
     }
@@ -136,12 +139,9 @@ record PkiOperations(ManagedNode node, NodePki pki) {
       throw new PkiException(
           "this node has not caught up with its peers yet; try again when it is ready");
     }
-    if (pki.trust().isRotating()
-        && pki.keys()
-            .root()
-            .filter(each -> each.root().equals(pki.trust().current()))
-            .isPresent()) {
-      throw new PkiException("a rotation is in progress; see `verdigris ca status`");
+    node.sync().synchronize(true); // adopts a rotation that has just arrived
+    if (pki.trust().isRotating()) {
+      requireAbandonedRotation();
     }
     Set<Endpoint> unreported = pki.roster().unreported();
     if (!unreported.isEmpty()) {
@@ -158,6 +158,22 @@ record PkiOperations(ManagedNode node, NodePki pki) {
     pki.keys().rotate(parent, node.subject(), Instant.now());
     LOG.log(Level.INFO, "started a CA rotation name={0}", Chains.nameOf(pki.trust().current()));
     node.sync().synchronize(true);
+  }
+
+  /// A rotation cannot end if the signer with the new key is lost, so another signer may supersede it.
+  private void requireAbandonedRotation() throws PkiException, TlsException {
+    X509Certificate root = pki.trust().current();
+    String inProgress = "a rotation is in progress; see `verdigris ca status`";
+    if (pki.keys().root().filter(each -> each.root().equals(root)).isPresent()) {
+      throw new PkiException(inProgress);
+    }
+    Instant start = root.getNotAfter().toInstant().minus(Enrollment.AUTHORITY_LIFETIME);
+    if (Duration.between(start, Instant.now()).abs().compareTo(ROTATION_TIMEOUT) < 0) {
+      throw new PkiException(
+          inProgress
+              + ". If the signer that started it is lost, try again after "
+              + start.plus(ROTATION_TIMEOUT));
+    }
   }
 
   private static boolean isToken(PkiRequest.Authority authority) {

@@ -72,9 +72,11 @@ final class SigningKeys {
         .orElseThrow(
             () ->
                 new PkiException(
-                    "the CA's key is not in "
-                        + files.authorityKey()
-                        + "; specify it with --ca-key"));
+                    files.authorityKey()
+                        + (Files.exists(files.authorityKey())
+                            ? " is the key of a CA that a rotation has replaced"
+                            : " does not exist")
+                        + "; specify the CA's key with --ca-key"));
   }
 
   synchronized Optional<Issuer> intermediate() throws TlsException {

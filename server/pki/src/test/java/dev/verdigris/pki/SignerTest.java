@@ -308,6 +308,16 @@ class SignerTest {
   }
 
   @Test
+  void keyOfAReplacedCaIsReportedAsSuch() throws Exception {
+    byte[] previous = Files.readAllBytes(files.authorityKey());
+    pki.keys().rotate(pki.keys().requireRoot(), self(), Instant.now());
+    Files.write(files.authorityKey(), previous);
+    pki.trust().retireReplacedRoots();
+
+    assertThatThrownBy(pki.keys()::requireRoot).hasMessageContaining("a rotation has replaced");
+  }
+
+  @Test
   void retiredRootAdmitsOnlyTheCertificatesOnRecord() throws Exception {
     JoinToken token = token(2);
     var applicant = applicant("offline", 2);
