@@ -93,8 +93,8 @@ public final class CertificateChecks {
                 remediesFor(files.server()).equals(MANAGED_NODE)
                     ? MANAGED_NODE.expired()
                     : "generate a certificate for this address: `verdigris tls server generate "
-                    + advertised.getHostAddress()
-                    + "`"));
+                        + advertised.getHostAddress()
+                        + "`"));
       }
     } catch (TlsException | IllegalArgumentException problem) {
       reportUnusable("gossip.tls", problem);

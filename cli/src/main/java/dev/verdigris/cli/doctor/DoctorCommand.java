@@ -126,9 +126,7 @@ public final class DoctorCommand implements Callable<Integer> {
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
       findings.addAll(
           PeerChecks.examine(
-              stats,
-              send(admin, BasicCommand.CLUSTER_LAG),
-              unreachablePeers(admin)));
+              stats, send(admin, BasicCommand.CLUSTER_LAG), unreachablePeers(admin)));
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       findings.addAll(
           DataChecks.examine(
@@ -171,7 +169,9 @@ public final class DoctorCommand implements Callable<Integer> {
     } catch (ClientException _) {
       return peers; // The node does not use [pki].
     }
-    return peers.stream().filter(peer -> !isRevoked.getOrDefault(peer.text("addr"), false)).toList();
+    return peers.stream()
+        .filter(peer -> !isRevoked.getOrDefault(peer.text("addr"), false))
+        .toList();
   }
 
   private static List<AdminResponse> problems(AdminClient admin) {

@@ -8,8 +8,8 @@ import dev.verdigris.discovery.DiscoveryConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
-import dev.verdigris.pki.Enrollment.Membership;
 import dev.verdigris.pki.Enrollment;
+import dev.verdigris.pki.Enrollment.Membership;
 import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
         "Join a cluster with a token, unless this host is already a member, and start the node.")
 public final class JoinCommand implements Callable<Integer> {
   private static final String TOKEN_VARIABLE = "VERDIGRIS_JOIN_TOKEN";
-  private static final String REVOKED = "this host's node was revoked; add --force to join as a new node";
+  private static final String REVOKED =
+      "this host's node was revoked; add --force to join as a new node";
   private static final long RETRY_MILLIS_MIN = 500;
   private static final long RETRY_MILLIS_MAX = 8_000;
 

@@ -259,7 +259,8 @@ class JoinCommandTest {
 
     start("b");
     await().until(() -> problems("b").contains("cluster_id_mismatch"));
-    assertThat(execute("b", 3, "doctor").out()).contains("fault: the database has the cluster ID 0");
+    assertThat(execute("b", 3, "doctor").out())
+        .contains("fault: the database has the cluster ID 0");
     stop("b");
     assertThat(failure("b", "join", "--force", "--no-start", token)).contains("verdigris reseed");
 
@@ -299,7 +300,8 @@ class JoinCommandTest {
     start("a");
     setUp("gone", "join", token);
     stop("a");
-    String gone = "127.0.0.1:" + Config.load(config("gone"), Map.of()).gossip().bindAddr().getPort();
+    String gone =
+        "127.0.0.1:" + Config.load(config("gone"), Map.of()).gossip().bindAddr().getPort();
     Files.writeString(
         config("a"),
         Files.readString(config("a")).replace("bootstrap = []", "bootstrap = ['" + gone + "']"));

@@ -169,7 +169,8 @@ public final class Enrollment {
   public static void requireClusterId(JoinToken token, Path database, int id) throws PkiException {
     Grant status;
     try {
-      status = SignerClient.of(token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
+      status =
+          SignerClient.of(token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
     } catch (PkiException failure) {
       if (failure.isRejection()) {
         return; // A signer of version 0.2.0 does not report its cluster ID.

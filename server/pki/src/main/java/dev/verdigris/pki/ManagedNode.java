@@ -275,7 +275,8 @@ final class ManagedNode implements AutoCloseable {
       clusterIdProblem = List.of();
     } else if (clusterIdProblem.isEmpty()) {
       String message =
-          Enrollment.describeOtherClusterId(node.settings().storage().database(), id, status.clusterId());
+          Enrollment.describeOtherClusterId(
+              node.settings().storage().database(), id, status.clusterId());
       clusterIdProblem =
           List.of(new NodeProblem(ProblemCode.CLUSTER_ID_MISMATCH, Instant.now(), message));
     }

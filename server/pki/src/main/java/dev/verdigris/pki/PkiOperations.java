@@ -86,8 +86,8 @@ record PkiOperations(ManagedNode node, NodePki pki) {
                 + Chains.nameOf(pki.trust().current())
                 + ", whose key is in "
                 + pki.files().authorityKey()
-                + "; follow the rotation with `verdigris ca status`. If it ends with this CA, and not"
-                + " with another signer's, back up that key and create new join tokens");
+                + "; follow the rotation with `verdigris ca status`. If it ends with this CA, and"
+                + " not with another signer's, back up that key and create new join tokens");
       }
       case PkiRequest.Status _ -> replies.json(status());
     }
