@@ -19,7 +19,11 @@ const COLUMNS = [
     cell: (each) =>
       each.returned ? badge(each.unsupervised ? "warning" : "good", "Returned") : badge("critical", "Left out"),
   },
-  { name: "Instance", sortKey: (each) => each.id, cell: (each) => [strong("", each.id), div("small muted", each.node)] },
+  {
+    name: "Instance",
+    sortKey: (each) => each.id,
+    cell: (each) => [strong("", each.id), div("small muted", each.node)],
+  },
   {
     name: "Reason and observations",
     kind: "wide",

@@ -255,7 +255,11 @@ function Catalog({ service, instances, checks }) {
       table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...each.tags]),
     tab === "checks" && table(CHECK_COLUMNS, checks, (each) => [each.name, each.instance, each.output]),
     tab === "why" &&
-      h(Explanations, { key: service, service, isShown: (each) => hasStatus(each) && matches(filter, each.node, each.id) }),
+      h(Explanations, {
+        key: service,
+        service,
+        isShown: (each) => hasStatus(each) && matches(filter, each.node, each.id),
+      }),
   );
 }
 
