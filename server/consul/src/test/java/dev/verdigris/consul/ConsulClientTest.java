@@ -142,7 +142,11 @@ class ConsulClientTest {
           exchange.close();
         });
     server.start();
-    var logger = (Logger) LoggerFactory.getLogger(ConsulClient.class);
+    Logger logger;
+    // SLF4J returns a substitute while another test initializes it, which it does under this lock.
+    synchronized (LoggerFactory.class) {
+      logger = (Logger) LoggerFactory.getLogger(ConsulClient.class);
+    }
     var log = new ListAppender<ILoggingEvent>();
     log.start();
     logger.addAppender(log);
