@@ -16,7 +16,7 @@ def traces(host: Host, gone: Host) -> list[str]:
         "membership": gone.address in host.run("cluster", "membership-states"),
         "down count": stats["membership"]["down"] > 0,
         "tombstones": stats["deletions"]["waits_why"] == "away",
-        "doctor": gone.ip in findings or " down" in findings,
+        "doctor": any(each in findings for each in (gone.ip, "is down", "are down")),
         "catalog": gone.name in host.column("SELECT name FROM discovery_nodes"),
         "services": gone.name in host.column("SELECT node FROM discovery_services"),
     }

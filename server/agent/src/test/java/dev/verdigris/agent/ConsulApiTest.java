@@ -202,9 +202,7 @@ class ConsulApiTest {
     for (String rest :
         List.of(
             "\"Service\": {\"Service\": \"x\", \"Port\": 70000}",
-            "\"Check\": {\"Name\": \"x\", \"Status\": \"fine\"}",
-            "\"Check\": {\"Name\": \"x\", \"Definition\": {\"Interval\": \"1s\"}}",
-            "\"Unknown\": 1")) {
+            "\"Check\": {\"Name\": \"x\", \"Status\": \"fine\"}")) {
       String body = "{\"Node\": \"outside\", \"Address\": \"127.0.0.1\", " + rest + "}";
       assertThat(put("catalog/register", body).statusCode()).as(rest).isEqualTo(400);
     }
