@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-sql</artifactId>
   <name>Verdigris sql</name>
-  <description>SQL parser, name resolver and printer, and a translator from PostgreSQL to SQLite.</description>
+  <description>SQL parser, name resolver and printer for SQLite.</description>
 
   <properties>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>

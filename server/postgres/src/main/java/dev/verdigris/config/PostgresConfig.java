@@ -1,7 +1,7 @@
 package dev.verdigris.config;
 
 import dev.verdigris.net.tls.KeyFiles;
-import dev.verdigris.sql.postgres.Dialect;
+import dev.verdigris.postgres.sql.Dialect;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

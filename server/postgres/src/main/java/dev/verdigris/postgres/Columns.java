@@ -1,10 +1,10 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.catalog.Catalogs;
+import dev.verdigris.postgres.sql.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.RowChecks;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.sql.postgres.PostgresCommand.Output;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.RowChecks;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.sqlite.ValueType;
 import java.util.ArrayList;

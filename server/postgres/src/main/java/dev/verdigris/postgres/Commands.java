@@ -1,13 +1,13 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.Portal.Execution;
+import dev.verdigris.postgres.sql.Dialect;
+import dev.verdigris.postgres.sql.PostgresCommand;
+import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.PostgresCommand.Script;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.wire.MessageWriter;
-import dev.verdigris.sql.postgres.Dialect;
-import dev.verdigris.sql.postgres.PostgresCommand;
-import dev.verdigris.sql.postgres.PostgresCommand.Run;
-import dev.verdigris.sql.postgres.PostgresCommand.Script;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

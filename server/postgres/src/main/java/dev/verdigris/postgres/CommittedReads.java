@@ -1,10 +1,10 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sql.postgres.Schema;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 

@@ -1,6 +1,9 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.PgException.Violation;
+import dev.verdigris.postgres.sql.TableConstraints;
+import dev.verdigris.postgres.sql.TableConstraints.Entry;
+import dev.verdigris.postgres.sql.UserTypes;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
@@ -22,9 +25,6 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sql.postgres.TableConstraints;
-import dev.verdigris.sql.postgres.TableConstraints.Entry;
-import dev.verdigris.sql.postgres.UserTypes;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.SqliteException;

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.sql.Sequences;
 import dev.verdigris.sql.HiddenKey;
-import dev.verdigris.sql.postgres.Sequences;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;

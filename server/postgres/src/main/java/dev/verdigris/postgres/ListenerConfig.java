@@ -1,6 +1,6 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.Dialect;
+import dev.verdigris.postgres.sql.Dialect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Predicate;

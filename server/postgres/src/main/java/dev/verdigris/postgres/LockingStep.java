@@ -1,9 +1,9 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.RowLocks.Lock;
-import dev.verdigris.sql.postgres.Locking;
-import dev.verdigris.sql.postgres.Locking.Policy;
-import dev.verdigris.sql.postgres.Locking.Target;
+import dev.verdigris.postgres.sql.Locking;
+import dev.verdigris.postgres.sql.Locking.Policy;
+import dev.verdigris.postgres.sql.Locking.Target;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.Locking;
-import dev.verdigris.sql.postgres.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.Locking;
+import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.Dialect;
+import dev.verdigris.postgres.sql.Dialect;
 import org.jspecify.annotations.Nullable;
 
 /// An error to report to the client in an ErrorResponse message.

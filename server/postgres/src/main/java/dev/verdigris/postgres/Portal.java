@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.sql.PostgresCommand;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.sql.postgres.PostgresCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.functions.TypedFunctions;
+import dev.verdigris.postgres.sql.Dialect;
+import dev.verdigris.postgres.sql.PostgresCommand;
+import dev.verdigris.postgres.sql.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.PostgresSql;
+import dev.verdigris.postgres.sql.TranslationContext;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.sql.postgres.Dialect;
-import dev.verdigris.sql.postgres.PostgresCommand;
-import dev.verdigris.sql.postgres.PostgresCommand.Output;
-import dev.verdigris.sql.postgres.PostgresCommand.Run;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.PostgresSql;
-import dev.verdigris.sql.postgres.TranslationContext;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

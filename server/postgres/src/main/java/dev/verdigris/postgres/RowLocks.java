@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.Locking;
-import dev.verdigris.sql.postgres.Locking.Strength;
+import dev.verdigris.postgres.sql.Locking;
+import dev.verdigris.postgres.sql.Locking.Strength;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.sql.PostgresCommand;
 import dev.verdigris.postgres.wire.MessageReader;
-import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.store.HeapReservation;
 import dev.verdigris.store.StatementRegistry;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Role;
+import dev.verdigris.postgres.sql.PostgresCommand;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.sql.postgres.PostgresCommand;
 import java.util.List;
 
 /// The session operations that its components call back.

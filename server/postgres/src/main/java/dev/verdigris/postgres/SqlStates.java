@@ -1,11 +1,11 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.copy.CopyException;
+import dev.verdigris.postgres.sql.MissingFunctions;
+import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.sql.MalformedSqlException;
-import dev.verdigris.sql.postgres.MissingFunctions;
-import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalSession;

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.sql.postgres.PostgresCommand;
+import dev.verdigris.postgres.sql.PostgresCommand;
 
 /// The text of a prepared statement and its latest translation, which [Preparer] replaces when the
 /// schema or a setting changes. Confined to its session.

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.StartupHandshake.Wire;
-import dev.verdigris.sql.postgres.PostgresCommand;
+import dev.verdigris.postgres.sql.PostgresCommand;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StatementOrigin;

@@ -1,13 +1,13 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.postgres.sql.ColumnTypes;
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sql.postgres.ColumnTypes;
-import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.SqlNames;

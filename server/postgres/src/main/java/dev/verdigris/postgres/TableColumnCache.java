@@ -2,12 +2,12 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
+import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.TableConstraints;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.Schema;
-import dev.verdigris.sql.postgres.TableConstraints;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.verdigris.model.Position;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.catalog.Settings;
 import dev.verdigris.postgres.functions.TimeZones;
-import dev.verdigris.sql.postgres.Dialect;
+import dev.verdigris.postgres.sql.Dialect;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

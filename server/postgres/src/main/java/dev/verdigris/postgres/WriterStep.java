@@ -2,8 +2,8 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.functions.RowCheckFunctions;
 import dev.verdigris.postgres.functions.TransactionTime;
+import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.InteractiveTransaction;

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.DatabaseImage;
 import dev.verdigris.sqlite.SqliteException;

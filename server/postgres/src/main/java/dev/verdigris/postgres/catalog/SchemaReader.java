@@ -1,13 +1,13 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.postgres.sql.ColumnTypes;
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.postgres.ColumnTypes;
-import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

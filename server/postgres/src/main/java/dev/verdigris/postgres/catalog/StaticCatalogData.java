@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.sql.postgres.Schema;
+import dev.verdigris.postgres.sql.Schema;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

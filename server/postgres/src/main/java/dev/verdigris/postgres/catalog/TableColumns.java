@@ -1,14 +1,14 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.functions.TypedFunctions;
+import dev.verdigris.postgres.sql.PostgresCommand;
+import dev.verdigris.postgres.sql.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.PostgresSql;
+import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.Schema.Column;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.MalformedSqlException;
-import dev.verdigris.sql.postgres.PostgresCommand;
-import dev.verdigris.sql.postgres.PostgresCommand.Output;
-import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.PostgresSql;
-import dev.verdigris.sql.postgres.Schema;
-import dev.verdigris.sql.postgres.Schema.Column;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;

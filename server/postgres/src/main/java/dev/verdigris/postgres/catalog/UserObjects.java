@@ -1,11 +1,11 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.catalog.SchemaReader.Item;
+import dev.verdigris.postgres.sql.Sequences;
+import dev.verdigris.postgres.sql.UserTypes;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.postgres.Sequences;
-import dev.verdigris.sql.postgres.UserTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.postgres.sql.PostgresSql;
+import dev.verdigris.postgres.sql.TableConstraints;
+import dev.verdigris.postgres.sql.UserTypes;
 import dev.verdigris.sql.Command.CreateView;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
@@ -7,9 +10,6 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sql.postgres.PostgresSql;
-import dev.verdigris.sql.postgres.TableConstraints;
-import dev.verdigris.sql.postgres.UserTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

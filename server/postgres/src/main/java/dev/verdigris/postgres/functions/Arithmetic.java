@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.sql.postgres.SqlType;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.time.ZoneId;
 import java.util.function.UnaryOperator;
 

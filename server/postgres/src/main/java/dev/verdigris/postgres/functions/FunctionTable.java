@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.sql.postgres.CallSpec;
-import dev.verdigris.sql.postgres.FunctionCatalog;
-import dev.verdigris.sql.postgres.Signature;
-import dev.verdigris.sql.postgres.SqlType;
+import dev.verdigris.postgres.sql.CallSpec;
+import dev.verdigris.postgres.sql.FunctionCatalog;
+import dev.verdigris.postgres.sql.Signature;
+import dev.verdigris.postgres.sql.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.sql.postgres.SqlType;
 import java.nio.ByteBuffer;
 import java.time.ZoneOffset;
 import java.util.regex.Pattern;

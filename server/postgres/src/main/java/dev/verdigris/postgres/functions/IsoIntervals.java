@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.SqlType;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.stream.Collectors;

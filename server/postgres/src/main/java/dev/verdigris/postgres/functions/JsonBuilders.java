@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.JsonValues;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.SqlType;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.StringJoiner;

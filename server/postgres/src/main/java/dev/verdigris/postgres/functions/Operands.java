@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.CallSpec;
+import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.CallSpec;
-import dev.verdigris.sql.postgres.SqlType;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalDateTime;

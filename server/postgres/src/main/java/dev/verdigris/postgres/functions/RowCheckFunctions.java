@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.RowChecks;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.RowChecks;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;

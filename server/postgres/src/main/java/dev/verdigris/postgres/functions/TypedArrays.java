@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.Signature;
+import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.Signature;
-import dev.verdigris.sql.postgres.SqlType;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.LikePatterns;
+import dev.verdigris.postgres.sql.Signature;
+import dev.verdigris.postgres.sql.SqlType;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.ValueReader;
-import dev.verdigris.sql.postgres.LikePatterns;
-import dev.verdigris.sql.postgres.Signature;
-import dev.verdigris.sql.postgres.SqlType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.JsonValues;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.sql.postgres.SqlType;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import dev.verdigris.sqlite.Arguments;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.functions;
 
+import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.JsonValues;
 import dev.verdigris.postgres.types.TextValues;
-import dev.verdigris.sql.postgres.SqlType;
-import dev.verdigris.sql.postgres.SqlType.Kind;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.LocalDate;

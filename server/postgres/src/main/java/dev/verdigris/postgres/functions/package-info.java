@@ -1,5 +1,5 @@
 /// Implements the PostgreSQL functions that SQLite lacks, for the SQL that
-/// `dev.verdigris.sql.postgres` generates. Their names all start with `pg_`, so they do not affect
+/// `dev.verdigris.postgres.sql` generates. Their names all start with `pg_`, so they do not affect
 /// other clients. Start with `Functions`. Catalog functions are in
 /// `dev.verdigris.postgres.catalog`.
 ///

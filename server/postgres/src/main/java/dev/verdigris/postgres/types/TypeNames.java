@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.sql.postgres.UserTypes;
+import dev.verdigris.postgres.sql.UserTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.functions.Functions;
+import dev.verdigris.postgres.sql.PostgresCommand;
+import dev.verdigris.postgres.sql.PostgresSql;
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.sql.postgres.PostgresCommand;
-import dev.verdigris.sql.postgres.PostgresSql;
-import dev.verdigris.sql.postgres.Schema;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;

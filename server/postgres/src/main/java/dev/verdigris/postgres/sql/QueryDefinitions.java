@@ -1,0 +1,249 @@
+package dev.verdigris.postgres.sql;
+
+import dev.verdigris.postgres.sql.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.PostgresCommand.Script;
+import dev.verdigris.postgres.sql.SqlType.Kind;
+import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.Command;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Expression.Literal;
+import dev.verdigris.sql.From;
+import dev.verdigris.sql.Insert;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.ResultColumn;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.With;
+import dev.verdigris.sql.parser.PostgresScript;
+import dev.verdigris.sql.parser.Sql;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Gives `CREATE VIEW` and `CREATE TABLE AS` their meaning in the `postgres` dialect.
+///
+/// A view is stored in SQLite's syntax for other clients, with a comment that marks it. A statement in
+/// the `postgres` dialect reads the view's query instead of the view, so PostgreSQL's rules apply. If
+/// the query had to be translated for SQLite, the comment also has a checksum of the translation and
+/// the original text.
+final class QueryDefinitions {
+  private static final String MARKER = "/* postgres ";
+  private static final String MARKER_END = "*/ ";
+
+  private static final Pattern TIME_CONSTANT =
+      Pattern.compile("(?i)'\\s*(?:now|today|tomorrow|yesterday)\\s*'");
+
+  private QueryDefinitions() {}
+
+  /// Returns the script for a statement, or null if it defines nothing by a query.
+  static @Nullable Script of(Command command, boolean postgresOnly, TranslationContext context) {
+    return switch (command) {
+      case Command.CreateView view ->
+          new Script(Tags.of(view), _ -> List.of(view(view, postgresOnly, context)));
+      case CreateTable table when table.select() != null && !table.temporary() ->
+          new Script(Tags.of(table), _ -> table(table, context));
+      default -> null;
+    };
+  }
+
+  private static Run view(
+      Command.CreateView written, boolean postgresOnly, TranslationContext context) {
+    Run rows = PostgresSql.run(written.select(), postgresOnly, context);
+    requireNoTimeConstants(rows);
+    List<Name> names = names(rows.outputs());
+    var view =
+        new Command.CreateView(
+            written.temporary(),
+            written.ifNotExists(),
+            written.schema(),
+            written.name(),
+            written.columns(),
+            ViewStars.expand(written.select(), names, context),
+            written.span());
+    Select translated =
+        ((Command.CreateView) Sql.parse(PostgresSql.run(view, true, context).sql())).select();
+    String original = view.select().span().text();
+    boolean isShared = !postgresOnly && translated.sql().equals(view.select().sql());
+    String body = isShared ? original : translated.sql();
+    String source =
+        isShared
+            ? ""
+            : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
+    List<Name> columns = view.columns().isEmpty() ? names : view.columns();
+    var head =
+        new Command.CreateView(
+            view.temporary(),
+            view.ifNotExists(),
+            view.schema(),
+            view.name(),
+            columns,
+            translated,
+            Span.SYNTHETIC);
+    String sql = DdlTranslator.withoutSchema(head).sql();
+    return Run.of(
+        Tags.of(view),
+        sql.substring(0, sql.length() - translated.sql().length())
+            + MARKER
+            + source
+            + MARKER_END
+            + body);
+  }
+
+  /// PostgreSQL evaluates a constant such as `'now'` once, when the view is created.
+  private static void requireNoTimeConstants(Run rows) {
+    Sql.parse(rows.sql())
+        .walk(
+            node -> {
+              if (node instanceof Expression.Call call
+                  && call.function().is(CallSpec.SCALAR)
+                  && call.arguments().getFirst() instanceof Literal spec
+                  && call.arguments().getLast() instanceof Literal constant
+                  && TIME_CONSTANT.matcher(constant.text()).matches()
+                  && CallSpec.parse(Coercions.text(spec)).result().isDateTime()) {
+                throw new UnsupportedSqlException(
+                    constant.text()
+                        + " is not supported as a time in a view; use a date such as '2024-01-02',"
+                        + " or current_date");
+              }
+              return true;
+            });
+  }
+
+  /// Returns PostgreSQL's names for the columns, or none if they are unknown or ambiguous. A view
+  /// keeps listed names when the columns that it reads are renamed.
+  private static List<Name> names(List<Output> outputs) {
+    List<Name> names =
+        outputs.stream()
+            .map(Output::name)
+            .filter(Objects::nonNull)
+            .map(QueryDefinitions::exactName)
+            .toList();
+    return names.stream().map(Name::folded).distinct().count() == outputs.size()
+        ? names
+        : List.of();
+  }
+
+  /// Returns a name that keeps its case in both dialects.
+  static Name exactName(String text) {
+    return text.equals(Name.folded(text)) ? Name.of(text) : Name.inQuotes(text);
+  }
+
+  private static String checksum(String body) {
+    return Integer.toHexString(body.hashCode());
+  }
+
+  /// Returns the query of a view that was defined in the `postgres` dialect, or null for other views.
+  ///
+  /// @param definition the stored `CREATE VIEW` statement
+  static @Nullable Select query(String definition) {
+    Select query = writtenQuery(definition);
+    if (query == null || !(Sql.parse(definition) instanceof Command.CreateView view)) {
+      return null;
+    }
+    if (view.columns().isEmpty()) {
+      return query;
+    }
+    Name name = Name.of("pg_view");
+    var named =
+        new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
+    var all =
+        new Select.Plain(
+            List.of(new ResultColumn.All(Span.SYNTHETIC)),
+            new From(new Source.Table(null, name, null)),
+            null);
+    return new Select(all).withWith(new With(false, List.of(named), Span.SYNTHETIC));
+  }
+
+  /// Like [#query], but without applying the view's column list.
+  static @Nullable Select writtenQuery(String definition) {
+    if (!definition.contains(MARKER)
+        || !(Sql.parse(definition) instanceof Command.CreateView view)) {
+      return null;
+    }
+    String head = definition.substring(0, view.select().span().start());
+    int marker = head.lastIndexOf(MARKER);
+    if (marker < 0 || !head.endsWith(MARKER_END)) {
+      return null;
+    }
+    String[] source =
+        head.substring(marker + MARKER.length(), head.length() - MARKER_END.length()).split(" ", 2);
+    String body = view.select().span().text();
+    if (source.length == 2 && !source[0].equals(checksum(body))) {
+      throw new UnsupportedSqlException(
+          "view \""
+              + view.name().text()
+              + "\" uses PostgreSQL syntax and reads a table or column that was renamed; drop the"
+              + " view and create it again");
+    }
+    var script =
+        new PostgresScript(
+            source.length < 2 ? body : source[1].replace("%2F", "/").replace("%25", "%"));
+    script.usePostgresPrecedence(true);
+    return script.command() instanceof Select query ? query : null;
+  }
+
+  /// Creates a table with the types of the query's columns, and inserts its rows.
+  private static List<PostgresCommand> table(CreateTable table, TranslationContext context) {
+    Schema schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
+    Select query = Objects.requireNonNull(table.select());
+    Run rows = PostgresSql.run(query, true, context);
+    if (!rows.parameters().isEmpty()
+        || rows.usesCatalogs()
+        || !(rows.locking() instanceof Locking.None)) {
+      throw new UnsupportedSqlException(
+          "CREATE TABLE AS is not supported with parameters, catalogs, locks or sequences; create"
+              + " the table first and use INSERT");
+    }
+    var coercions = new Coercions(new Translator(context, Set::of));
+    var columns = new ArrayList<ColumnDefinition>();
+    for (Output output : rows.outputs()) {
+      if (output.name() == null) { // SQLite knows the columns, or reports the missing table
+        return List.of(PostgresSql.run(table, false, context));
+      }
+      SqlType type = coercions.typeOf(output.type());
+      String declaration = type.is(Kind.DYNAMIC) ? "" : ColumnTypes.stored(type);
+      columns.add(
+          new ColumnDefinition(Name.of(output.name()), declaration, List.of(), Span.SYNTHETIC));
+    }
+    var declared =
+        new CreateTable(
+            false,
+            table.ifNotExists(),
+            table.schema(),
+            table.name(),
+            columns,
+            List.of(),
+            false,
+            false,
+            null,
+            table.span());
+    Run create = PostgresSql.run(TypedDefinitions.withKey(declared, schema), true, context);
+    if (schema.hasObject(table.name().text())) {
+      return List.of(create);
+    }
+    var insert =
+        new Insert(
+            null,
+            null,
+            new Source.Table(null, table.name(), null),
+            columns.stream().map(ColumnDefinition::name).toList(),
+            query,
+            List.of(),
+            List.of(),
+            table.span());
+    List<Schema.Column> created =
+        columns.stream()
+            .map(column -> new Schema.Column(column.name().text(), column.type()))
+            .toList();
+    return List.of(
+        create,
+        PostgresSql.run(
+            insert, true, context.withSchema(new SchemaOverlay(schema, table.name(), created))));
+  }
+}
