@@ -21,6 +21,27 @@ public record Delete(
     orderBy = List.copyOf(orderBy);
   }
 
+  public Delete withReturning(List<ResultColumn> changed) {
+    return new Delete(with, table, where, changed, orderBy, limit, span);
+  }
+
+  /// Returns a statement with other clauses up to `WHERE`.
+  public Delete withRows(@Nullable With with, Source.Table table, @Nullable Expression where) {
+    return new Delete(with, table, where, returning, orderBy, limit, span);
+  }
+
+  /// Returns a statement whose `ORDER BY` and `LIMIT` are rewritten.
+  public Delete withOrderAndLimit(Rewriter rewriter) {
+    return new Delete(
+        with,
+        table,
+        where,
+        returning,
+        orderBy.stream().map(rewriter::orderTerm).toList(),
+        limit == null ? null : rewriter.limit(limit),
+        span);
+  }
+
   @Override
   public List<Node> children() {
     return new Children()

@@ -107,15 +107,7 @@ public final class HiddenKey {
         rows.core() instanceof Select.Values values
             ? values.tuples().getFirst().values().size()
             : Integer.MAX_VALUE;
-    return new Insert(
-        insert.with(),
-        insert.conflict(),
-        insert.table(),
-        insertedColumns(table).stream().limit(supplied).toList(),
-        rows,
-        insert.upserts(),
-        insert.returning(),
-        insert.span());
+    return insert.withRows(insertedColumns(table).stream().limit(supplied).toList(), rows);
   }
 
   /// Returns whether a statement adds a primary key.

@@ -25,6 +25,18 @@ public record Insert(
     returning = List.copyOf(returning);
   }
 
+  public Insert withRows(List<Name> columns, @Nullable Select rows) {
+    return new Insert(with, conflict, table, columns, rows, upserts, returning, span);
+  }
+
+  public Insert withUpserts(List<Upsert> changed) {
+    return new Insert(with, conflict, table, columns, rows, changed, returning, span);
+  }
+
+  public Insert withReturning(List<ResultColumn> changed) {
+    return new Insert(with, conflict, table, columns, rows, upserts, changed, span);
+  }
+
   @Override
   public List<Node> children() {
     return new Children().and(with).and(table).and(rows).and(upserts).and(returning).list();
@@ -44,6 +56,10 @@ public record Insert(
     public Upsert {
       target = List.copyOf(target);
       assignments = List.copyOf(assignments);
+    }
+
+    public Upsert withUpdate(List<Update.Assignment> assignments, @Nullable Expression where) {
+      return new Upsert(target, targetWhere, assignments, where, span);
     }
 
     @Override

@@ -510,31 +510,9 @@ final class ConstraintErrors {
             .<ResultColumn>map(name -> new ResultColumn.Single(column(name), null))
             .toList();
     return switch (command) {
-      case Insert it ->
-          new Insert(
-              it.with(),
-              it.conflict(),
-              it.table(),
-              it.columns(),
-              it.rows(),
-              it.upserts(),
-              columns,
-              it.span());
-      case Update it ->
-          new Update(
-              it.with(),
-              it.conflict(),
-              it.table(),
-              it.assignments(),
-              it.from(),
-              it.where(),
-              columns,
-              it.orderBy(),
-              it.limit(),
-              it.span());
-      case Delete it ->
-          new Delete(
-              it.with(), it.table(), it.where(), columns, it.orderBy(), it.limit(), it.span());
+      case Insert it -> it.withReturning(columns);
+      case Update it -> it.withReturning(columns);
+      case Delete it -> it.withReturning(columns);
       default -> command;
     };
   }

@@ -217,15 +217,7 @@ final class DmlTranslator {
       throw new UnsupportedSqlException("DEFAULT in VALUES requires a column for each value");
     }
     translator.markChanged();
-    return new Insert(
-        insert.with(),
-        insert.conflict(),
-        insert.table(),
-        columns,
-        rows,
-        insert.upserts(),
-        insert.returning(),
-        insert.span());
+    return insert.withRows(columns, rows);
   }
 
   private static boolean isDefault(Expression value) {
@@ -311,13 +303,10 @@ final class DmlTranslator {
               List<String> columns = assignment.columns().stream().map(Name::text).toList();
               if (isDefault(assignment.value())) {
                 translator.markChanged();
-                return new Update.Assignment(
-                    assignment.columns(),
-                    storedDefault(table, columns.getFirst()),
-                    assignment.span());
+                return assignment.withValue(storedDefault(table, columns.getFirst()));
               }
-              Expression coerced = translator.assignment(assignment.value(), types(table, columns));
-              return new Update.Assignment(assignment.columns(), coerced, assignment.span());
+              return assignment.withValue(
+                  translator.assignment(assignment.value(), types(table, columns)));
             })
         .toList();
   }
@@ -329,18 +318,11 @@ final class DmlTranslator {
     From from = update.from() == null ? null : translator.from(update.from());
     List<Update.Assignment> assignments = assignments(update.assignments(), update.table());
     Expression where = optional(update.where());
-    List<ResultColumn> returning = returning(update.returning(), table);
-    return new Update(
-        with,
-        update.conflict(),
-        table,
-        assignments,
-        from,
-        where,
-        returning,
-        update.orderBy().stream().map(translator::orderTerm).toList(),
-        update.limit() == null ? null : translator.limit(update.limit()),
-        update.span());
+    return update
+        .withRows(with, table, from, where)
+        .withAssignments(assignments)
+        .withReturning(returning(update.returning(), table))
+        .withOrderAndLimit(translator);
   }
 
   private Delete delete(Delete delete) {
@@ -348,13 +330,9 @@ final class DmlTranslator {
     translator.enter(new Scope(translator.scope()));
     var table = (Source.Table) translator.source(delete.table());
     Expression where = optional(delete.where());
-    return new Delete(
-        with,
-        table,
-        where,
-        returning(delete.returning(), table),
-        delete.orderBy().stream().map(translator::orderTerm).toList(),
-        delete.limit() == null ? null : translator.limit(delete.limit()),
-        delete.span());
+    return delete
+        .withRows(with, table, where)
+        .withReturning(returning(delete.returning(), table))
+        .withOrderAndLimit(translator);
   }
 }

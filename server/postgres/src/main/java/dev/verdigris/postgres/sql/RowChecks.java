@@ -77,15 +77,7 @@ public final class RowChecks {
     }
     return checks.isEmpty()
         ? insert
-        : new Insert(
-            insert.with(),
-            insert.conflict(),
-            insert.table(),
-            insert.columns(),
-            insert.rows(),
-            upserts,
-            returning(insert.returning(), checks),
-            insert.span());
+        : insert.withUpserts(upserts).withReturning(returning(insert.returning(), checks));
   }
 
   /// Only SQLite accepts several `ON CONFLICT` clauses, or `DO UPDATE` without a conflict target.
@@ -111,12 +103,8 @@ public final class RowChecks {
   /// PostgreSQL rejects a row that occurs twice even if the condition would skip it.
   private static Insert.Upsert guarded(Insert.Upsert upsert, Expression isUnwritten) {
     Expression where = upsert.where();
-    return new Insert.Upsert(
-        upsert.target(),
-        upsert.targetWhere(),
-        upsert.assignments(),
-        where == null ? isUnwritten : when(isUnwritten, where),
-        upsert.span());
+    return upsert.withUpdate(
+        upsert.assignments(), where == null ? isUnwritten : when(isUnwritten, where));
   }
 
   /// Records the values of omitted generated columns for `lastval` and `currval`. The server
@@ -149,19 +137,7 @@ public final class RowChecks {
     List<Expression> checks =
         new DefinitionChecks(table, context)
             .ofWrite(name -> assigned.stream().anyMatch(name::is), update.conflict() != null);
-    return checks.isEmpty()
-        ? update
-        : new Update(
-            update.with(),
-            update.conflict(),
-            update.table(),
-            update.assignments(),
-            update.from(),
-            update.where(),
-            returning(update.returning(), checks),
-            update.orderBy(),
-            update.limit(),
-            update.span());
+    return checks.isEmpty() ? update : update.withReturning(returning(update.returning(), checks));
   }
 
   private static List<ResultColumn> returning(List<ResultColumn> own, List<Expression> checks) {

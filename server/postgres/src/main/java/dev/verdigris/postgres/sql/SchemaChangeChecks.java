@@ -12,6 +12,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
+import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.PostgresScript;
 import java.util.ArrayList;
 import java.util.List;
@@ -361,6 +362,6 @@ final class SchemaChangeChecks {
     Expression value =
         new StoredValues(context, constant -> constant)
             .assigned(time, column.type(), table, List.of());
-    return List.of(Run.of("UPDATE", StoredValues.update(table, column.name(), value, null).sql()));
+    return List.of(Run.of("UPDATE", Update.of(table, column.name(), value, null).sql()));
   }
 }

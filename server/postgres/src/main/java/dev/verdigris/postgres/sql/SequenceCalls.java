@@ -97,14 +97,8 @@ final class SequenceCalls extends StatementRewriter {
   @Override
   Insert.Upsert upsert(Insert.Upsert upsert) {
     Expression where = upsert.where();
-    return new Insert.Upsert(
-        upsert.target(),
-        upsert.targetWhere(),
-        upsert.assignments().stream()
-            .map(set -> new Update.Assignment(set.columns(), expression(set.value()), set.span()))
-            .toList(),
-        where == null ? null : expression(where),
-        upsert.span());
+    return upsert.withUpdate(
+        assignments(upsert.assignments()), where == null ? null : expression(where));
   }
 
   @Override

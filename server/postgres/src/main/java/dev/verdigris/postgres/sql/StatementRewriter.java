@@ -7,6 +7,7 @@ import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Update;
+import dev.verdigris.sql.With;
 import java.util.List;
 
 /// A rewriter that also descends into `INSERT`, `UPDATE` and `DELETE`.
@@ -25,33 +26,30 @@ abstract class StatementRewriter extends Rewriter {
               insert.upserts().stream().map(this::upsert).toList(),
               returning(insert.returning()),
               insert.span());
-      case Update update ->
-          new Update(
-              update.with() == null ? null : with(update.with()),
-              update.conflict(),
-              update.table(),
-              update.assignments().stream()
-                  .map(
-                      set ->
-                          new Update.Assignment(set.columns(), expression(set.value()), set.span()))
-                  .toList(),
-              update.from() == null ? null : from(update.from()),
-              update.where() == null ? null : expression(update.where()),
-              returning(update.returning()),
-              update.orderBy(),
-              update.limit(),
-              update.span());
+      case Update update -> {
+        With with = update.with() == null ? null : with(update.with());
+        yield update
+            .withAssignments(assignments(update.assignments()))
+            .withRows(
+                with,
+                update.table(),
+                update.from() == null ? null : from(update.from()),
+                update.where() == null ? null : expression(update.where()))
+            .withReturning(returning(update.returning()));
+      }
       case Delete delete ->
-          new Delete(
-              delete.with() == null ? null : with(delete.with()),
-              delete.table(),
-              delete.where() == null ? null : expression(delete.where()),
-              returning(delete.returning()),
-              delete.orderBy(),
-              delete.limit(),
-              delete.span());
+          delete
+              .withRows(
+                  delete.with() == null ? null : with(delete.with()),
+                  delete.table(),
+                  delete.where() == null ? null : expression(delete.where()))
+              .withReturning(returning(delete.returning()));
       default -> command;
     };
+  }
+
+  List<Update.Assignment> assignments(List<Update.Assignment> assignments) {
+    return assignments.stream().map(set -> set.withValue(expression(set.value()))).toList();
   }
 
   /// Rewrites an `ON CONFLICT` clause. By default, it is unchanged.

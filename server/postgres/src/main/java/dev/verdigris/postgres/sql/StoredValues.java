@@ -11,8 +11,6 @@ import dev.verdigris.sql.Node;
 import dev.verdigris.sql.NonDeterministicTerm;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
-import dev.verdigris.sql.Span;
 import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
@@ -24,7 +22,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Converts the values in DDL to the form that a column stores, by the same translation as `UPDATE`.
 final class StoredValues {
@@ -63,7 +60,7 @@ final class StoredValues {
       Expression written, String declaration, Name table, List<Schema.Column> columns) {
     var all = new ArrayList<>(columns);
     all.add(new Schema.Column(TARGET.text(), declaration));
-    Update update = update(table, TARGET, written, null);
+    Update update = Update.of(table, TARGET, written, null);
     Schema schema =
         new SchemaOverlay(context.schema() == null ? Schema.EMPTY : context.schema(), table, all);
     TranslationContext changed = context.withSchema(schema).withParameterTypes(List.of());
@@ -71,20 +68,6 @@ final class StoredValues {
         .assignments()
         .getFirst()
         .value();
-  }
-
-  static Update update(Name table, Name column, Expression value, @Nullable Expression where) {
-    return new Update(
-        null,
-        null,
-        new Source.Table(null, table, null),
-        List.of(new Update.Assignment(List.of(column), value, Span.SYNTHETIC)),
-        null,
-        where,
-        List.of(),
-        List.of(),
-        null,
-        Span.SYNTHETIC);
   }
 
   /// Evaluates a [constant][#isConstant], and returns the literal that a column would store.

@@ -171,24 +171,12 @@ final class TimeDefaults {
                                     extended(arm.core(), listed, added),
                                     arm.span()))
                         .toList());
-    return new Insert(
-        insert.with(),
-        insert.conflict(),
-        insert.table(),
-        Stream.concat(insert.columns().stream(), omitted.stream()).toList(),
-        rows,
-        insert.upserts().stream()
-            .map(
-                upsert ->
-                    new Insert.Upsert(
-                        upsert.target(),
-                        upsert.targetWhere(),
-                        assignments(upsert.assignments()),
-                        upsert.where(),
-                        upsert.span()))
-            .toList(),
-        insert.returning(),
-        insert.span());
+    return insert
+        .withRows(Stream.concat(insert.columns().stream(), omitted.stream()).toList(), rows)
+        .withUpserts(
+            insert.upserts().stream()
+                .map(upsert -> upsert.withUpdate(assignments(upsert.assignments()), upsert.where()))
+                .toList());
   }
 
   /// Replaces `DEFAULT` in the values for `columns`, and appends further values.
@@ -211,27 +199,12 @@ final class TimeDefaults {
   }
 
   private Update update(Update update) {
-    return new Update(
-        update.with(),
-        update.conflict(),
-        update.table(),
-        assignments(update.assignments()),
-        update.from(),
-        update.where(),
-        update.returning(),
-        update.orderBy(),
-        update.limit(),
-        update.span());
+    return update.withAssignments(assignments(update.assignments()));
   }
 
   private List<Update.Assignment> assignments(List<Update.Assignment> written) {
     return written.stream()
-        .map(
-            each ->
-                new Update.Assignment(
-                    each.columns(),
-                    orDefault(each.value(), each.columns().getFirst()),
-                    each.span()))
+        .map(each -> each.withValue(orDefault(each.value(), each.columns().getFirst())))
         .toList();
   }
 

@@ -329,7 +329,7 @@ final class TypedDefinitions {
     boolean wasText =
         ColumnTypes.of(previous, schema).isString() || UserTypes.ofDeclaration(previous) != null;
     Update update =
-        StoredValues.update(
+        Update.of(
             table, set.column(), converted, new Binary(column, BinaryOperator.IS_NOT, converted));
     (wasText ? before : after).add(Run.of("UPDATE", update.sql()));
 

@@ -125,17 +125,7 @@ final class TypedWrites {
     var oneRow =
         new Select.Plain(
             List.of(new ResultColumn.Single(Literal.integer(1), Name.of("pg_one"))), null, null);
-    return new Update(
-        update.with(),
-        update.conflict(),
-        update.table(),
-        update.assignments(),
-        new From(new Source.Subselect(new Select(oneRow), null)),
-        update.where(),
-        update.returning(),
-        update.orderBy(),
-        update.limit(),
-        update.span());
+    return update.withFrom(new From(new Source.Subselect(new Select(oneRow), null)));
   }
 
   private static boolean mayRead(List<? extends Node> clause, Source.Table table, Schema schema) {
@@ -177,14 +167,6 @@ final class TypedWrites {
       return insert;
     }
     List<Name> first = columns.stream().limit(count).map(column -> Name.of(column.name())).toList();
-    return new Insert(
-        insert.with(),
-        insert.conflict(),
-        insert.table(),
-        first,
-        rows,
-        insert.upserts(),
-        insert.returning(),
-        insert.span());
+    return insert.withRows(first, rows);
   }
 }
