@@ -157,8 +157,8 @@ final class HealthMonitor implements AutoCloseable {
               started,
               catchUp.isReady()
                   ? "the node has found no peer to catch up with, and acts on its local data; in a"
-                        + " new cluster, start all nodes in gossip.bootstrap or remove the missing"
-                        + " ones"
+                      + " new cluster, start all nodes in gossip.bootstrap or remove the missing"
+                      + " ones"
                   : "the node has not caught up with its peers since it started"));
     }
     return current;

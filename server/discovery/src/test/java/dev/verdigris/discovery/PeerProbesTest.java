@@ -89,6 +89,8 @@ class PeerProbesTest {
     registerInstance("1");
     ServerSocket second = registerInstance("2");
     a.expect("web", "b/1=passing", "b/2=passing");
+    // A killed node writes no more rows.
+    eventually(() -> assertThat(a.query(STATUSES)).containsExactly("passing", "passing"));
     List<String> seen = watch(a);
 
     b.kill();
@@ -123,6 +125,7 @@ class PeerProbesTest {
         port.getLocalPort(), health.getLocalPort());
     respond(health, "200 OK");
     a.expect("web", "b/web=passing");
+    eventually(() -> assertThat(a.query(STATUSES)).containsExactly("passing"));
     b.stop();
     port.close();
     a.expect("web", "b/web=critical");
@@ -139,7 +142,8 @@ class PeerProbesTest {
     eventually(
         () ->
             assertThat(a.query("SELECT status FROM discovery_checks")).containsExactly("critical"));
-    assertThat(a.query("SELECT name FROM __vg_down_nodes")).containsExactly("b/web");
+    eventually(
+        () -> assertThat(a.query("SELECT name FROM __vg_down_nodes")).containsExactly("b/web"));
   }
 
   private static void respond(ServerSocket server, String status) throws IOException {
