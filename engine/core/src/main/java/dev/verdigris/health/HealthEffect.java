@@ -17,6 +17,9 @@ public sealed interface HealthEffect {
   /// A peer has announced the status of one of its checks.
   record CheckChanged(ActorId owner, HealthEntry.CheckResult result) implements HealthEffect {}
 
+  /// A run of a peer that this node did not know has begun to announce. Its entries follow.
+  record AnnouncementsStarted(ActorId owner) implements HealthEffect {}
+
   /// A peer runs but no longer announces, as after a downgrade. Only its rows count from now on.
   record AnnouncementsEnded(ActorId owner) implements HealthEffect {}
 

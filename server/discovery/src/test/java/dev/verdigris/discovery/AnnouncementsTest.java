@@ -69,14 +69,6 @@ class AnnouncementsTest {
     Thread.ofPlatform().start(new FutureTask<>(call));
   }
 
-  private void setMaintenance(boolean enable) {
-    inBackground(
-        () -> {
-          b.registry().setServiceMaintenance("web", enable, "deploying");
-          return true;
-        });
-  }
-
   @Test
   void resultsMaintenanceAndDeregistrationTakeEffectWhileBothWritersAreStalled() throws Exception {
     stallWriters();
@@ -88,23 +80,50 @@ class AnnouncementsTest {
         .isEqualTo("broken");
     b.registry().updateTtl(CHECK, Status.WARNING, "slow");
     a.expect("web", "b/web=warning");
-    setMaintenance(true);
+    b.registry().setServiceMaintenance("web", true, "deploying");
     eventually(
         () ->
             assertThat(requireNonNull(a.catalog().instance("b", "web")).isInMaintenance())
                 .isTrue());
-    setMaintenance(false);
+    b.registry().setServiceMaintenance("web", false, "");
     a.expect("web", "b/web=warning");
-    inBackground(
-        () -> {
-          b.registry().deregister("b", "web");
-          return true;
-        });
-    a.expect("web", "b/web=critical");
+    b.registry().deregister("b", "web");
+    assertThat(b.instances("web")).isEmpty();
+    a.expect("web");
     assertThat(a.query(STATUS)).containsExactly("passing");
 
     release.complete(true);
+    eventually(() -> assertThat(a.query(STATUS)).isEmpty());
+  }
+
+  @Test
+  void instanceWithoutACheckIsDeregisteredAndRegisteredAgainWhileBothWritersAreStalled()
+      throws Exception {
+    b.register("{'name':'plain'}");
+    a.expect("plain", "b/plain=passing");
+    stallWriters();
+
+    b.registry().deregister("b", "plain");
+    a.expect("plain");
+    inBackground(
+        () -> {
+          b.register("{'name':'plain'}");
+          return true;
+        });
+
+    a.expect("plain", "b/plain=passing");
+  }
+
+  @Test
+  void deregistrationFromBeforeARestartDoesNotHideALaterRegistration() throws Exception {
+    b.registry().deregister("b", "web");
     a.expect("web");
+    b.stop();
+    b.start();
+
+    b.register("{'name':'web'}");
+
+    a.expect("web", "b/web=passing");
   }
 
   @Test

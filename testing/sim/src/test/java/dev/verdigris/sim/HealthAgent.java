@@ -118,7 +118,7 @@ final class HealthAgent implements InstanceDirectory {
           announced.put(instance(owner, result.checkId()), result);
       case HealthEffect.AnnouncementsEnded(var owner) ->
           announced.keySet().removeAll(cluster.instancesOf(owner).values());
-      case HealthEffect.StatusChanged _ -> {}
+      case HealthEffect.AnnouncementsStarted _, HealthEffect.StatusChanged _ -> {}
     }
   }
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// decides which of the two is later.
 ///
 /// Maintenance adds and removes a whole check, so its announcement also works without a row: critical
-/// means that maintenance is on, with the output as the reason, and passing that it is off.
+/// means that maintenance is on, with the output as the reason, and passing that it is off. A
+/// deregistration is announced in the same way, and never has a row.
 final class AnnouncedResults {
   private record Announced(CheckResult result, boolean hasWholeOutput) {
     boolean isAheadOf(@Nullable Check row) {
@@ -31,13 +32,22 @@ final class AnnouncedResults {
 
   private final Map<String, Announced> byCheck = new HashMap<>();
 
-  /// Returns the instance whose maintenance a result concerns: empty for the node, and null if it is
-  /// the result of another check.
-  static @Nullable String inMaintenance(CheckResult result) {
+  /// Returns the instance whose maintenance or deregistration a result concerns: empty for the node,
+  /// and null if it is the result of another check.
+  static @Nullable String instanceOf(CheckResult result) {
     String id = result.checkId();
-    return id.startsWith(Check.SERVICE_MAINTENANCE_PREFIX)
-        ? id.substring(Check.SERVICE_MAINTENANCE_PREFIX.length())
-        : id.equals(Check.NODE_MAINTENANCE_ID) ? "" : null;
+    for (String prefix : List.of(Check.SERVICE_MAINTENANCE_PREFIX, Check.DEREGISTRATION_PREFIX)) {
+      if (id.startsWith(prefix)) {
+        return id.substring(prefix.length());
+      }
+    }
+    return id.equals(Check.NODE_MAINTENANCE_ID) ? "" : null;
+  }
+
+  boolean isDeregistered(String serviceId) {
+    Announced announced =
+        byCheck.isEmpty() ? null : byCheck.get(Check.DEREGISTRATION_PREFIX + serviceId);
+    return announced != null && announced.result.status() == CheckStatus.CRITICAL;
   }
 
   /// Replaces the previous result of a check, whatever its time: the protocol has ordered them.

@@ -97,7 +97,7 @@ public final class CatalogEditor {
       return this;
     }
     Check row = entry.checks.get(result.checkId());
-    String serviceId = row != null ? row.serviceId() : AnnouncedResults.inMaintenance(result);
+    String serviceId = row != null ? row.serviceId() : AnnouncedResults.instanceOf(result);
     Runnable put = () -> entry.results.put(result, hasWholeOutput, row);
     if (serviceId == null) {
       put.run();
@@ -125,10 +125,20 @@ public final class CatalogEditor {
     return this;
   }
 
+  /// Discards the deregistrations that a node has announced, because it has restarted and would not
+  /// withdraw them.
+  public CatalogEditor clearDeregistrations(String node) {
+    NodeEntry entry = entries.get(node);
+    if (entry != null) {
+      removeResults(entry, id -> id.startsWith(Check.DEREGISTRATION_PREFIX));
+    }
+    return this;
+  }
+
   private void removeResults(NodeEntry entry, Predicate<String> isRemoved) {
     for (CheckResult each : entry.results.removeIf(isRemoved)) {
       Check row = entry.checks.get(each.checkId());
-      String serviceId = row != null ? row.serviceId() : AnnouncedResults.inMaintenance(each);
+      String serviceId = row != null ? row.serviceId() : AnnouncedResults.instanceOf(each);
       if (serviceId != null) {
         markOutdated(entry, serviceId);
       }
@@ -139,8 +149,10 @@ public final class CatalogEditor {
   /// announcement does not, and so wakes no watcher.
   private void changeChecks(NodeEntry entry, String serviceId, Runnable change) {
     List<Check> before = entry.reportedChecks(serviceId);
+    boolean wasDeregistered = entry.results.isDeregistered(serviceId);
     change.run();
-    if (!before.equals(entry.reportedChecks(serviceId))) {
+    if (!before.equals(entry.reportedChecks(serviceId))
+        || wasDeregistered != entry.results.isDeregistered(serviceId)) {
       markOutdated(entry, serviceId);
     }
   }

@@ -137,7 +137,7 @@ final class NodeEntry {
       String id, @Nullable Instance previous, boolean isLastResort, long newIndex) {
     Service service = services.get(id);
     NodeView host = view;
-    if (service == null || host == null) {
+    if (service == null || host == null || results.isDeregistered(id)) {
       return null;
     }
     InetAddress ip;

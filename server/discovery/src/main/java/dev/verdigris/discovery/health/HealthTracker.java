@@ -175,6 +175,8 @@ public final class HealthTracker implements AutoCloseable {
       }
       case HealthEffect.CheckChanged(var owner, var result) ->
           directory.namesOf(owner).forEach(name -> thread.editor().putResult(name, result, false));
+      case HealthEffect.AnnouncementsStarted(var owner) ->
+          directory.namesOf(owner).forEach(thread.editor()::clearDeregistrations);
       case HealthEffect.AnnouncementsEnded(var owner) ->
           directory.namesOf(owner).forEach(thread.editor()::clearResults);
       case HealthEffect.StatusChanged(var owner, var status) ->

@@ -28,6 +28,10 @@ public record Check(
   /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
   public static final String REACHABILITY_PREFIX = "_reachability:";
 
+  /// Followed by the ID of an instance. It is only announced, and hides the instance while critical.
+  /// No registered check has a line feed in its ID.
+  public static final String DEREGISTRATION_PREFIX = "_deregistration\n";
+
   /// Creates a check without a definition.
   public Check(
       String id,

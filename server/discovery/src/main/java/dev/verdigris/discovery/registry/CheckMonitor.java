@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class CheckMonitor implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(CheckMonitor.class);
 
-  /// The checks of a deregistered instance are announced as critical after this time, for the nodes
-  /// that the deletion of its rows has not reached by then.
+  /// The checks of a deregistered instance are announced as critical after this time, so that their
+  /// old rows do not count if it is registered again while those wait to be deleted.
   private static final Duration DEREGISTRATION_DELAY = Duration.ofMillis(250);
 
   /// The longest time that an application gets to report again, if its TTL expired while this node
@@ -67,6 +67,9 @@ final class CheckMonitor implements AutoCloseable {
 
   /// For each instance, how many of its checks still have a status from before this start.
   private final Map<String, Integer> unchecked = new HashMap<>();
+
+  /// The instances whose deregistration is announced, with the timers that withdraw it.
+  private final Map<String, Future<?>> deregistered = new HashMap<>();
 
   /// Created for the first probe.
   private @Nullable ProbeRunner probes;
@@ -335,6 +338,36 @@ final class CheckMonitor implements AutoCloseable {
       health.announce(ended);
     }
     check.setUnchecked(false);
+  }
+
+  /// Hides an instance on all nodes before its row is deleted. The announcement is always withdrawn,
+  /// so that no copy of it can hide a later registration.
+  void announceDeregistration(String serviceId) {
+    whileOpen(
+        () -> {
+          announceRegistered(serviceId, false);
+          cancel(
+              deregistered.put(
+                  serviceId,
+                  health.schedule(HealthProtocol.REPEAT_INTERVAL, () -> withdraw(serviceId))));
+        });
+  }
+
+  void withdrawDeregistration(String serviceId) {
+    whileOpen(() -> withdraw(serviceId));
+  }
+
+  private void withdraw(String serviceId) {
+    Future<?> timer = deregistered.remove(serviceId);
+    if (timer != null) {
+      cancel(timer);
+      announceRegistered(serviceId, true);
+    }
+  }
+
+  private void announceRegistered(String serviceId, boolean isRegistered) {
+    Status status = isRegistered ? Status.PASSING : Status.CRITICAL;
+    health.announce(Check.of(Check.DEREGISTRATION_PREFIX + serviceId, serviceId, status));
   }
 
   private void whileOpen(Runnable task) {

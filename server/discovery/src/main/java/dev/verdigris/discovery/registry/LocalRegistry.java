@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +50,9 @@ public final class LocalRegistry implements Registry, AutoCloseable {
 
   /// Longer than one attempt to write the rows, whose failure gives the better message.
   private static final Duration REQUEST_TIMEOUT = Publisher.WRITE_TIMEOUT.multipliedBy(3);
+
+  /// How long a change that is stored and announced waits for its rows before it succeeds anyway.
+  private static final Duration ANNOUNCED_WAIT = Duration.ofSeconds(2);
 
   /// At this limit, further requests are rejected.
   private static final int QUEUED_MAX = 10_000;
@@ -231,7 +235,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   public void deregister(String host, String serviceId) throws RegistryException {
     String name = canonical(host);
     if (name.equals(catalog.localNode().name())) {
-      call(registrations -> registrations.deregister(serviceId));
+      callAnnounced(registrations -> registrations.deregister(serviceId));
     } else {
       foreignRows.deregister(name, serviceId);
     }
@@ -268,12 +272,12 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     if (serviceId.isEmpty()) {
       throw new RegistryException(Reason.INVALID, "the service ID is empty");
     }
-    call(registrations -> registrations.setMaintenance(serviceId, enable, reason));
+    callAnnounced(registrations -> registrations.setMaintenance(serviceId, enable, reason));
   }
 
   @Override
   public void setNodeMaintenance(boolean enable, String reason) throws RegistryException {
-    call(registrations -> registrations.setMaintenance("", enable, reason));
+    callAnnounced(registrations -> registrations.setMaintenance("", enable, reason));
   }
 
   @Override
@@ -312,8 +316,17 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     return known == null ? host : known.name();
   }
 
-  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   private void call(Request request) throws RegistryException {
+    call(request, false);
+  }
+
+  /// Makes a change that takes effect on all nodes without its rows.
+  private void callAnnounced(Request request) throws RegistryException {
+    call(request, true);
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  private void call(Request request, boolean isAnnounced) throws RegistryException {
     var done = new CompletableFuture<Boolean>();
     pending.add(done);
     try {
@@ -325,7 +338,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
         throw new RegistryException(
             Reason.UNAVAILABLE, QUEUED_MAX + " changes are waiting for the disk; try again");
       }
-      worker.execute(() -> apply(request, done));
+      worker.execute(() -> apply(request, isAnnounced, done));
       done.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException _) {
       throw new RegistryException(
@@ -345,11 +358,11 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     }
   }
 
-  private void apply(Request request, CompletableFuture<Boolean> done) {
+  private void apply(Request request, boolean isAnnounced, CompletableFuture<Boolean> done) {
     queued.decrementAndGet();
     try {
       request.apply(parts().registrations());
-      parts().rows().completeWhenWritten(done);
+      parts().rows().completeWhenWritten(isAnnounced ? optionalRows(done) : done);
     } catch (SqliteException problem) {
       done.completeExceptionally(
           new RegistryException(
@@ -358,6 +371,19 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     } catch (RegistryException | RuntimeException problem) {
       done.completeExceptionally(problem);
     }
+  }
+
+  /// Returns a future that completes `done` normally however it ends, or after [#ANNOUNCED_WAIT].
+  private CompletableFuture<Boolean> optionalRows(CompletableFuture<Boolean> done) {
+    var written = new CompletableFuture<Boolean>();
+    Future<?> timer = worker.schedule(ANNOUNCED_WAIT, () -> written.complete(false));
+    var _ =
+        written.whenComplete(
+            (_, _) -> {
+              timer.cancel(false);
+              done.complete(true);
+            });
+    return written;
   }
 
   private void maintain() {

@@ -371,6 +371,7 @@ final class Registrations implements AutoCloseable {
   private void apply(Change change, long registeredAtMillis) {
     for (String id : change.removedServices) {
       services.remove(id);
+      monitor.announceDeregistration(id);
       onChange.accept(CatalogKey.ofService(node, id));
     }
     for (String id : change.removedChecks) {
@@ -379,7 +380,9 @@ final class Registrations implements AutoCloseable {
     }
     change.services.forEach(
         (id, row) -> {
-          services.put(id, new Registered(row, registeredAtMillis));
+          if (services.put(id, new Registered(row, registeredAtMillis)) == null) {
+            monitor.withdrawDeregistration(id);
+          }
           onChange.accept(CatalogKey.ofService(node, id));
         });
     change.checks.values().forEach(this::startCheck);
