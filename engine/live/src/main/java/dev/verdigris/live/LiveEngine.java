@@ -700,7 +700,8 @@ final class LiveEngine implements AutoCloseable {
   }
 
   /// Calls `done` once the result of `query` includes all earlier commits, or the query has ended.
-  void whenCurrent(LiveQuery query, Runnable done) {
+  /// Without a query, calls it once the streams of table updates include them.
+  void whenCurrent(@Nullable LiveQuery query, Runnable done) {
     resultWaiters.add(query, feed == null ? 0 : feed.lastOffered(), done);
   }
 

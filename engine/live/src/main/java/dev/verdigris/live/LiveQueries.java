@@ -362,9 +362,16 @@ public final class LiveQueries implements AutoCloseable {
   public boolean awaitCurrent(UUID id, BooleanSupplier shouldStop) {
     Session current = session;
     LiveQuery query = current.registry.find(id);
-    if (query == null) {
-      return true;
-    }
+    return query == null || awaitCurrent(current, query, shouldStop);
+  }
+
+  /// Like [#awaitCurrent(UUID, BooleanSupplier)], for the streams that [#updates] returns.
+  public boolean awaitUpdates(BooleanSupplier shouldStop) {
+    return awaitCurrent(session, null, shouldStop);
+  }
+
+  private static boolean awaitCurrent(
+      Session current, @Nullable LiveQuery query, BooleanSupplier shouldStop) {
     var isCurrent = new BlockingReply<Boolean>();
     current.live.submit(engine -> engine.whenCurrent(query, () -> isCurrent.complete(true)));
     try {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The subscribers that wait until the stored result of their query includes a given commit.
 /// Guarded by the engine's lock, and bounded by the limit on open streams.
@@ -11,14 +12,14 @@ final class ResultWaiters {
   private static final int NO_RUN = Integer.MAX_VALUE;
 
   private static final class Waiter {
-    private final LiveQuery query;
+    private final @Nullable LiveQuery query;
     private final long writeSet;
     private final Runnable done;
 
     /// The last run that may have started before the commit, once the commit has been processed.
     private int outdatedRun = NO_RUN;
 
-    private Waiter(LiveQuery query, long writeSet, Runnable done) {
+    private Waiter(@Nullable LiveQuery query, long writeSet, Runnable done) {
       this.query = query;
       this.writeSet = writeSet;
       this.done = done;
@@ -27,8 +28,9 @@ final class ResultWaiters {
 
   private final List<Waiter> waiters = new ArrayList<>();
 
+  /// @param query null to wait only until the engine has processed the commit
   /// @param writeSet the number of the commit in the change feed
-  void add(LiveQuery query, long writeSet, Runnable done) {
+  void add(@Nullable LiveQuery query, long writeSet, Runnable done) {
     waiters.add(new Waiter(query, writeSet, done));
   }
 
@@ -51,6 +53,11 @@ final class ResultWaiters {
       Waiter waiter = each.next();
       LiveQuery query = waiter.query;
       if (processed < waiter.writeSet) {
+        continue;
+      }
+      if (query == null) {
+        each.remove();
+        onCurrent.accept(waiter.done);
         continue;
       }
       waiter.outdatedRun = Math.min(waiter.outdatedRun, query.run());

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.model.Status;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +144,17 @@ class AnnouncementsTest {
     b.register("{'name':'later'}");
     a.expect("later", "b/later=passing");
     assertThat(a.catalog().service("web").index()).isEqualTo(index);
+  }
+
+  @Test
+  void catalogShowsAPeersRegistrationAfterCatchingUp() throws Exception {
+    for (int i = 0; i < 50; i++) {
+      b.register("{'name':'new','id':'%d'}", i);
+
+      a.registry().catchUp(Duration.ofMinutes(1));
+
+      assertThat(a.instances("new")).hasSize(i + 1);
+    }
   }
 
   @Test

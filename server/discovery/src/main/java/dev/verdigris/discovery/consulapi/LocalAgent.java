@@ -5,8 +5,6 @@ import dev.verdigris.discovery.consulapi.http.ApiException;
 import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.runtime.WaitFailedException;
-import dev.verdigris.store.Deadline;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,11 +38,7 @@ record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.
 
   @Override
   public void sync() {
-    try {
-      context.server().node().positions().awaitSync(Deadline.after(SYNC_TIMEOUT));
-    } catch (WaitFailedException _) {
-      // The reads are served from what this node has, as after a timeout.
-    }
+    context.registry().catchUp(SYNC_TIMEOUT);
   }
 
   @Override

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +125,20 @@ public final class CatalogLoader implements AutoCloseable {
             guarded(() -> edit(importer -> importer.load(keys, Set.of())));
           }
         });
+  }
+
+  /// Returns when the catalog shows the transactions that have committed here, or after `timeout`.
+  public void awaitLoaded(Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    if (node.liveQueries().awaitUpdates(() -> System.nanoTime() - end > 0)) {
+      var loaded = new CountDownLatch(1);
+      worker.execute(
+          () -> {
+            guarded(this::applyTableChanges);
+            loaded.countDown();
+          });
+      var _ = loaded.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
   }
 
   private void guarded(Runnable work) {

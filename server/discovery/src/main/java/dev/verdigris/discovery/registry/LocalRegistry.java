@@ -21,7 +21,9 @@ import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.WaitFailedException;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -295,6 +297,18 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   @Override
   public void deregisterNode(String host) throws RegistryException {
     foreignRows.deregisterNode(canonical(host));
+  }
+
+  @Override
+  public void catchUp(Duration timeout) {
+    try {
+      node.positions().awaitSync(Deadline.after(timeout));
+      loader.awaitLoaded(timeout);
+    } catch (WaitFailedException | NodeStoppingException _) {
+      // The catalog shows what this node has, as after a timeout.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override

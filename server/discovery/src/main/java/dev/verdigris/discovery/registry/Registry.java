@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,10 @@ public interface Registry {
 
   /// Removes an external or failed node with its instances and checks. Rejected for a live node.
   void deregisterNode(String node) throws RegistryException;
+
+  /// Syncs with a few peers, and returns when the catalog shows their rows. Each of the two steps
+  /// ends silently after `timeout`.
+  void catchUp(Duration timeout);
 
   /// Takes all instances of this node out of every node's answers, and shuts the node down. They
   /// return when it starts again.
