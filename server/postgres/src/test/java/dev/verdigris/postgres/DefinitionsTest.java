@@ -69,6 +69,17 @@ class DefinitionsTest {
   }
 
   @Test
+  void checkWithLikeOperatorsOfADumpMeansLike() throws SQLException {
+    db.run(
+        "CREATE TABLE t (id int PRIMARY KEY, s text CHECK (s ~~ 'a\\_%'::text AND s !~~"
+            + " '%\\%'::text))",
+        "INSERT INTO t VALUES (1, 'a_b')");
+    for (String value : List.of("abb", "A_b", "a_%")) {
+      assertThat(db.state("UPDATE t SET s = '" + value + "'")).as(value).isEqualTo("23514");
+    }
+  }
+
+  @Test
   void defaultsHaveStoredForm() throws SQLException {
     db.run(
         """

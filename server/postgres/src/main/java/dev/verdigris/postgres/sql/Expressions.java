@@ -322,7 +322,7 @@ final class Expressions {
         translator.usesCatalogs()
             && like.matcher() == Matcher.LIKE
             && like.escape() == null
-            && !(like.pattern() instanceof Literal text && text.text().indexOf('\\') < 0);
+            && Operators.defaultEscape(like.pattern()) != null;
     if (!escapes) {
       return types.record(like, Types.BOOL);
     }

@@ -88,15 +88,20 @@ final class Operators {
             : call("pg_matches", text, pattern));
   }
 
+  /// Unlike `LIKE`, the operator `~~` exists only in PostgreSQL, so `\` is always its escape character.
   private Expression like(List<Expression> arguments) {
+    Expression pattern = arguments.get(1);
+    Expression escape = arguments.size() > 2 ? arguments.get(2) : defaultEscape(pattern);
     return bool(
         new Expression.Like(
-            arguments.getFirst(),
-            false,
-            Matcher.LIKE,
-            arguments.get(1),
-            arguments.size() > 2 ? arguments.get(2) : null,
-            Span.SYNTHETIC));
+            arguments.getFirst(), false, Matcher.LIKE, pattern, escape, Span.SYNTHETIC));
+  }
+
+  /// Returns PostgreSQL's escape character for `LIKE`, or null if the pattern cannot contain it.
+  static @Nullable Literal defaultEscape(Expression pattern) {
+    return pattern instanceof Literal text && text.text().indexOf('\\') < 0
+        ? null
+        : Literal.text("\\");
   }
 
   /// SQLite's `LIKE` is also case-insensitive, but only for ASCII letters.

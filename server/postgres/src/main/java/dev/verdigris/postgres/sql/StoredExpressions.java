@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Rewrites the expressions of `CHECK` constraints, generated columns and partial indexes so that
 /// SQLite's own operators give PostgreSQL's result, and rejects those for which they cannot. These
@@ -105,7 +106,13 @@ final class StoredExpressions extends Rewriter {
             between.span());
       }
       case Expression.InList in -> in(in.left(), in.not(), in.items());
-      case Expression.Like like when like.matcher() == Expression.Like.Matcher.LIKE -> glob(like);
+      case Expression.Like like when like.matcher() == Expression.Like.Matcher.LIKE ->
+          glob(like.left(), like.not(), like.pattern(), like.escape());
+      case Call call
+          when call.function().text().matches("!?~~")
+              && withoutCast(call.arguments().getLast()) instanceof Literal pattern
+              && pattern.kind() == Literal.Kind.TEXT -> // LIKE in a dump
+          glob(call.arguments().getFirst(), call.function().is("!~~"), pattern, null);
       case Call call
           when (call.function().is("= any") || call.function().is("<> all"))
               && withoutCast(call.arguments().getLast()) instanceof Call array
@@ -355,31 +362,24 @@ final class StoredExpressions extends Rewriter {
   }
 
   /// SQLite's `LIKE` ignores case, but `GLOB` does not.
-  private Expression glob(Expression.Like like) {
-    if (!(withoutCast(like.pattern()) instanceof Literal literal)
+  private Expression glob(
+      Expression text, boolean not, Expression pattern, @Nullable Expression escape) {
+    if (!(withoutCast(pattern) instanceof Literal literal)
         || literal.kind() != Literal.Kind.TEXT
-        || like.escape() != null) {
+        || escape != null) {
       throw unsupported("LIKE with ESCAPE or a computed pattern");
     }
-    String pattern = literal.text().substring(1, literal.text().length() - 1).replace("''", "'");
-    var glob = new StringBuilder();
-    boolean isEscaped = false;
-    for (int i = 0; i < pattern.length(); i++) {
-      char c = pattern.charAt(i);
-      if (!isEscaped && (c == '%' || c == '_')) {
-        glob.append(c == '%' ? '*' : '?');
-      } else if (isEscaped || c != '\\') {
-        glob.append("*?[".indexOf(c) >= 0 ? "[" + c + "]" : String.valueOf(c));
-      }
-      isEscaped = !isEscaped && c == '\\';
+    String glob = LikePatterns.toGlob(Coercions.text(literal), "\\");
+    if (glob == null) {
+      throw new UnsupportedSqlException("22025", "LIKE pattern must not end with escape character");
     }
     return new Expression.Like(
-        expression(like.left()),
-        like.not(),
+        expression(text),
+        not,
         Expression.Like.Matcher.GLOB,
-        Literal.text(glob.toString()),
+        Literal.text(glob),
         null,
-        like.span());
+        Span.SYNTHETIC);
   }
 
   /// Returns whether the positions in a call of `substr` are constants that both dialects read alike.

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.postgres.types.PgType;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the catalog functions, and that the catalogs list only what exists.
 class CatalogFunctionsTest {
@@ -60,6 +63,19 @@ class CatalogFunctionsTest {
                 "SELECT table_name FROM information_schema.columns"
                     + " WHERE table_name LIKE '%vg%'"))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"~~, 1", "~~*, 1", "!~~, 0", "!~~*, 0"})
+  void likeOperatorsTreatBackslashAsEscapeCharacter(String symbol, int matches) {
+    for (String operator : List.of(symbol, "OPERATOR(pg_catalog." + symbol + ")")) {
+      assertThat(
+              SHOP.query(
+                  "SELECT relname %1$s 'pg\\_cl%%', relname %1$s 'pg_c\\_ass', relname %1$s ('pg\\_' || '%%') FROM pg_class WHERE relname = 'pg_class'"
+                      .formatted(operator)))
+          .as(operator)
+          .containsExactly(matches + " | " + (1 - matches) + " | " + matches);
+    }
   }
 
   @Test
