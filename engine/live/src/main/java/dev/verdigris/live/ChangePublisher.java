@@ -24,7 +24,7 @@ final class ChangePublisher {
       Comparator.comparing((RowChange change) -> change.type() == EventJson.ChangeType.DELETE)
           .thenComparingLong(RowChange::row);
 
-  private record Batch(EventChannel channel, byte[] lines, long lastChange) {}
+  private record Batch(EventChannel channel, byte[] lines, long lastChange, boolean endsBatch) {}
 
   private final ResultWriter results;
   private final ChangeHistory history;
@@ -39,26 +39,48 @@ final class ChangePublisher {
   /// Stores the changes to a result and queues them for [#publish]. Inserts and updates come before
   /// deletes, and each group is ordered by row ID.
   ///
+  /// @param isLast whether the differences complete a transaction
   /// @return false if a changed row was missing from the stored result, which is then inconsistent
   ///     and needs a full re-evaluation
-  boolean add(LiveQuery query, List<Difference> differences) {
+  boolean add(LiveQuery query, List<Difference> differences, boolean isLast) {
     var changes = new ArrayList<RowChange>(differences.size());
+    boolean isConsistent = true;
     for (Difference difference : differences) {
       RowChange change = resolve(query, difference);
-      if (change != null) {
-        results.changeRow(query.number(), change);
+      if (change == null) {
+        isConsistent = false;
+        continue;
+      }
+      if (isUnpublishedMove(query, difference, change)) {
+        query.markUnpublishedMove();
+      } else {
         changes.add(change);
       }
+      results.changeRow(query.number(), change);
     }
-    if (!changes.isEmpty() && query.isOpen()) {
-      log(query, changes);
+    boolean endsBatch = isLast && isConsistent;
+    if (query.isOpen() && (!changes.isEmpty() || endsBatch && query.isMidBatch())) {
+      log(query, changes, endsBatch);
+      query.setMidBatch(!endsBatch);
     }
-    return changes.size() == differences.size();
+    return isConsistent;
+  }
+
+  /// Returns whether only the sort key of a row changes, and the subscribers do not receive it.
+  private boolean isUnpublishedMove(LiveQuery query, Difference difference, RowChange change) {
+    if (change.type() != EventJson.ChangeType.UPDATE
+        || query.publishesSortKeys()
+        || !SortKeys.hasKey(change.cells())) {
+      return false;
+    }
+    byte[] before = difference.before();
+    byte[] old = before == null ? results.cells(query.number(), change.row()) : before;
+    return old != null && SortKeys.haveEqualCells(old, change.cells());
   }
 
   /// Queues the events of a table, which are not stored.
   void add(TableUpdates table, byte[] lines) {
-    unpublished.add(new Batch(table.channel(), lines, table.nextBatch()));
+    unpublished.add(new Batch(table.channel(), lines, table.nextBatch(), true));
   }
 
   /// Passes the queued events to the subscribers, once they would survive a process crash.
@@ -70,9 +92,9 @@ final class ChangePublisher {
       boolean isSmall = isSmall();
       for (Batch batch : unpublished) {
         if (isSmall) {
-          batch.channel().publishAndSend(batch.lines(), batch.lastChange());
+          batch.channel().publishAndSend(batch.lines(), batch.lastChange(), batch.endsBatch());
         } else {
-          batch.channel().publish(batch.lines(), batch.lastChange());
+          batch.channel().publish(batch.lines(), batch.lastChange(), batch.endsBatch());
         }
       }
       unpublished.clear();
@@ -114,16 +136,16 @@ final class ChangePublisher {
     return new RowChange(EventJson.ChangeType.DELETE, row, key, last);
   }
 
-  private void log(LiveQuery query, List<RowChange> changes) {
+  private void log(LiveQuery query, List<RowChange> changes, boolean endsBatch) {
     changes.sort(EVENT_ORDER);
     json.clear();
     for (RowChange change : changes) {
       long id = query.nextChange();
       results.appendChange(query, id, change);
       history.count(query, ResultTables.changeBytes(change.cells().length));
-      EventJson.change(json, change.type(), change.row(), change.cells(), id);
+      EventJson.change(json, query, change.type(), change.row(), change.cells(), id);
     }
-    unpublished.add(new Batch(query.channel(), json.toByteArray(), query.lastChange()));
+    unpublished.add(new Batch(query.channel(), json.toByteArray(), query.lastChange(), endsBatch));
     if (json.array().length > RETAINED_BUFFER_BYTES_MAX) {
       json = new JsonBytes();
     }

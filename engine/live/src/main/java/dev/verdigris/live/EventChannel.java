@@ -14,6 +14,9 @@ final class EventChannel {
   /// The most unread bytes that are buffered for a subscriber that can catch up from disk.
   static final int LAG_BYTES_MAX = 256 * 1024;
 
+  /// Stands for the change ID of an end of batch where there is none.
+  static final long NO_BATCH_END = -1;
+
   private static final byte[] NO_LINES = {};
 
   /// A position in the stream, with the events between it and the next position. Storing the events
@@ -21,11 +24,14 @@ final class EventChannel {
   private static final class Entry {
     private final long lastChange;
     private final long position;
+    private final boolean endsBatch;
     private byte[] lines = NO_LINES;
     private @Nullable Entry next;
 
     /// @param position the byte offset from the start of the channel
-    private Entry(long lastChange, long position) {
+    /// @param endsBatch whether the changes up to here are whole transactions
+    private Entry(long lastChange, long position, boolean endsBatch) {
+      this.endsBatch = endsBatch;
       this.lastChange = lastChange;
       this.position = position;
     }
@@ -69,6 +75,7 @@ final class EventChannel {
   private final BufferedBytes bufferedBytes;
   private long countedBytes;
   private Entry newest;
+  private long lastBatchEnd = NO_BATCH_END;
   private boolean open;
   private boolean ended;
   private byte @Nullable [] lastLine;
@@ -78,7 +85,7 @@ final class EventChannel {
   /// @param bufferedBytes the total for all channels; while it exceeds its limit, only the newest
   ///     events are buffered
   EventChannel(long lastChange, boolean open, int lagBytesMax, BufferedBytes bufferedBytes) {
-    this.newest = new Entry(lastChange, 0);
+    this.newest = new Entry(lastChange, 0, false);
     this.lagBytesMax = lagBytesMax;
     this.bufferedBytes = bufferedBytes;
     this.open = open;
@@ -89,7 +96,8 @@ final class EventChannel {
     List<Runnable> wakeups;
     synchronized (this) {
       open = true;
-      newest = new Entry(lastChange, newest.position);
+      newest = new Entry(lastChange, newest.position, true);
+      lastBatchEnd = lastChange;
       for (Cursor cursor : cursors) {
         cursor.entry = newest;
         cursor.lastChange = lastChange;
@@ -102,13 +110,14 @@ final class EventChannel {
   /// Publishes events to all subscribers.
   ///
   /// @param lines the channel takes ownership of the array
-  void publish(byte[] lines, long lastChange) {
-    append(lines, lastChange).forEach(Runnable::run);
+  /// @param endsBatch whether the changes up to `lastChange` are whole transactions
+  void publish(byte[] lines, long lastChange, boolean endsBatch) {
+    append(lines, lastChange, endsBatch).forEach(Runnable::run);
   }
 
   /// Like [#publish], but lets each [EventStream.Sender] send on the calling thread.
-  void publishAndSend(byte[] lines, long lastChange) {
-    for (Runnable wake : append(lines, lastChange)) {
+  void publishAndSend(byte[] lines, long lastChange, boolean endsBatch) {
+    for (Runnable wake : append(lines, lastChange, endsBatch)) {
       if (wake instanceof EventStream.Sender sender) {
         sender.sendNow();
       } else {
@@ -118,8 +127,9 @@ final class EventChannel {
   }
 
   /// @return the callbacks of the subscribers that were waiting
-  private synchronized List<Runnable> append(byte[] lines, long lastChange) {
-    var appended = new Entry(lastChange, newest.position + lines.length);
+  private synchronized List<Runnable> append(byte[] lines, long lastChange, boolean endsBatch) {
+    var appended = new Entry(lastChange, newest.position + lines.length, endsBatch);
+    lastBatchEnd = endsBatch ? lastChange : lastBatchEnd;
     newest.lines = lines;
     newest.next = appended;
     newest = appended;
@@ -226,13 +236,30 @@ final class EventChannel {
     return newest.lastChange;
   }
 
+  /// Returns the last change that completed a transaction, or [#NO_BATCH_END].
+  synchronized long lastBatchEnd() {
+    return lastBatchEnd;
+  }
+
+  /// Returns a subscriber's last change if it is known to end a batch, or else [#NO_BATCH_END].
+  ///
+  /// @param earlierEnd an earlier result of [#lastBatchEnd]
+  synchronized long batchEndAt(Cursor cursor, long earlierEnd) {
+    Entry entry = cursor.entry;
+    boolean isAtEnd =
+        cursor.lastChange == lastBatchEnd
+            || cursor.lastChange == earlierEnd
+            || entry != null && entry.endsBatch && entry.lastChange == cursor.lastChange;
+    return isAtEnd ? cursor.lastChange : NO_BATCH_END;
+  }
+
   /// Positions a subscriber after the given change.
   ///
-  /// @param isBatchBoundary whether the position lies between two published batches. If not, the
+  /// @param isEntry whether the position lies between two calls of [#publish]. If not, the
   ///     subscriber must read from disk until it reaches such a position
-  synchronized void moveTo(Cursor cursor, long lastChange, boolean isBatchBoundary) {
+  synchronized void moveTo(Cursor cursor, long lastChange, boolean isEntry) {
     cursor.lastChange = lastChange;
-    cursor.entry = isBatchBoundary && lastChange >= newest.lastChange ? newest : null;
+    cursor.entry = isEntry && lastChange >= newest.lastChange ? newest : null;
   }
 
   /// Returns the next events. If there are none, registers `wake` to be called when there are.

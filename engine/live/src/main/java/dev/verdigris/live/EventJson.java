@@ -37,8 +37,7 @@ final class EventJson {
 
   private static final byte[] ROW = "{\"row\":[".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] CELLS = ",[".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] ROW_END = "]]}\n".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] CHANGE_END = "]}\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] END = "]}\n".getBytes(StandardCharsets.US_ASCII);
 
   private EventJson() {}
 
@@ -53,13 +52,29 @@ final class EventJson {
     return json.raw("]}\n").toByteArray();
   }
 
-  /// @param cells the comma-separated JSON values
-  static void row(JsonBytes json, long row, byte[] cells) {
-    json.raw(ROW).number(row).raw(CELLS).raw(cells).raw(ROW_END);
+  /// @param cells see [ResultRow#cells]
+  static void row(JsonBytes json, LiveQuery query, long row, byte[] cells) {
+    int length = SortKeys.cellsLength(cells);
+    json.raw(ROW).number(row).raw(CELLS).raw(cells, 0, length).raw(']');
+    end(json, query, cells, length);
   }
 
-  static void change(JsonBytes json, ChangeType change, long row, byte[] cells, long id) {
-    json.raw(change.head).number(row).raw(CELLS).raw(cells).raw("],").number(id).raw(CHANGE_END);
+  static void change(
+      JsonBytes json, LiveQuery query, ChangeType change, long row, byte[] cells, long id) {
+    int length = SortKeys.cellsLength(cells);
+    json.raw(change.head).number(row).raw(CELLS).raw(cells, 0, length).raw("],").number(id);
+    end(json, query, cells, length);
+  }
+
+  private static void end(JsonBytes json, LiveQuery query, byte[] cells, int length) {
+    if (query.publishesSortKeys() && length < cells.length) {
+      json.raw(",\"").raw(cells, length + 1, cells.length).raw('"');
+    }
+    json.raw(END);
+  }
+
+  static void endOfBatch(JsonBytes json, long lastChange) {
+    json.raw("{\"eob\":{\"change_id\":").number(lastChange).raw("}}\n");
   }
 
   static void endOfRows(JsonBytes json, long nanos, long lastChange) {

@@ -164,7 +164,7 @@ final class IncrementalEvaluator {
         slice.rows().sql(),
         slice.key(),
         found -> {
-          ResultRow row = ResultRow.read(slice.rows(), found, json);
+          ResultRow row = ResultRow.read(slice.rows(), found, json, 0);
           budget.charge(row);
           into.put(row.identity(), row);
         });

@@ -231,7 +231,7 @@ final class LiveEngine implements AutoCloseable {
     }
     boolean isConsistent = true;
     for (InlineEvaluation.QueryChanges changes : evaluation.queryChanges()) {
-      isConsistent &= addChanges(changes.query(), changes.differences());
+      isConsistent &= addChanges(changes.query(), changes.differences(), true);
     }
     for (InlineEvaluation.TableEvents events : evaluation.tableEvents()) {
       publisher.add(events.table(), events.lines());
@@ -337,7 +337,8 @@ final class LiveEngine implements AutoCloseable {
   /// Applies a batch of the differences that a run has found.
   boolean applyBatch(Admission.Run run, List<Difference> differences) {
     if (isCurrent(run)) {
-      publish(run.query(), differences);
+      addChanges(run.query(), differences, false);
+      history.enforceLimit();
     }
     return true;
   }
@@ -626,13 +627,13 @@ final class LiveEngine implements AutoCloseable {
   }
 
   private void publish(LiveQuery query, List<Difference> differences) {
-    addChanges(query, differences);
+    addChanges(query, differences, true);
     history.enforceLimit();
   }
 
   /// @return false if the query needs a full re-evaluation, which has been scheduled
-  private boolean addChanges(LiveQuery query, List<Difference> differences) {
-    boolean isConsistent = publisher.add(query, differences);
+  private boolean addChanges(LiveQuery query, List<Difference> differences, boolean isLast) {
+    boolean isConsistent = publisher.add(query, differences, isLast);
     if (!isConsistent) {
       LOG.log(
           System.Logger.Level.WARNING,

@@ -1,6 +1,7 @@
 package dev.verdigris.live;
 
 import dev.verdigris.live.SubscriptionRejectedException.Reason;
+import dev.verdigris.live.plan.Planner;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ChangeSource;
@@ -195,7 +196,9 @@ public final class LiveQueries implements AutoCloseable {
       Start start,
       StatementOrigin origin,
       BooleanSupplier isDisconnected) {
-    String text = expanded(sql, expander);
+    String expanded = expanded(sql, expander);
+    boolean needsSortKeys = start instanceof Start.InBatches && Planner.isOrdered(sql);
+    String text = needsSortKeys ? LiveQuery.SORT_KEYS_PREFIX + expanded : expanded;
     if (text.length() > TEXT_CHARS_EACH_MAX) {
       throw new SubscriptionRejectedException(
           Reason.TOO_LONG,
@@ -259,7 +262,7 @@ public final class LiveQueries implements AutoCloseable {
         () -> query.channel().isEnded() || current.live.isEnded() || isDisconnected.getAsBoolean();
     try {
       query.accepted().get(ended);
-      if (start instanceof Start.Changes) {
+      if ((start instanceof Start.InBatches(var inner) ? inner : start) instanceof Start.Changes) {
         stream.awaitStart(ended); // From here on, every write is reported as a change.
       }
     } catch (BlockingReply.StoppedException _) {

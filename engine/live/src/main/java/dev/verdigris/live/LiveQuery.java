@@ -19,6 +19,10 @@ final class LiveQuery {
   /// The origin of work that serves all subscribers, or whose first subscriber is not known.
   static final StatementOrigin NO_CLIENT = StatementOrigin.of(StatementOrigin.Source.LIVE_QUERY);
 
+  /// Precedes the SQL of a query that publishes its sort keys. It cannot share the stream of the
+  /// same query without them, because a row that only moves is a change in just one of the two.
+  static final String SORT_KEYS_PREFIX = "/* verdigris:sort-keys */ ";
+
   private final UUID id;
   private final StatementOrigin origin;
   private final String sql;
@@ -33,6 +37,7 @@ final class LiveQuery {
   private volatile long rows;
   private volatile long pauseNanos;
   private volatile double cost;
+  private volatile boolean hasUnpublishedMoves;
 
   private List<SqlValue> routingValues = List.of();
   private long lastRow;
@@ -41,6 +46,7 @@ final class LiveQuery {
   private int completedRun;
   private boolean running;
   private boolean stale;
+  private boolean isMidBatch;
   private long dueNanos;
   private long idleSinceNanos;
   private long firstRetainedChange = 1;
@@ -72,6 +78,7 @@ final class LiveQuery {
     this.lastRow = stored.lastRow();
     this.rows = stored.rows();
     this.open = true;
+    this.isMidBatch = true; // The node may have stopped within a batch.
     this.accepted.complete(true);
   }
 
@@ -84,6 +91,15 @@ final class LiveQuery {
   /// Returns the SQL text with its parameters expanded.
   String sql() {
     return sql;
+  }
+
+  boolean publishesSortKeys() {
+    return sql.startsWith(SORT_KEYS_PREFIX);
+  }
+
+  /// Returns whether a stored row has ever moved without a change being published.
+  boolean hasUnpublishedMoves() {
+    return hasUnpublishedMoves;
   }
 
   /// Returns the client that created the query.
@@ -206,6 +222,19 @@ final class LiveQuery {
     long next = lastChange + 1;
     lastChange = next;
     return next;
+  }
+
+  void markUnpublishedMove() {
+    hasUnpublishedMoves = true;
+  }
+
+  /// Returns whether the stored result may include only a part of a transaction.
+  boolean isMidBatch() {
+    return isMidBatch;
+  }
+
+  void setMidBatch(boolean value) {
+    isMidBatch = value;
   }
 
   void markCommitted() {

@@ -188,15 +188,17 @@ final class QueryRunner implements WorkerPool.Resources {
     var json = new JsonBytes();
     var batch = new Batch(run, comparator.isEmpty() ? INITIAL_BATCH_BYTES : BATCH_BYTES);
     var changed = new ArrayList<ResultRow>();
-    long changedBytes = comparator.isEmpty() || all.identityColumns() == 0 ? CHANGED_BYTES_MAX : 0;
+    long changedBytes = 0;
     Statement rows = snapshot.query(all.sql(), run.routingValues());
     try {
-      while (rows.step()) {
-        ResultRow row = ResultRow.read(all, rows, json);
+      for (long position = 0; rows.step(); position++) {
+        ResultRow row = ResultRow.read(all, rows, json, position);
         if (comparator.matchUnchanged(row.key(), row.cells())) {
           continue;
         }
-        if (changedBytes < CHANGED_BYTES_MAX) {
+        if (comparator.isEmpty() || all.identityColumns() == 0) {
+          batch.add(difference(comparator, row)); // At most its sort key has changed.
+        } else if (changedBytes < CHANGED_BYTES_MAX) {
           changed.add(row);
           changedBytes += DIFFERENCE_BYTES + row.cells().length;
         } else {
@@ -206,18 +208,19 @@ final class QueryRunner implements WorkerPool.Resources {
     } finally {
       rows.reset();
     }
-    for (ResultRow row : changed) {
-      long storedRow = comparator.matchByKey(row.key());
-      batch.add(
-          storedRow == 0
-              ? Difference.inserted(row.key(), row.cells())
-              : Difference.updated(storedRow, row.key(), row.cells()));
-    }
+    changed.forEach(row -> batch.add(difference(comparator, row)));
     comparator.forEachUnmatched((row, key) -> batch.add(Difference.deleted(row, key)));
     List<Difference> rest = batch.drain();
     long spent = System.nanoTime() - startedNanos;
     stopTracking(); // The live thread uses the snapshot from here on.
     live.call(engine -> engine.finishRun(run, rest, snapshot, spent));
+  }
+
+  private static Difference difference(ResultComparator comparator, ResultRow row) {
+    long storedRow = comparator.matchByKey(row.key());
+    return storedRow == 0
+        ? Difference.inserted(row.key(), row.cells())
+        : Difference.updated(storedRow, row.key(), row.cells());
   }
 
   /// Differences that have not been passed to the engine yet.

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.json.JsonBytes;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,12 @@ final class QueryStream extends EventChannel.Cursor {
   private @Nullable ResultStreamBuffer rows;
   private final ReentrantLock readLock = new ReentrantLock();
   private volatile boolean ended;
+  private final boolean marksBatches;
+  private long lastMarked = EventChannel.NO_BATCH_END;
+
+  /// The end of batch up to which changes are read from disk. The history does not record batches,
+  /// so everything that the subscriber has missed becomes one.
+  private long catchUpEnd = EventChannel.NO_BATCH_END;
 
   /// The failure of this stream alone, as opposed to that of its query.
   private @Nullable Failure failure;
@@ -23,6 +30,7 @@ final class QueryStream extends EventChannel.Cursor {
     this.query = query;
     this.readers = readers;
     this.start = start;
+    this.marksBatches = start instanceof Start.InBatches;
   }
 
   /// Blocks until the query starts publishing changes or ends.
@@ -54,9 +62,11 @@ final class QueryStream extends EventChannel.Cursor {
       return WOULD_BLOCK;
     }
     try {
-      return ended || start != null || rows != null
-          ? WOULD_BLOCK
-          : query.channel().pollInMemory(this, wake);
+      byte[] lines =
+          ended || start != null || rows != null
+              ? WOULD_BLOCK
+              : query.channel().pollInMemory(this, wake);
+      return lines == WOULD_BLOCK ? lines : withBatchEnd(lines);
     } finally {
       readLock.unlock();
     }
@@ -72,7 +82,10 @@ final class QueryStream extends EventChannel.Cursor {
         start = null;
       }
       byte[] lines = nextRows();
-      return lines == null ? nextChanges(wake) : lines;
+      if (lines == null) {
+        lines = withBatchEnd(null);
+      }
+      return lines == null ? withBatchEnd(nextChanges(wake)) : lines;
     } catch (ResultReader.ChangesExpiredException
         | ResultStreamBuffer.SpillLimitException
         | UnknownChangeException cause) {
@@ -86,6 +99,21 @@ final class QueryStream extends EventChannel.Cursor {
       close();
       return null;
     }
+  }
+
+  /// Appends the marker if the subscriber has reached the end of a batch.
+  private byte @Nullable [] withBatchEnd(byte @Nullable [] lines) {
+    long end =
+        marksBatches && !ended
+            ? query.channel().batchEndAt(this, catchUpEnd)
+            : EventChannel.NO_BATCH_END;
+    if (end <= lastMarked) {
+      return lines;
+    }
+    lastMarked = end;
+    JsonBytes json = lines == null ? new JsonBytes() : new JsonBytes().raw(lines);
+    EventJson.endOfBatch(json, end);
+    return json.toByteArray();
   }
 
   /// Thrown when a client resumes from a change that this node never published. The client was
@@ -109,9 +137,10 @@ final class QueryStream extends EventChannel.Cursor {
   private void seek(Start from) {
     EventChannel channel = query.channel();
     switch (from) {
+      case Start.InBatches(var inner) -> seek(inner);
       case Start.Rows _ -> {
         if (!channel.isEnded()) {
-          awaitCommitted(channel.lastChange());
+          awaitCommitted(query.hasUnpublishedMoves() ? Long.MAX_VALUE : channel.lastChange());
           ResultStreamBuffer found = readers.call(results -> results.rows(query));
           rows = found;
           channel.moveTo(this, found.lastChange(), true);
@@ -162,10 +191,12 @@ final class QueryStream extends EventChannel.Cursor {
           return line;
         }
         case EventChannel.PollResult.Evicted(long after) -> {
+          catchUpEnd = catchUpEnd > after ? catchUpEnd : query.channel().lastBatchEnd();
+          long until = marksBatches && catchUpEnd > after ? catchUpEnd : Long.MAX_VALUE;
           long published = query.channel().lastChange();
           awaitCommitted(Math.min(after + 1, published));
           ResultReader.Changes found =
-              readers.call(results -> results.changes(query.number(), after));
+              readers.call(results -> results.changes(query, after, until));
           query.channel().moveTo(this, found.last(), found.isLast());
           if (found.lines().length > 0) {
             return found.lines();

@@ -89,7 +89,7 @@ final class ResultComparator {
   }
 
   /// Marks an unmatched stored row with this key as matched and returns its ID, or 0 if there is
-  /// none. Call it only after all new rows have been passed to [#matchUnchanged].
+  /// none. Until all new rows have been passed to [#matchUnchanged], it may take an unchanged row.
   long matchByKey(long key) {
     if (slots.length == 0) {
       index();

@@ -30,26 +30,27 @@ final class ResultReader implements WorkerPool.Resources {
   /// @param isLast whether no more changes are stored
   record Changes(byte[] lines, long last, boolean isLast) {}
 
-  /// Returns a batch of the changes that follow the given one.
+  /// Returns a batch of the changes that follow `after`, at most up to `until`.
   ///
   /// @throws ChangesExpiredException if the next change has been deleted
-  Changes changes(long query, long after) {
+  Changes changes(LiveQuery query, long after, long until) {
     Statement rows =
         sql.get(
             "SELECT id, type, row, cells FROM change "
                 + "WHERE query = ?1 AND id > ?2 ORDER BY id");
-    rows.bindLong(1, query).bindLong(2, after);
+    rows.bindLong(1, query.number()).bindLong(2, after);
     var json = new JsonBytes();
     long last = after;
     try {
       boolean more = rows.step();
-      while (more && json.length() < EventStream.BATCH_BYTES) {
+      while (more && last < until && json.length() < EventStream.BATCH_BYTES) {
         long id = rows.columnLong(0);
         if (id != last + 1) {
           throw new ChangesExpiredException(id);
         }
         EventJson.change(
             json,
+            query,
             EventJson.ChangeType.of(rows.columnLong(1)),
             rows.columnLong(2),
             cells(rows, 3),
@@ -87,12 +88,15 @@ final class ResultReader implements WorkerPool.Resources {
     sql.control("BEGIN");
     try {
       long last = lastChange(query.number());
-      Statement rows = sql.get("SELECT id, cells FROM row WHERE query = ?1 ORDER BY id");
+      Statement rows =
+          sql.get(
+              "SELECT id, cells FROM row WHERE query = ?1 ORDER BY "
+                  + (isOrdered(query.number()) ? "substr(cells, instr(cells, x'00')), id" : "id"));
       rows.bindLong(1, query.number());
       var json = new JsonBytes().raw(query.columns());
       try {
         while (rows.step()) {
-          EventJson.row(json, rows.columnLong(0), cells(rows, 1));
+          EventJson.row(json, query, rows.columnLong(0), cells(rows, 1));
           if (json.length() >= EventStream.BATCH_BYTES) {
             out.add(json.toByteArray());
             json.clear();
@@ -109,6 +113,15 @@ final class ResultReader implements WorkerPool.Resources {
       throw e;
     } finally {
       sql.control("COMMIT");
+    }
+  }
+
+  private boolean isOrdered(long query) {
+    Statement first = sql.get("SELECT cells FROM row WHERE query = ?1 LIMIT 1");
+    try {
+      return first.bindLong(1, query).step() && SortKeys.hasKey(cells(first, 0));
+    } finally {
+      first.reset();
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.List;
 /// The database that stores the results of all live queries.
 ///
 /// All queries share one database, so that one commit covers every result that a transaction
-/// affects. A row's `key` is a hash of its identity, and `cells` holds its values as they are sent.
+/// affects. A row's `key` is a hash of its identity, and `cells` holds its values as they are sent, and its sort key.
 /// A query that is not `complete` has not been published to any client. `last_change` and
 /// `last_row` are the highest IDs assigned when changes were last pruned; the tables may contain
 /// higher ones. The newest changes may be only in the [ChangeJournal].
@@ -24,7 +24,10 @@ final class ResultTables {
 
   /// The file format version. Increment it when an older release could not read the file correctly.
   /// A file with a different version is reset.
-  private static final long FORMAT = 1;
+  private static final long FORMAT = 2;
+
+  /// The format without [SortKeys]. It is kept, because the evaluation at startup adds them.
+  private static final long FORMAT_WITHOUT_KEYS = 1;
 
   private static final String CREATE =
       """
@@ -146,7 +149,9 @@ final class ResultTables {
       connection.exec("PRAGMA journal_size_limit = " + ResultCheckpointer.WAL_FILE_BYTES);
       connection.exec("PRAGMA cache_size = -" + CACHE_KIB);
       long format = queryLong(connection, "PRAGMA user_version");
-      if (format != FORMAT) {
+      if (format == FORMAT_WITHOUT_KEYS) {
+        connection.exec("PRAGMA user_version = " + FORMAT);
+      } else if (format != FORMAT) {
         create(connection, format != 0);
       }
       return connection;

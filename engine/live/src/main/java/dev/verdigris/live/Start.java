@@ -30,6 +30,15 @@ public sealed interface Start {
     }
   }
 
+  /// Starts like `start`, and marks each end of a batch of whole transactions. The rows of a query
+  /// with `ORDER BY` carry their sort keys.
+  record InBatches(Start start) implements Start {
+    @Override
+    public boolean isResume() {
+      return start.isResume();
+    }
+  }
+
   /// Converts the parameters of a request to a start position.
   ///
   /// @param from the last change that the client received; 0 if it is resuming but has received

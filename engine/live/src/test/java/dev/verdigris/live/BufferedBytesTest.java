@@ -26,10 +26,10 @@ class BufferedBytesTest {
     EventChannel other = channel();
     TableStream slow = subscribe(one);
     TableStream alsoSlow = subscribe(other);
-    one.publish(new byte[600], 1);
-    other.publish(new byte[600], 1);
+    one.publish(new byte[600], 1, true);
+    other.publish(new byte[600], 1, true);
     assertThat(bufferedBytes.isOverLimit()).isTrue();
-    one.publish(new byte[100], 2);
+    one.publish(new byte[100], 2, true);
     assertThat(one.poll(slow, NO_OP)).isInstanceOf(EventChannel.PollResult.Evicted.class);
     assertThat(other.poll(alsoSlow, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
     assertThat(bufferedBytes.isOverLimit()).isFalse();
@@ -39,14 +39,14 @@ class BufferedBytesTest {
   void doesNotEvictSubscriberThatKeepsUp() {
     EventChannel one = channel();
     subscribe(one);
-    one.publish(new byte[700], 1);
+    one.publish(new byte[700], 1, true);
     EventChannel other = channel();
     subscribe(other);
-    other.publish(new byte[700], 1);
+    other.publish(new byte[700], 1, true);
     EventChannel quick = channel();
     TableStream stream = subscribe(quick);
     for (int i = 1; i <= 3; i++) {
-      quick.publish(new byte[700], i);
+      quick.publish(new byte[700], i, true);
       assertThat(quick.poll(stream, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
     }
   }
@@ -55,16 +55,16 @@ class BufferedBytesTest {
   void consumedBytesAreNoLongerCounted() {
     EventChannel one = channel();
     TableStream stream = subscribe(one);
-    one.publish(new byte[700], 1);
+    one.publish(new byte[700], 1, true);
     EventChannel other = channel();
     TableStream closed = subscribe(other);
-    other.publish(new byte[700], 1);
+    other.publish(new byte[700], 1, true);
     assertThat(bufferedBytes.isOverLimit()).isTrue();
     one.poll(stream, NO_OP);
     one.updateBufferedBytes();
     assertThat(bufferedBytes.isOverLimit()).isFalse();
     closed.close();
-    one.publish(new byte[700], 2);
+    one.publish(new byte[700], 2, true);
     assertThat(bufferedBytes.isOverLimit()).isFalse();
   }
 }

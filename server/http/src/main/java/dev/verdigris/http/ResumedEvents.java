@@ -24,12 +24,15 @@ final class ResumedEvents implements EventStream {
 
   /// @param fromStart an unread subscription that starts with all rows
   /// @return `fromStart` if the event ID belongs to another live query
-  static Subscription resume(LiveQueries live, Subscription fromStart, String lastEventId) {
+  static Subscription resume(
+      LiveQueries live, Subscription fromStart, String lastEventId, boolean inBatches) {
     Matcher id = EVENT_ID.matcher(lastEventId);
+    if (!id.matches() || !id.group(1).equals(fromStart.id().toString())) {
+      return fromStart;
+    }
+    Start after = new Start.After(Long.parseLong(id.group(2)));
     Subscription resumed =
-        id.matches() && id.group(1).equals(fromStart.id().toString())
-            ? live.subscribeExisting(fromStart.id(), new Start.After(Long.parseLong(id.group(2))))
-            : null;
+        live.subscribeExisting(fromStart.id(), inBatches ? new Start.InBatches(after) : after);
     return resumed == null
         ? fromStart
         : new Subscription(

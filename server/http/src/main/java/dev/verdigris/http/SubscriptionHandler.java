@@ -52,6 +52,9 @@ final class SubscriptionHandler {
   /// Confirms the heartbeat interval that the client requested. A Verdigris extension.
   static final String HEARTBEAT_HEADER = "verdigris-heartbeat";
 
+  /// Confirms that the stream marks the ends of batches. A Verdigris extension.
+  static final String BATCHES_HEADER = "verdigris-batches";
+
   /// Keeps proxies from closing an idle stream of Server-Sent Events.
   private static final Duration EVENT_STREAM_HEARTBEAT = Duration.ofSeconds(15);
 
@@ -183,11 +186,16 @@ final class SubscriptionHandler {
   }
 
   private static Start start(Exchange exchange) {
-    if (lastEventId(exchange) != null) {
-      return new Start.Rows(); // See ResumedEvents.
-    }
     var query = new QueryString(exchange.head().uri());
-    return Start.of(query.unsignedLong("from"), query.flag("skip_rows"));
+    Start start =
+        lastEventId(exchange) != null
+            ? new Start.Rows() // See ResumedEvents.
+            : Start.of(query.unsignedLong("from"), query.flag("skip_rows"));
+    return wantsBatches(exchange) ? new Start.InBatches(start) : start;
+  }
+
+  private static boolean wantsBatches(Exchange exchange) {
+    return new QueryString(exchange.head().uri()).flag("batches");
   }
 
   private static UUID id(String text) {
@@ -227,6 +235,7 @@ final class SubscriptionHandler {
     Duration heartbeat = heartbeat(exchange);
     RowFormat format = RowFormat.of(new QueryString(exchange.head().uri()));
     String lastEventId = lastEventId(exchange);
+    boolean inBatches = wantsBatches(exchange);
     Deadline deadline = waits.deadline(exchange);
     waits.awaitAfter(exchange, permit, deadline);
     if (!streamPermits.tryAcquire()) {
@@ -242,9 +251,9 @@ final class SubscriptionHandler {
       Subscription resumed =
           lastEventId == null
               ? subscription
-              : ResumedEvents.resume(live, subscription, lastEventId);
+              : ResumedEvents.resume(live, subscription, lastEventId, inBatches);
       exchange.streamEvents(
-          headers(subscription, heartbeat, exchange.head().acceptsEventStream()),
+          headers(subscription, heartbeat, exchange.head().acceptsEventStream(), inBatches),
           FormattedEvents.of(resumed, format, exchange.head()),
           limits.stallTimeout(),
           heartbeat,
@@ -308,7 +317,7 @@ final class SubscriptionHandler {
   }
 
   private static Map<String, String> headers(
-      Subscription subscription, Duration heartbeat, boolean isEventStream) {
+      Subscription subscription, Duration heartbeat, boolean isEventStream, boolean inBatches) {
     var headers = new HashMap<String, String>();
     if (isEventStream) {
       headers.put("cache-control", "no-store");
@@ -317,6 +326,9 @@ final class SubscriptionHandler {
     headers.put(ID_HEADER, subscription.id().toString());
     if (subscription.hash() != null) {
       headers.put(HASH_HEADER, subscription.hash());
+      if (inBatches) {
+        headers.put(BATCHES_HEADER, "true");
+      }
     }
     if (!heartbeat.isZero()) {
       headers.put(HEARTBEAT_HEADER, String.valueOf(heartbeat.toSeconds()));

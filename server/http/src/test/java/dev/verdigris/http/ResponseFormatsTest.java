@@ -8,9 +8,11 @@ import java.net.Socket;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -195,6 +197,39 @@ class ResponseFormatsTest {
   }
 
   @Test
+  void batchesAndSortKeysSurviveRowFormatsAndResumption() {
+    int id = IDS.incrementAndGet();
+    String target =
+        "/v1/subscriptions?batches=true&rows=objects&query=SELECT+id+FROM+tests+WHERE+id+%3D+"
+            + id
+            + "+ORDER+BY+text";
+    String queryId;
+    try (var stream = eventSource(target, "")) {
+      queryId = stream.header("corro-query-id");
+      assertThat(stream.header("verdigris-batches")).isEqualTo("true");
+      assertThat(stream.next(12))
+          .endsWith("event: eob", "data: {\"change_id\":0}", "id: " + queryId + ":0", "");
+    }
+    node.transact("[\"INSERT INTO tests VALUES (" + id + ", 'a')\"]");
+    try (var stream = eventSource(target, queryId + ":0")) {
+      List<String> lines = stream.next(8);
+      if (lines.getFirst().equals("event: eob")) { // The insert was not published yet.
+        lines = Stream.concat(lines.stream().skip(4), stream.next(4).stream()).toList();
+      }
+      assertThat(lines)
+          .containsExactly(
+              "event: change",
+              "data: [\"insert\",1,{\"id\":" + id + "},1,\"20610000\"]",
+              "id: " + queryId + ":1",
+              "",
+              "event: eob",
+              "data: {\"change_id\":1}",
+              "id: " + queryId + ":1",
+              "");
+    }
+  }
+
+  @Test
   void eventSourceStartsAgainIfItCannotResume() {
     int id = IDS.incrementAndGet();
     String queryId;
@@ -242,9 +277,13 @@ class ResponseFormatsTest {
   }
 
   private static StreamClient eventSource(int id, String lastEventId) {
+    return eventSource(url(id), lastEventId);
+  }
+
+  private static StreamClient eventSource(String target, String lastEventId) {
     return new StreamClient(
         node,
-        HttpRequest.newBuilder(node.uri(url(id) + "&heartbeat=0"))
+        HttpRequest.newBuilder(node.uri(target + "&heartbeat=0"))
             .header("accept", "text/event-stream")
             .header("last-event-id", lastEventId)
             .build());

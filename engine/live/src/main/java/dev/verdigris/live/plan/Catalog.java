@@ -85,9 +85,7 @@ public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
           String collation = connection.collation(name, column);
           Affinity affinity =
               isStrict && type.equalsIgnoreCase("ANY") ? Affinity.NONE : Affinity.of(type);
-          columns.add(
-              new Column(
-                  column, affinity, collation.equalsIgnoreCase("BINARY"), rows.columnLong(3) != 0));
+          columns.add(new Column(column, affinity, collation, rows.columnLong(3) != 0));
           if (rows.columnLong(2) > 0) {
             keys.put(rows.columnLong(2), column);
             rowidColumn = type.equalsIgnoreCase("INTEGER") ? column : rowidColumn;
@@ -114,9 +112,12 @@ public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
     }
   }
 
-  /// @param binary whether the column uses the BINARY collation, so that only identical strings are
-  ///     equal
-  record Column(String name, Affinity affinity, boolean binary, boolean notNull) {}
+  record Column(String name, Affinity affinity, String collation, boolean notNull) {
+    /// Returns whether only identical strings are equal.
+    boolean binary() {
+      return collation.equalsIgnoreCase("BINARY");
+    }
+  }
 
   /// The type affinity of a column. Every affinity except [#NONE] stores a number in one canonical
   /// form, so a column cannot contain both 1 and 1.0.

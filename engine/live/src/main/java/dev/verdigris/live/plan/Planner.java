@@ -1,6 +1,7 @@
 package dev.verdigris.live.plan;
 
 import dev.verdigris.live.plan.Qualifier.Qualified;
+import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.parser.Sql;
 import java.util.List;
@@ -15,23 +16,57 @@ public final class Planner {
 
   /// @param sql a single `SELECT` without parameters that SQLite can compile
   /// @param catalog all tables that the query reads; changes to other tables are ignored
-  /// @throws dev.verdigris.sql.MalformedSqlException if the query cannot be parsed
+  /// @throws MalformedSqlException if the query cannot be parsed
   /// @throws NonDeterministicQueryException if its result can change without a write
   public static BoundPlan plan(String sql, Catalog catalog, FullScanDetector scanDetector) {
     Select select = Sql.parseSelect(sql);
     DeterminismCheck.check(select);
     try {
-      Qualified qualified = Qualifier.qualify(select, catalog);
+      OrderPlanner.Ordered ordered = OrderPlanner.plan(Qualifier.qualify(select, catalog));
+      Qualified qualified = ordered.query();
       BoundPlan planned =
           select.arms().isEmpty() ? CorePlanner.plan(qualified) : CompoundPlanner.plan(qualified);
       String scanned = findFullScan(planned.plan(), scanDetector);
-      return scanned == null
-          ? planned
-          : new BoundPlan(
-              fullPlanWithoutProbes(planned.plan(), qualified, scanned, catalog), List.of());
+      Plan plan =
+          scanned == null
+              ? planned.plan()
+              : fullPlanWithoutProbes(planned.plan(), qualified, scanned, catalog);
+      return new BoundPlan(
+          withOrder(plan, ordered.order()), scanned == null ? planned.routingValues() : List.of());
     } catch (NotIncrementalException failure) {
-      return new BoundPlan(fullPlan(new RowQuery(sql, 0), catalog, failure.reason()), List.of());
+      RowOrder order = select.orderBy().isEmpty() ? new RowOrder.None() : new RowOrder.ByPosition();
+      return new BoundPlan(
+          fullPlan(new RowQuery(sql, 0, order), catalog, failure.reason()), List.of());
     }
+  }
+
+  /// Returns whether a query has an `ORDER BY` for its result; false if it cannot be parsed.
+  public static boolean isOrdered(String sql) {
+    try {
+      return !Sql.parseSelect(sql).orderBy().isEmpty();
+    } catch (MalformedSqlException _) {
+      return false;
+    }
+  }
+
+  private static Plan withOrder(Plan plan, RowOrder order) {
+    List<ResultPartition> partitions =
+        plan.partitions().stream()
+            .map(
+                one ->
+                    one.rows() == null
+                        ? one
+                        : new ResultPartition(
+                            one.keyColumns(), one.onward(), one.rows().withOrder(order)))
+            .toList();
+    RowQuery all = plan.all().withOrder(order);
+    return switch (plan) {
+      case Plan.Keyed _ ->
+          new Plan.Keyed(plan.tableProbes(), partitions, all, plan.routingValueCount());
+      case Plan.Full full ->
+          new Plan.Full(
+              plan.tableProbes(), partitions, all, plan.routingValueCount(), full.reason());
+    };
   }
 
   /// Returns the alias of a table that one of the plan's lookups would scan in full on every run,

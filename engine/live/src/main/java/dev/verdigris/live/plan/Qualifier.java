@@ -175,7 +175,7 @@ final class Qualifier extends Rewriter {
     return result || ordinal(bare) > 0 ? term : orderTerm(term);
   }
 
-  private static Expression withoutCollation(Expression expression) {
+  static Expression withoutCollation(Expression expression) {
     Expression bare = expression;
     while (bare instanceof Expression.Collate collate) {
       bare = collate.left();

@@ -61,7 +61,9 @@ final class ClientResult {
     if (line.startsWith("{\"row\":[")) {
       String row = inner(line, "{\"row\":[");
       int comma = row.indexOf(',');
-      insert(Long.parseLong(row.substring(0, comma)), row.substring(comma + 1));
+      long id = Long.parseLong(row.substring(0, comma)); // First rows follow ORDER BY, not IDs.
+      assertThat(rows.put(id, row.substring(comma + 1))).isNull();
+      lastRow = Math.max(lastRow, id);
     } else if (line.startsWith("{\"eoq\":")) {
       String id = line.substring(line.indexOf("\"change_id\":") + 12);
       lastChange = Long.parseLong(id.substring(0, id.indexOf('}')));

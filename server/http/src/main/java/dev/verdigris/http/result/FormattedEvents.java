@@ -105,14 +105,20 @@ public final class FormattedEvents implements EventStream {
   /// Returns the `id` field of an event whose value ends before `to`. The ID is empty while rows
   /// are sent, because a client that has only some of them cannot resume.
   private String idField(String name, byte[] in, int to) {
-    if (!name.equals("eoq") && !name.equals("change")) {
+    if (!name.equals("eoq") && !name.equals("eob") && !name.equals("change")) {
       return name.equals("columns") ? "\nid:" : "";
     }
-    int digits = to - 1; // The change ID is the last member of both values.
+    int end = to - 1; // The change ID is the last member of these values, except for a sort key.
+    if (in[end - 1] == '"') {
+      while (in[end] != ',') {
+        end--;
+      }
+    }
+    int digits = end;
     while (Character.isDigit(in[digits - 1])) {
       digits--;
     }
-    return "\nid: " + source.id() + ":" + ascii(in, digits, to - 1);
+    return "\nid: " + source.id() + ":" + ascii(in, digits, end);
   }
 
   private RowTranscoder transcoder() {
