@@ -15,6 +15,9 @@ public interface LocalSession {
   /// message.
   int ROW_BYTES_MAX = WireFormat.VALUE_BYTES_MAX;
 
+  /// Starts the [#denialReason] of a statement that [#requireReplicatedTables] rejects.
+  String NOT_REPLICATED = "cannot wait for replicas: table ";
+
   /// Returns whether `sql` starts with `INSERT`, `UPDATE`, `DELETE` or `REPLACE`, and so is known
   /// to change only rows.
   static boolean changesRows(String sql) {
@@ -91,4 +94,8 @@ public interface LocalSession {
   ///
   /// @param policy null allows all tables, which is the default
   void restrictTables(@Nullable TablePolicy policy);
+
+  /// Sets whether later statements are rejected if they insert, update or delete in a table that is
+  /// not replicated. Triggers may still write such tables.
+  void requireReplicatedTables(boolean isRequired);
 }

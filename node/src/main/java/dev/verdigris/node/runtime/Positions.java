@@ -1,8 +1,12 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.store.Commit;
@@ -10,8 +14,13 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +28,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// Issues the [Position]s of local writes, and lets clients wait until this node has applied a
 /// position or until peers have stored it. The state machine decides both.
@@ -36,6 +46,9 @@ public final class Positions implements AutoCloseable {
 
   /// The most epochs in the cache of applied positions. At the limit, the cache is cleared.
   private static final int CACHED_EPOCHS_MAX = 4_096;
+
+  /// The most goals of one wait that are pursued at once.
+  private static final int GOALS_AT_ONCE_MAX = 64;
 
   /// How often a wait checks the condition of its deadline, and the parked versions.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -109,7 +122,7 @@ public final class Positions implements AutoCloseable {
     }
     acquirePermit("");
     try {
-      if (!await(new WaitGoal.Applied(unknown), deadline).isSatisfied()) {
+      if (!await(List.of(new WaitGoal.Applied(unknown)), deadline).isSatisfied()) {
         throw failure(
             deadline,
             "this node has not received the write of a position token; retry, or use the node that"
@@ -138,13 +151,23 @@ public final class Positions implements AutoCloseable {
   /// @throws WaitFailedException if that has not happened by the deadline. The writes remain
   ///     committed, and continue to replicate
   public void awaitReplicated(Position position, int replicas, Deadline deadline) {
+    awaitReplicated(List.of(position), replicas, deadline);
+  }
+
+  /// Like [#awaitReplicated(Position, int, Deadline)], for each of the positions. Without any, it
+  /// waits for all that this node has applied: a transaction that changed nothing has no position,
+  /// but relies on the rows that it found, and any actor may have written those.
+  public void awaitReplicated(List<Position> positions, int replicas, Deadline deadline) {
     if (replicas == 0) {
       return;
     }
     String committed = "the write is committed on this node and continues to replicate, but ";
     acquirePermit(committed);
     try {
-      Effect.WaitEnded result = await(new WaitGoal.Replicated(position, replicas), deadline);
+      List<WaitGoal> goals =
+          (positions.isEmpty() ? heads() : positions)
+              .stream().<WaitGoal>map(each -> new WaitGoal.Replicated(each, replicas)).toList();
+      Effect.WaitEnded result = await(goals, deadline);
       if (!result.isSatisfied()) {
         throw failure(
             deadline,
@@ -156,9 +179,29 @@ public final class Positions implements AutoCloseable {
                 + " other nodes have confirmed it; check `verdigris cluster members`. Nodes that"
                 + " run 0.1.0 never confirm");
       }
+    } catch (StoreException unavailable) {
+      throw new WaitFailedException(false, committed + unavailable.getMessage());
     } finally {
       permits.release();
     }
+  }
+
+  /// Returns the last stored position of each epoch.
+  private List<Position> heads() {
+    SortedMap<ActorId, ActorVersions> versions = store.storedVersionVector();
+    EpochState state = store.loadEpochs();
+    var epochs = new ArrayList<>(state.stored());
+    if (state.current() instanceof EpochState.Current(long id, long first)) {
+      epochs.add(new Epoch(store.actor(), id, first, Epoch.VALUE_MAX));
+    }
+    var heads = new ArrayList<Position>();
+    for (Epoch epoch : epochs) {
+      long head = versions.getOrDefault(epoch.actor(), ActorVersions.EMPTY).head().value();
+      if (head >= epoch.first()) {
+        heads.add(new Position(epoch.actor(), epoch.id(), Math.min(head, epoch.last())));
+      }
+    }
+    return heads;
   }
 
   /// Syncs with a few reachable peers now, and blocks until their changes are applied.
@@ -167,7 +210,7 @@ public final class Positions implements AutoCloseable {
   public boolean awaitSync(Deadline deadline) {
     acquirePermit("");
     try {
-      return await(new WaitGoal.Synced(), deadline).isSatisfied();
+      return await(List.of(new WaitGoal.Synced()), deadline).isSatisfied();
     } finally {
       permits.release();
     }
@@ -180,38 +223,68 @@ public final class Positions implements AutoCloseable {
     }
   }
 
-  private Effect.WaitEnded await(WaitGoal goal, Deadline deadline) {
-    long id = lastId.incrementAndGet();
-    var ended = new ArrayBlockingQueue<Effect.WaitEnded>(1);
-    results.put(id, ended);
-    Effect.WaitEnded result = null;
-    boolean isInterrupted = false;
-    try {
-      if (submit(new Input.BeginWait(id, goal))) {
-        do {
-          result =
-              ended.poll(deadline.remainingNanos(POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
-        } while (result == null && !shouldStop(deadline));
+  /// Returns the result of the first goal that is not satisfied, or else a satisfied one.
+  private Effect.WaitEnded await(List<WaitGoal> goals, Deadline deadline) {
+    var begun = new ArrayDeque<Long>();
+    Iterator<WaitGoal> rest = goals.iterator();
+    var result = new Effect.WaitEnded(0, true, 0);
+    while (result.isSatisfied() && (rest.hasNext() || !begun.isEmpty())) {
+      if (rest.hasNext() && begun.size() < GOALS_AT_ONCE_MAX) {
+        long id = lastId.incrementAndGet();
+        results.put(id, new ArrayBlockingQueue<>(1));
+        begun.add(id);
+        result = new Effect.WaitEnded(id, submit(new Input.BeginWait(id, rest.next())), 0);
+      } else {
+        result = awaitEnd(begun.remove(), deadline);
       }
-    } catch (InterruptedException _) {
-      isInterrupted = true;
     }
-    try {
-      if (result == null && submit(new Input.CancelWait(id))) {
-        result = ended.poll(CANCEL_WAIT_MAX.toNanos(), TimeUnit.NANOSECONDS);
-      }
-    } catch (InterruptedException _) {
-      isInterrupted = true;
+    for (long id : begun) {
+      results.remove(id);
+      cancel(id);
+    }
+    return result;
+  }
+
+  private Effect.WaitEnded awaitEnd(long id, Deadline deadline) {
+    BlockingQueue<Effect.WaitEnded> ended = Objects.requireNonNull(results.get(id));
+    Effect.WaitEnded result;
+    do {
+      result = poll(ended, deadline.remainingNanos(POLL_INTERVAL.toNanos()));
+    } while (result == null && !shouldStop(deadline));
+    if (result == null && cancel(id)) {
+      result = poll(ended, CANCEL_WAIT_MAX.toNanos());
     }
     results.remove(id);
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
-    }
     return result == null ? new Effect.WaitEnded(id, false, 0) : result;
   }
 
-  private boolean submit(Input input) throws InterruptedException {
-    return inbox.put(new Inbox.Item.ForNode(input));
+  /// Also works on an interrupted thread, which would otherwise leave the wait running.
+  private boolean cancel(long id) {
+    boolean wasInterrupted = Thread.interrupted();
+    boolean isSubmitted = submit(new Input.CancelWait(id));
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return isSubmitted;
+  }
+
+  private static Effect.@Nullable WaitEnded poll(
+      BlockingQueue<Effect.WaitEnded> ended, long nanos) {
+    try {
+      return ended.poll(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return null;
+    }
+  }
+
+  private boolean submit(Input input) {
+    try {
+      return inbox.put(new Inbox.Item.ForNode(input));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private boolean shouldStop(Deadline deadline) {

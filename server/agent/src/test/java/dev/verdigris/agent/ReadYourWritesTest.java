@@ -74,6 +74,66 @@ class ReadYourWritesTest {
   }
 
   @Test
+  void repeatThatChangesNothingWaitsForTheRowItFound() throws Exception {
+    String repeat = "[\"INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING\"]";
+    try (var cluster = new TestCluster(3, directory, SCHEMA)) {
+      cluster.partition(List.of(0, 1), List.of(2));
+      String token = token(insert(cluster.agent(0), 1, "replicas=1&" + PATIENT));
+      cluster.stop(0);
+      cluster.start(0); // The row is now from an earlier epoch, and on node 1 from another actor.
+      for (int node = 0; node < 2; node++) {
+        assertThat(timedOut(cluster.agent(node), "replicas=2", repeat)).doesNotContain("position");
+      }
+      timedOut(cluster.agent(1), "replicas=2&after=" + token, "[]");
+      assertThat(timedOut(cluster.agent(1), "replicas=2", "[\"REPLACE INTO t VALUES (2)\"]"))
+          .containsPattern("\"position\":\"[^\"]+\"");
+
+      cluster.heal();
+
+      String patient = "transactions?replicas=2&" + PATIENT;
+      assertThat(post(cluster.agent(0), patient, repeat).statusCode()).isEqualTo(200);
+      assertThat(select(cluster.agent(2), 1, "", PATIENT).body()).contains(row(1));
+      assertThat(post(cluster.agent(1), patient + "&after=" + token, "[]").body())
+          .startsWith("{\"results\":[],");
+    }
+  }
+
+  @Test
+  void writeToLocalTableFailsIfItWaitsForReplicas() throws Exception {
+    try (var cluster = new TestCluster(1, directory, SCHEMA)) {
+      Agent node = cluster.agent(0);
+      String setUp =
+          """
+          ["CREATE TABLE audit (line)", "INSERT INTO audit VALUES (1)",
+           "CREATE TRIGGER log AFTER INSERT ON t BEGIN INSERT INTO audit VALUES (new.id); END"]
+          """;
+      assertThat(post(node, "transactions", setUp).body()).contains("exist only on this node");
+      for (String sql :
+          List.of(
+              "INSERT INTO audit VALUES (1)", // compiled and cached above
+              "WITH x AS (SELECT 1) UPDATE AUDIT SET line = 2",
+              "DELETE FROM audit")) {
+        String body = "[\"INSERT INTO t VALUES (7)\", \"" + sql + "\"]";
+        assertThat(post(node, "transactions?replicas=all", body).body())
+            .contains("\"not_replicated\"", "table audit", "\"statement\":1,\"committed\":false");
+      }
+      assertThat(insert(node, 7, "replicas=all&" + PATIENT).statusCode()).isEqualTo(200);
+    }
+  }
+
+  /// On a busy machine, the short timeout can expire before the commit.
+  private String timedOut(Agent node, String options, String statements) {
+    String body =
+        await()
+            .atMost(TIMEOUT)
+            .until(
+                () -> post(node, "transactions?" + HASTY + "&" + options, statements).body(),
+                response -> !response.contains("\"committed\":false"));
+    assertThat(body).contains("\"replication_timeout\"");
+    return body;
+  }
+
+  @Test
   void tokenOfARestoredDiskIsNotSatisfiedByTheOtherWriteWithItsNumber() throws Exception {
     try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       Path database = directory.resolve("0/db.sqlite");

@@ -90,9 +90,9 @@ final class ReplicationWaits {
   }
 
   /// See [Positions#awaitReplicated].
-  void awaitReplicas(Position position, int replicas, Route.Permit permit, Deadline deadline) {
+  void awaitReplicas(List<Position> written, int replicas, Route.Permit permit, Deadline deadline) {
     permit.close();
-    positions.awaitReplicated(position, replicas, deadline);
+    positions.awaitReplicated(written, replicas, deadline);
   }
 
   /// Ends all waits, which would otherwise delay the shutdown.

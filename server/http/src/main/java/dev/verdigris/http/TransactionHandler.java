@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `POST /v1/transactions`: runs all statements of the request in one atomic transaction.
@@ -68,7 +69,9 @@ final class TransactionHandler implements Route.InlineHandler {
   /// The request data that is needed to build the response.
   ///
   /// @param nanos when the request was received
+  /// @param replicas see [ReplicationWaits#replicas]
   private record RequestContext(
+      int replicas,
       ErrorFormat errorFormat,
       RowFormat format,
       Deadline deadline,
@@ -78,6 +81,7 @@ final class TransactionHandler implements Route.InlineHandler {
       RequestHead head = exchange.head();
       var options = new QueryString(head.uri());
       return new RequestContext(
+          ReplicationWaits.replicas(options),
           head.errorFormat(),
           RowFormat.of(options),
           options.deadline(Duration.ZERO).orWhen(exchange::isDisconnected),
@@ -101,39 +105,50 @@ final class TransactionHandler implements Route.InlineHandler {
   @Override
   public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     RequestContext context = RequestContext.of(exchange);
-    var options = new QueryString(exchange.head().uri());
-    int replicas = ReplicationWaits.replicas(options);
     // An explicit timeout covers the whole request, and the default covers each wait.
-    boolean hasTimeout = options.value("timeout") != null;
+    boolean hasTimeout = new QueryString(exchange.head().uri()).value("timeout") != null;
     Deadline waitDeadline = waits.deadline(exchange);
     waits.awaitAfter(exchange, permit, waitDeadline);
-    List<SqlStatement> statements = statements(exchange, memory, context.format());
-    IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
-    Response response;
-    try (TrackedStatement tracked = track(exchange, statements)) {
-      var work = work(once, exchange.principal(), statements, tracked, memory, context.format());
-      response =
-          toResponse(
-              exchange, context, () -> store.transact(context.deadline().tracking(tracked), work));
-    }
+    List<SqlStatement> statements = statements(exchange, memory, context);
+    Response response =
+        statements.isEmpty()
+            ? TransactionResponses.committed(List.of(), 0, null, List.of(), actor, context.format())
+            : transact(exchange, context, statements, memory);
     String token = response.position();
-    if (replicas != 0 && token != null) {
+    if (context.replicas() != 0) {
       try {
         waits.awaitReplicas(
-            Position.parseAll(token).getFirst(),
-            replicas,
+            statements.isEmpty()
+                ? ReplicationWaits.after(exchange.head())
+                : Position.parseAll(Objects.toString(token, "")),
+            context.replicas(),
             permit,
             hasTimeout ? waitDeadline : waits.deadline(exchange));
       } catch (WaitFailedException failure) {
         // Never 503, which promises that nothing was written.
         var error =
-            new ApiError(ErrorCode.REPLICATION_TIMEOUT, failure.message()).withCommitted(true);
+            new ApiError(ErrorCode.REPLICATION_TIMEOUT, failure.message())
+                .withCommitted(true)
+                .withPosition(token);
         throw new HttpStatusException(
             TransactionResponses.failed(error.status(), error.message(), actor).withPosition(token),
             error);
       }
     }
     exchange.send(response);
+  }
+
+  private Response transact(
+      Exchange exchange,
+      RequestContext context,
+      List<SqlStatement> statements,
+      RequestMemory.Reservation memory) {
+    IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
+    try (TrackedStatement tracked = track(exchange, statements)) {
+      var work = work(once, exchange.principal(), statements, tracked, memory, context);
+      return toResponse(
+          exchange, context, () -> store.transact(context.deadline().tracking(tracked), work));
+    }
   }
 
   @Override
@@ -145,13 +160,13 @@ final class TransactionHandler implements Route.InlineHandler {
   public void handleInline(
       Exchange exchange, RequestMemory.Reservation memory, Route.Continuation next) {
     RequestContext context = RequestContext.of(exchange);
-    List<SqlStatement> statements = statements(exchange, memory, context.format());
+    List<SqlStatement> statements = statements(exchange, memory, context);
     IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
     TrackedStatement tracked = track(exchange, statements);
     try {
       store.transactAsync(
           context.deadline().tracking(tracked),
-          work(once, exchange.principal(), statements, tracked, memory, context.format()),
+          work(once, exchange.principal(), statements, tracked, memory, context),
           isSmall(statements),
           outcome -> {
             tracked.close();
@@ -170,8 +185,10 @@ final class TransactionHandler implements Route.InlineHandler {
       List<SqlStatement> statements,
       TrackedStatement tracked,
       RequestMemory.Reservation memory,
-      RowFormat format) {
+      RequestContext context) {
+    RowFormat format = context.format();
     return session -> {
+      session.requireReplicatedTables(context.replicas() != 0);
       Response earlier = once == null ? null : once.findResponse(session, memory);
       if (earlier != null) {
         return new Stored(earlier, true);
@@ -215,12 +232,13 @@ final class TransactionHandler implements Route.InlineHandler {
     return isSmall;
   }
 
+  /// The list may be empty only in a request that waits for replicas.
   private List<SqlStatement> statements(
-      Exchange exchange, RequestMemory.Reservation memory, RowFormat format) {
+      Exchange exchange, RequestMemory.Reservation memory, RequestContext context) {
     exchange.head().requireJson();
     List<SqlStatement> statements =
-        StatementReader.readList(exchange.body(), memory, format.isLossless());
-    if (statements.isEmpty()) {
+        StatementReader.readList(exchange.body(), memory, context.format().isLossless());
+    if (statements.isEmpty() && context.replicas() == 0) {
       String message = "at least 1 statement is required";
       throw new HttpStatusException(
           TransactionResponses.failed(400, message, actor),

@@ -88,7 +88,8 @@ final class Session implements SessionState {
             catalogs,
             services.listener());
     var positions = new SessionPositions(services, interruption);
-    transaction.afterCommit(commit -> positions.onCommitted(commit, variables));
+    transaction.afterCommit(
+        commit -> positions.onCommitted(commit, variables), () -> variables.replicas() != 0);
     variables.onSetAfter(
         tokens ->
             positions.awaitApplied(

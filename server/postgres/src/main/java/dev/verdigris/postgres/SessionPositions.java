@@ -7,6 +7,8 @@ import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Implements the parameters with which a session reads its writes on other nodes, or waits until other nodes have stored them.
 final class SessionPositions {
@@ -56,15 +58,16 @@ final class SessionPositions {
 
   /// Records the position of a commit, and waits for the replicas that the session requires.
   ///
+  /// @param commit null if the transaction changed no replicated row
   /// @throws PgException if they have not confirmed in time; the transaction remains committed
-  void onCommitted(Commit commit, Variables variables) {
-    Position position = positions.of(commit);
-    variables.setPosition(position);
+  void onCommitted(@Nullable Commit commit, Variables variables) {
+    List<Position> written = commit == null ? List.of() : List.of(positions.of(commit));
+    written.forEach(variables::setPosition);
     if (variables.replicas() != 0) {
       store.notifyCommits();
       try {
         positions.awaitReplicated(
-            position, variables.replicas(), deadline(variables.statementTimeout()));
+            written, variables.replicas(), deadline(variables.statementTimeout()));
       } catch (WaitFailedException failure) {
         interruption.clearCancel();
         throw new PgException(COMPLETION_UNKNOWN, failure.message())

@@ -8,6 +8,7 @@ import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TablePolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ final class Transaction {
   private final Supplier<@Nullable TablePolicy> tablePolicy;
   private final Interruption interruption;
   private final SessionListener listener;
-  private Consumer<Commit> afterCommit = _ -> {};
+  private Consumer<@Nullable Commit> afterCommit = _ -> {};
+  private BooleanSupplier needsReplicas = () -> false;
   private State state = State.NONE;
   private @Nullable InteractiveTransaction writeTransaction;
   private int schemaChanges;
@@ -64,8 +66,12 @@ final class Transaction {
     this.listener = listener;
   }
 
-  /// Sets what runs after each commit that has a version. It may block, and fail the statement.
-  void afterCommit(Consumer<Commit> action) {
+  /// Sets what runs after each commit on the writer. It may block, and fail the statement.
+  ///
+  /// @param action receives null if no replicated row was changed
+  /// @param waitsForReplicas whether it would wait, which rules out writes to local tables
+  void afterCommit(Consumer<@Nullable Commit> action, BooleanSupplier waitsForReplicas) {
+    needsReplicas = waitsForReplicas;
     afterCommit = action;
   }
 
@@ -109,7 +115,7 @@ final class Transaction {
   /// @param isOnlyStatement whether it is the only statement of its transaction
   <T extends @Nullable Object> T write(
       InteractiveTransaction.Step<T> unrestricted, boolean isOnlyStatement) {
-    var step = new RestrictedStep<T>(unrestricted, tablePolicy.get());
+    var step = new RestrictedStep<T>(unrestricted, tablePolicy.get(), needsReplicas.getAsBoolean());
     if (isOnlyStatement && state == State.NONE) {
       return writeAutocommit(step);
     }
@@ -144,14 +150,8 @@ final class Transaction {
     } finally {
       listener.onTransactionFinished(System.nanoTime() - startNanos, hasSucceeded);
     }
-    runAfterCommit(result.commit());
+    afterCommit.accept(result.commit());
     return result.value();
-  }
-
-  private void runAfterCommit(@Nullable Commit commit) {
-    if (commit != null) {
-      afterCommit.accept(commit);
-    }
   }
 
   private void notifyCommitted(@Nullable Commit commit, long startNanos) {
@@ -203,7 +203,7 @@ final class Transaction {
     } finally {
       listener.onTransactionFinished(System.nanoTime() - startNanos, hasSucceeded);
     }
-    runAfterCommit(commit);
+    afterCommit.accept(commit);
     return true;
   }
 
@@ -277,11 +277,12 @@ final class Transaction {
 
   /// Applies the grants that the client has when it sends a statement.
   private record RestrictedStep<T extends @Nullable Object>(
-      InteractiveTransaction.Step<T> step, @Nullable TablePolicy policy)
+      InteractiveTransaction.Step<T> step, @Nullable TablePolicy policy, boolean needsReplicas)
       implements InteractiveTransaction.Step<T> {
     @Override
     public T run(LocalSession session) {
       session.restrictTables(policy);
+      session.requireReplicatedTables(needsReplicas);
       return step.run(session);
     }
 

@@ -181,6 +181,10 @@ public final class ClientSqlAuthorizer implements Authorizer {
     return fileTables.get(table);
   }
 
+  boolean isReplicated(String table) {
+    return replicated != null && replicated.contains(table);
+  }
+
   /// Returns whether client DDL may change cluster-wide tables.
   public boolean allowsClusterDdl() {
     return ddlMode == Ddl.CLUSTER && schemaLockReason == null;

@@ -2,6 +2,7 @@ package dev.verdigris.store.connection;
 
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TablePolicy;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,17 @@ public final class ClientStatements {
     }
     if (reason != null) {
       throw authorizer.deny(reason);
+    }
+  }
+
+  /// Denies a statement that writes the rows of a table that exists only on this node.
+  public void checkReplicated(String sql) {
+    String table = usageOf(sql).target();
+    if (table != null && !authorizer.isReplicated(table)) {
+      throw authorizer.deny(
+          LocalSession.NOT_REPLICATED
+              + table
+              + " exists only on this node; replicate the table, or write it without replicas");
     }
   }
 

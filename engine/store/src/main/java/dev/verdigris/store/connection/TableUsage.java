@@ -85,6 +85,13 @@ final class TableUsage {
     }
   }
 
+  /// Returns the table that an `INSERT`, `UPDATE` or `DELETE` targets, or for a view the first that
+  /// its trigger writes. Returns null for other statements.
+  @Nullable String target() {
+    boolean isDdl = reportedWrites.stream().anyMatch(name -> name.startsWith("sqlite_"));
+    return isDdl || writes.isEmpty() ? null : writes.iterator().next();
+  }
+
   /// Returns why `policy` forbids the statement, or null if it allows it.
   @Nullable String check(TablePolicy policy) {
     if (unrestrictedRead != null && !policy.mayRead().test(TablePolicy.ALL_TABLES)) {

@@ -24,6 +24,7 @@ public final class WriteSession implements LocalSession {
   private final PrivilegedOperations privileged;
   private final DbVersion version;
   private @Nullable TablePolicy policy;
+  private boolean requiresReplicatedTables;
 
   WriteSession(
       Connection connection,
@@ -46,6 +47,12 @@ public final class WriteSession implements LocalSession {
     beginStatement();
     Statement statement = authorizer.statements(connection).prepareFirst(sql, policy);
     if (statement != null) {
+      try {
+        checkReplicated(statement.sql());
+      } catch (RuntimeException denied) {
+        statement.close();
+        throw denied;
+      }
       statement = withGeneratedKeys(statement);
     }
     if (authorizer.takeNeedsClocks()) {
@@ -61,6 +68,7 @@ public final class WriteSession implements LocalSession {
     if (!LocalSession.changesRows(sql) && tryRunInternally(sql)) {
       return privileged.noOpStatement();
     }
+    checkReplicated(sql);
     Statement statement = withGeneratedKeys(connection.cached(sql));
     if (authorizer.takeNeedsClocks()) {
       statement.disableCaching(); // A cached statement would bypass the authorizer.
@@ -70,6 +78,12 @@ public final class WriteSession implements LocalSession {
       statement.disableCaching(); // The next client may not be allowed to run DDL.
     }
     return statement;
+  }
+
+  private void checkReplicated(String sql) {
+    if (requiresReplicatedTables) {
+      authorizer.statements(connection).checkReplicated(sql);
+    }
   }
 
   /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.
@@ -166,6 +180,11 @@ public final class WriteSession implements LocalSession {
   @Override
   public void restrictTables(@Nullable TablePolicy newPolicy) {
     policy = newPolicy;
+  }
+
+  @Override
+  public void requireReplicatedTables(boolean isRequired) {
+    requiresReplicatedTables = isRequired;
   }
 
   /// Runs `work` without the authorizer, after creating the table of protected records.

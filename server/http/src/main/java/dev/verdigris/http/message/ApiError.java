@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// @param statement the index of the failed statement in its transaction, if one has failed
 /// @param committed whether the transaction is committed on this node; null if that is unknown or
 ///     the request is not a transaction
+/// @param position the token of a committed transaction that has one
 public record ApiError(
     int status,
     ErrorCode code,
     String message,
     @Nullable Integer statement,
-    @Nullable Boolean committed) {
+    @Nullable Boolean committed,
+    @Nullable String position) {
   public ApiError(ErrorCode code, String message) {
-    this(code.status, code, message, null, null);
+    this(code.status, code, message, null, null, null);
   }
 
   /// Derives the error from a rejection whose body is empty or plain text.
@@ -37,7 +39,7 @@ public record ApiError(
         response.body().length > 0
             ? new String(response.body(), StandardCharsets.UTF_8)
             : describe(response);
-    return new ApiError(status == 422 ? code.status : status, code, message, null, null);
+    return new ApiError(status == 422 ? code.status : status, code, message, null, null, null);
   }
 
   private static String describe(Response response) {
@@ -51,7 +53,11 @@ public record ApiError(
   }
 
   public ApiError withCommitted(boolean isCommitted) {
-    return new ApiError(status, code, message, statement, isCommitted);
+    return new ApiError(status, code, message, statement, isCommitted, position);
+  }
+
+  public ApiError withPosition(@Nullable String token) {
+    return new ApiError(status, code, message, statement, committed, token);
   }
 
   /// Returns the error as one line of JSON.
@@ -68,6 +74,9 @@ public record ApiError(
     }
     if (committed != null) {
       json.raw(",\"committed\":" + committed);
+    }
+    if (position != null) {
+      json.raw(",\"position\":").string(position);
     }
     return json.raw("}}\n").toByteArray();
   }

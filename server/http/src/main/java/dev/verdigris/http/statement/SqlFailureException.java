@@ -166,7 +166,7 @@ public final class SqlFailureException extends RuntimeException {
   /// @param deadline that of the request, which distinguishes a timeout from a cancellation
   public ApiError toApiError(Deadline deadline) {
     ErrorCode code = code(deadline);
-    return new ApiError(code.status, code, explain(code), statementIndex, null);
+    return new ApiError(code.status, code, explain(code), statementIndex, null, null);
   }
 
   /// Adds the cause of a timeout, which SQLite reports only as "interrupted".
@@ -182,7 +182,10 @@ public final class SqlFailureException extends RuntimeException {
           getCause() instanceof SqliteException failure && failure.isConstraint()
               ? constraintCode(failure)
               : ErrorCode.INVALID_SQL;
-      case NOT_ALLOWED -> ErrorCode.INVALID_SQL;
+      case NOT_ALLOWED ->
+          plainMessage().startsWith(LocalSession.NOT_REPLICATED)
+              ? ErrorCode.NOT_REPLICATED
+              : ErrorCode.INVALID_SQL;
       case FORBIDDEN -> ErrorCode.FORBIDDEN;
       case PARAMETERS -> ErrorCode.INVALID_REQUEST;
       case INTERRUPTED, QUEUE_TIMEOUT ->
