@@ -22,7 +22,10 @@
     <module>server/access</module>
     <module>engine/sqlite</module>
     <module>engine/sql</module>
+    <module>engine/crr</module>
+    <module>engine/schema</module>
     <module>engine/store</module>
+    <module>engine/importer</module>
     <module>engine/live</module>
     <module>server/backup</module>
     <module>server/pki</module>
@@ -40,8 +43,8 @@
     <module>server/discovery</module>
     <module>server/agent</module>
     <module>cli</module>
+    <module>sim</module>
     <module>testing/sim</module>
-    <module>testing/sim/clusters</module>
     <module>testing/bench</module>
     <module>testing/junit</module>
     <module>testing/documentation</module>
@@ -133,7 +136,22 @@
       </dependency>
       <dependency>
         <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-crr</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-schema</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-importer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -77,6 +77,10 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-store</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-importer</artifactId>
+    </dependency>
     <!-- Netty's classes refer to these. Without them the AOT cache omits part of Netty, and every
          start searches all jars for the omitted classes. -->
     <dependency>

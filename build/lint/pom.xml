@@ -268,6 +268,7 @@
                 <include>engine/*/src/main/java/**/*.java</include>
                 <include>node/src/main/java/**/*.java</include>
                 <include>server/*/src/main/java/**/*.java</include>
+                <include>sim/src/main/java/**/*.java</include>
                 <include>cli/src/main/java/**/*.java</include>
                 <include>clients/java/src/main/java/**/*.java</include>
                 <include>testing/*/src/main/java/**/*.java</include>
@@ -298,6 +299,7 @@
                 <testInclude>engine/*/src/test/java/**/*.java</testInclude>
                 <testInclude>node/src/test/java/**/*.java</testInclude>
                 <testInclude>server/*/src/test/java/**/*.java</testInclude>
+                <testInclude>sim/src/test/java/**/*.java</testInclude>
                 <testInclude>cli/src/test/java/**/*.java</testInclude>
                 <testInclude>clients/java/src/test/java/**/*.java</testInclude>
                 <testInclude>testing/*/src/test/java/**/*.java</testInclude>

@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-store</artifactId>
   <name>Verdigris store</name>
-  <description>The replicated SQLite database of a node: CRDT tables, schema management, writer and readers.</description>
+  <description>The replicated SQLite database of a node: its writer, readers and maintenance.</description>
 
   <properties>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>
@@ -32,11 +32,13 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-sql</artifactId>
     </dependency>
-    <!-- Its JSON reader reads the test vectors. -->
     <dependency>
       <groupId>dev.verdigris</groupId>
-      <artifactId>verdigris-client</artifactId>
-      <scope>test</scope>
+      <artifactId>verdigris-crr</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-schema</artifactId>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

@@ -32,6 +32,10 @@
       <artifactId>verdigris-store</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-importer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
     </dependency>

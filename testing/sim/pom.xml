@@ -10,18 +10,32 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>verdigris-sim</artifactId>
-  <name>Verdigris sim</name>
-  <description>A deterministic cluster simulator with fault injection and invariant checks.</description>
+  <artifactId>verdigris-sim-clusters</artifactId>
+  <packaging>pom</packaging>
+  <name>Verdigris sim clusters</name>
+  <description>Runs the tests of `sim` that simulate whole clusters.</description>
+
+  <!-- These tests are CPU-bound and take about 10 % of the build time. Nothing depends on this
+       module, so they run in parallel with the last modules, which mostly wait for nodes and disks. -->
 
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
-      <artifactId>verdigris-core</artifactId>
+      <artifactId>verdigris-sim</artifactId>
     </dependency>
+    <!-- Only delays this module until the late part of the build, when CPU time is available. -->
     <dependency>
       <groupId>dev.verdigris</groupId>
-      <artifactId>verdigris-store</artifactId>
+      <artifactId>verdigris-agent</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -30,13 +44,21 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <!-- These run in `testing/sim/clusters`, or here when selected with -Dtest. -->
-            <exclude>dev/verdigris/sim/*Test.java</exclude>
-          </excludes>
-        </configuration>
+        <executions>
+          <execution>
+            <id>clusters</id>
+            <phase>test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <testClassesDirectory>${project.basedir}/../../sim/target/test-classes</testClassesDirectory>
+              <includes>
+                <include>dev/verdigris/sim/*Test.java</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,13 +1,11 @@
-/// The storage engine of a node: the CRDT tables, schema management, and the threads that read and
-/// write the database. See `ARCHITECTURE.md`.
+/// The database of a node: the threads that read, write and maintain it, and the tools for its
+/// files. See `ARCHITECTURE.md`.
 module dev.verdigris.store {
-  requires transitive dev.verdigris.core;
-  requires transitive dev.verdigris.sqlite;
+  requires transitive dev.verdigris.crr;
+  requires transitive dev.verdigris.schema;
   requires dev.verdigris.sql;
   requires static org.jspecify;
 
-  exports dev.verdigris.importer;
-  exports dev.verdigris.schema;
   exports dev.verdigris.store;
-  exports dev.verdigris.store.types;
+  exports dev.verdigris.store.database;
 }

@@ -1,8 +1,8 @@
 package dev.verdigris.node;
 
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -6,7 +6,7 @@ import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Interruption;
-import dev.verdigris.store.types.Finding;
+import dev.verdigris.crr.types.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.cli.support.ShellWords;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.QuiescedDatabase;
+import dev.verdigris.store.database.QuiescedDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.verdigris.cli.doctor;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.PostgresConfig;
-import dev.verdigris.discovery.DiscoveryConfig;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.xds.XdsConfig;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Credentials;

@@ -5,7 +5,7 @@ import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.store.ClusterIdentity;
+import dev.verdigris.store.database.ClusterIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

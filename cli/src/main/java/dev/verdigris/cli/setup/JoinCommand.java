@@ -4,7 +4,7 @@ import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.config.Config;
-import dev.verdigris.discovery.DiscoveryConfig;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;

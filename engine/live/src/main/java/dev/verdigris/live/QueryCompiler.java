@@ -17,6 +17,7 @@ import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ProtectedNames;
 import dev.verdigris.store.SqlNames;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -200,7 +201,7 @@ final class QueryCompiler implements Authorizer {
   }
 
   private static void requireUnprotected(String sql) {
-    String reason = SqlNames.checkProtected(sql);
+    String reason = ProtectedNames.checkText(sql);
     if (reason != null) {
       throw notAQuery(reason);
     }

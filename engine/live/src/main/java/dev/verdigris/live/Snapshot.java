@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Limit;
@@ -8,7 +9,6 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.store.TrackedStatement;
-import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

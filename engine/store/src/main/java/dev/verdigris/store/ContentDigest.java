@@ -12,7 +12,7 @@ import dev.verdigris.crr.check.Digests;
 /// @param tombstones the hash of the metadata of deleted rows; it differs between converged nodes
 ///     if one has garbage-collected more tombstones
 public record ContentDigest(long rowCount, long rows, long clocks, long tombstones) {
-  static ContentDigest of(Digests.Sums sums) {
+  public static ContentDigest of(Digests.Sums sums) {
     return new ContentDigest(sums.rowCount(), sums.rows(), sums.clocks(), sums.tombstones());
   }
 

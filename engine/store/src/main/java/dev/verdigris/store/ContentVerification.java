@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import dev.verdigris.store.types.LocalNames;
+import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;

@@ -1,15 +1,11 @@
 package dev.verdigris.store;
 
-import dev.verdigris.model.Position;
-import dev.verdigris.store.replica.WriteSession;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a client transaction take effect only once on this node. The transaction first looks for its
-/// key, and stores the key with its result as its last step. Both therefore commit atomically, and
-/// the single writer orders concurrent repeats.
+/// key with [LocalSession#findIdempotencyKey], and stores the key with its result as its last step.
+/// Both therefore commit atomically, and the single writer orders concurrent repeats.
 public final class IdempotencyKeys {
   public static final Duration RETENTION = Duration.ofHours(24);
 
@@ -36,23 +32,4 @@ public final class IdempotencyKeys {
   public record Entry(String request, String result, @Nullable String position) {}
 
   private IdempotencyKeys() {}
-
-  /// Returns the entry of an earlier transaction, or null if there is none.
-  public static @Nullable Entry find(LocalSession session, Key key, Instant now) {
-    var found = new AtomicReference<@Nullable Entry>();
-    ((WriteSession) session)
-        .withIdempotencyTable(table -> found.set(table.find(key, now.getEpochSecond())));
-    return found.get();
-  }
-
-  /// Returns the position that the transaction will have if it commits without further writes, or null if it has changed no replicated row.
-  public static @Nullable Position pendingPosition(LocalSession session) {
-    return ((WriteSession) session).pendingPosition();
-  }
-
-  /// @throws StoreException if the node has too many recent keys
-  public static void save(LocalSession session, Key key, Entry entry, Instant now) {
-    ((WriteSession) session)
-        .withIdempotencyTable(table -> table.save(key, entry, now.getEpochSecond()));
-  }
 }

@@ -1,7 +1,9 @@
 package dev.verdigris.store;
 
+import dev.verdigris.model.Position;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -98,4 +100,14 @@ public interface LocalSession {
   /// Sets whether later statements are rejected if they insert, update or delete in a table that is
   /// not replicated. Triggers may still write such tables.
   void requireReplicatedTables(boolean isRequired);
+
+  /// Returns the position that the transaction will have if it commits without further writes, or
+  /// null if it has changed no replicated row.
+  @Nullable Position pendingPosition();
+
+  /// Returns what an earlier transaction saved with this key, or null if there is none.
+  IdempotencyKeys.@Nullable Entry findIdempotencyKey(IdempotencyKeys.Key key, Instant now);
+
+  /// @throws StoreException if the node has too many recent keys
+  void saveIdempotencyKey(IdempotencyKeys.Key key, IdempotencyKeys.Entry entry, Instant now);
 }

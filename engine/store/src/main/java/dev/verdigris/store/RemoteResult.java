@@ -1,9 +1,9 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.store.types.ParkedVersion;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///     already exist. An existing database keeps its own ID, and this value supplies the
 ///     random bits of its next [epoch][dev.verdigris.model.Epoch], so it must be new each time.
 /// @param cacheKib the page cache size, at least 64. A larger cache saves reads if the working set
-///     exceeds it. In a [Store], it is divided among the connections.
+///     exceeds it. In a `Store`, it is divided among the connections.
 /// @param durability what a commit waits for
 public record ReplicaConfig(
     Location location, @Nullable ActorId actorIfNew, int cacheKib, Durability durability) {
@@ -27,14 +27,14 @@ public record ReplicaConfig(
     /// A new in-memory database, which is discarded when the replica is closed.
     record Memory() implements Location {}
 
-    /// An in-memory database initialized from the result of [Replica#image].
+    /// An in-memory database initialized from the result of `Replica.image`.
     record Image(byte[] bytes) implements Location {}
   }
 
   /// What a commit waits for, as in SQLite's `PRAGMA synchronous`.
   public enum Durability {
     /// Commits survive a process crash. A power failure may lose the last transactions;
-    /// [Replica#assignNewActor] must then prevent their version numbers from being reused.
+    /// `Replica.assignNewActor` must then prevent their version numbers from being reused.
     NORMAL,
     /// Commits survive a power failure, at the cost of one disk sync per transaction.
     FULL
@@ -59,7 +59,7 @@ public record ReplicaConfig(
     return of(new Location.Image(bytes), null);
   }
 
-  ReplicaConfig withCache(int kib) {
+  public ReplicaConfig withCache(int kib) {
     return new ReplicaConfig(location, actorIfNew, kib, durability);
   }
 

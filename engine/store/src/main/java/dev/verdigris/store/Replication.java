@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -10,7 +11,6 @@ import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.store.types.ChunkSink;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.types.HiddenSchemaStats;
+import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
-import dev.verdigris.store.types.HiddenSchemaStats;
-import dev.verdigris.store.types.ListedConflict;
 import java.util.List;
 
 /// Changes and inspects the schema of the replicated tables.

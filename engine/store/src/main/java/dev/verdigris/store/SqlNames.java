@@ -1,8 +1,6 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.store.connection.ProtectedNames;
-import org.jspecify.annotations.Nullable;
 
 /// For code that inspects the schema of a store or generates SQL for it: identifies the internal
 /// objects, and quotes names and strings.
@@ -34,10 +32,5 @@ public final class SqlNames {
   /// Quotes a string as an SQL literal.
   public static String literal(String text) {
     return Names.literal(text);
-  }
-
-  /// Returns why a client may not run SQL that names a protected object, or null if it names none.
-  public static @Nullable String checkProtected(String sql) {
-    return ProtectedNames.checkText(sql);
   }
 }

@@ -16,7 +16,7 @@ public final class StoreException extends RuntimeException {
     /// The query was interrupted because its read snapshot prevented the truncation of a
     /// write-ahead log that had exceeded its limit.
     SNAPSHOT_TOO_OLD,
-    /// The store is closed or [rejects writes][Store#rejectWrites], or its writer has stopped because
+    /// The store is closed or [rejects writes]`Store.rejectWrites`, or its writer has stopped because
     /// of a bug or an unusable database.
     CLOSED
   }

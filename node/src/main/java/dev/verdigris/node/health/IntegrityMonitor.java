@@ -4,7 +4,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReaderActivity;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.verdigris.node.peers;
 
+import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
@@ -16,7 +17,6 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Replication;
-import dev.verdigris.store.types.ChunkSink;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.VerifyCodec;

@@ -49,8 +49,8 @@ import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.store.ReaperConfig;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.time.HybridClock;
@@ -76,7 +76,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of one actor. They are created from top to bottom and closed in reverse order.
-final class ActorRuntime implements NodeContext {
+final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final Duration HEALTH_POLL_PERIOD = PauseDetector.TICK_PERIOD;
 

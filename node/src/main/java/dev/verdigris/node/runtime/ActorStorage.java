@@ -15,7 +15,7 @@ import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.time.Instant;

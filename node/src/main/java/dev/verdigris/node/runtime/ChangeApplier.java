@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.node.health.CatchUpStatus;
@@ -8,7 +9,6 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replication;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.types.ParkedVersion;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;

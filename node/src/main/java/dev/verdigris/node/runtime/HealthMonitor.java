@@ -8,7 +8,7 @@ import dev.verdigris.node.health.Sampler;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.StatementInfo;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;

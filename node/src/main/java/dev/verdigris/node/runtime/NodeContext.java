@@ -17,7 +17,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.statemachine.UnreachableTarget;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.LagView;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package dev.verdigris.node.storage;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.store.LatestChanges;
+import dev.verdigris.store.database.LatestChanges;
 import dev.verdigris.wire.SyncCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;

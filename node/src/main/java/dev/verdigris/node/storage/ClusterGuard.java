@@ -1,9 +1,9 @@
 package dev.verdigris.node.storage;
 
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.ClusterIdentity;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.database.ClusterIdentity;
+import dev.verdigris.store.database.Store;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.MessageDigest;

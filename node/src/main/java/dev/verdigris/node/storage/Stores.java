@@ -1,16 +1,16 @@
 package dev.verdigris.node.storage;
 
+import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ReaperConfig;
-import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreListener;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
+import dev.verdigris.store.database.Replica;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,7 @@
 package dev.verdigris.node.verify;
 
 import dev.verdigris.crdt.Stamp;
+import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.node.health.ProblemCode;
@@ -8,7 +9,6 @@ import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ContentVerification;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.types.LocalNames;
 import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.TableRef;
 import java.lang.System.Logger.Level;

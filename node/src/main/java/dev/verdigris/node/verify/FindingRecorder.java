@@ -1,8 +1,8 @@
 package dev.verdigris.node.verify;
 
+import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.store.types.LocalNames;
 import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyListener;

@@ -1,13 +1,15 @@
 package dev.verdigris.node.verify;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.net.BiStream;
 import dev.verdigris.net.MalformedFrameException;
 import dev.verdigris.net.QuicTransport;
+import dev.verdigris.node.health.CatchUpStatus;
+import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.peers.ContentGuard;
-import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.settings.VerifySettings;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.PersistedMember;
@@ -15,6 +17,7 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.PeerStatus;
 import dev.verdigris.verify.TableRef;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Compares this node's tables with those of its peers, and repairs the rows that differ.
@@ -38,6 +42,19 @@ import org.jspecify.annotations.Nullable;
 /// A background thread makes one pass over all tables after another, each with a random peer. It
 /// repairs only local rows, and asks the peer to recheck its own. Thread-safe.
 public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
+  /// The actor whose rows are compared. The methods are those of `NodeContext`.
+  public interface Host {
+    ActorId actor();
+
+    Store store();
+
+    ProblemRegistry problems();
+
+    CatchUpStatus catchUp();
+
+    <T> T inspect(Function<NodeStateMachine, T> query) throws InterruptedException;
+  }
+
   /// The interval of the checks for other work: listed rows, new settings, and a first peer.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
@@ -48,7 +65,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(ReplicaVerifier.class.getName());
 
-  private final NodeContext node;
+  private final Host node;
   private final QuicTransport transport;
   private final HybridClock clock;
   private final LocalReplica local;
@@ -65,7 +82,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   private long nextRecheckNanos = System.nanoTime();
 
   /// @param node only its store and its problems are used before [#start]
-  public ReplicaVerifier(NodeContext node, QuicTransport transport, HybridClock clock) {
+  public ReplicaVerifier(Host node, QuicTransport transport, HybridClock clock) {
     this.node = node;
     this.transport = transport;
     this.clock = clock;

@@ -1,9 +1,9 @@
 package dev.verdigris.node.verify;
 
+import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.store.types.LocalNames;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.PeerStatus;

@@ -1,6 +1,6 @@
 package dev.verdigris.node.verify;
 
-import dev.verdigris.store.types.LocalNames;
+import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.TableRef;
 import java.util.List;

@@ -38,7 +38,7 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;

@@ -8,7 +8,7 @@ import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;

@@ -39,7 +39,7 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.wire.MessageCodec;
 import dev.verdigris.wire.WireFormat;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.net.tls.CertificateAuthority;
-import dev.verdigris.store.ClusterIdentity;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreConfig;
+import dev.verdigris.store.database.ClusterIdentity;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Path;

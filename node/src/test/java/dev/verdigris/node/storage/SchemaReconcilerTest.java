@@ -10,7 +10,7 @@ import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.store.ReaperConfig;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.NodeSupervisor;
 import dev.verdigris.store.Health;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;

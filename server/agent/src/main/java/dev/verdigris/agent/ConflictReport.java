@@ -1,9 +1,9 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.SchemaAdministration;
-import dev.verdigris.store.types.ListedConflict;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

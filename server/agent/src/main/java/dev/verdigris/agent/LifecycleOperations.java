@@ -9,7 +9,7 @@ import dev.verdigris.node.runtime.ProtocolSample;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Health;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

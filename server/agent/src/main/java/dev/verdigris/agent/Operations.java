@@ -9,7 +9,7 @@ import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.schema.Permission;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.stream.Collectors;

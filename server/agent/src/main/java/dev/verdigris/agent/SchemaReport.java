@@ -1,10 +1,10 @@
 package dev.verdigris.agent;
 
+import dev.verdigris.crr.types.HiddenSchemaStats;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.schema.SourceLocation;
-import dev.verdigris.store.types.HiddenSchemaStats;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -12,7 +13,6 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replication;
-import dev.verdigris.store.types.ParkedVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -21,7 +21,7 @@ import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.store.ReaperConfig;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -10,7 +10,7 @@ import dev.verdigris.model.Position;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.IdempotencyKeys;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,8 +118,8 @@ class SnapshotJoinTest {
                     Deadline.NONE,
                     session -> {
                       session.execute("INSERT INTO t VALUES (-1, 'of the new node')");
-                      IdempotencyKeys.save(session, key, entry, Instant.now());
-                      return requireNonNull(IdempotencyKeys.pendingPosition(session));
+                      session.saveIdempotencyKey(key, entry, Instant.now());
+                      return requireNonNull(session.pendingPosition());
                     })
                 .value();
         Thread failureWatcher = watchForFailure(joining);
@@ -138,7 +138,7 @@ class SnapshotJoinTest {
                     .store()
                     .transact(
                         Deadline.NONE,
-                        session -> entry.equals(IdempotencyKeys.find(session, key, Instant.now())))
+                        session -> entry.equals(session.findIdempotencyKey(key, Instant.now())))
                     .value())
             .as("the idempotency key is kept")
             .isTrue();

@@ -3,8 +3,8 @@ package dev.verdigris.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.discovery.DiscoveryConfig;
 import dev.verdigris.discovery.dns.DnsConfig;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.xds.XdsConfig;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.crr.types.Finding;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseFiles;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.SnapshotFile;
-import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.database.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.store.types.Finding;
+import dev.verdigris.crr.types.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

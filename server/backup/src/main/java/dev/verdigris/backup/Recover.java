@@ -1,14 +1,14 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportException;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.SnapshotFile;
-import dev.verdigris.store.TableRecovery;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
+import dev.verdigris.store.database.SnapshotFile;
+import dev.verdigris.store.database.TableRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.crr.types.Finding;
+import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
@@ -10,10 +12,8 @@ import dev.verdigris.node.storage.DatabaseFiles;
 import dev.verdigris.node.storage.DatabaseReplacer;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.ClusterIdentity;
-import dev.verdigris.store.SnapshotFile;
-import dev.verdigris.store.types.Finding;
-import dev.verdigris.store.types.IncompatibleDatabaseException;
+import dev.verdigris.store.database.ClusterIdentity;
+import dev.verdigris.store.database.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

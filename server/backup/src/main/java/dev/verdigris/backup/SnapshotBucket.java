@@ -1,10 +1,10 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.config.BackupConfig;
+import dev.verdigris.crr.types.Finding;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.StagingDirectory;
-import dev.verdigris.store.types.Finding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.crr.types.Finding;
 import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.store.types.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

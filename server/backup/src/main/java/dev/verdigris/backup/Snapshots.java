@@ -1,12 +1,12 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.crr.types.CheckReport;
+import dev.verdigris.crr.types.Finding;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.DatabaseCheck;
-import dev.verdigris.store.types.CheckReport;
-import dev.verdigris.store.types.Finding;
+import dev.verdigris.store.database.DatabaseCheck;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -8,7 +8,7 @@ import dev.verdigris.access.UserRecordNames;
 import dev.verdigris.backup.Restore.UnverifiedUsers;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.ProtectedRecordsFile;
+import dev.verdigris.store.database.ProtectedRecordsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

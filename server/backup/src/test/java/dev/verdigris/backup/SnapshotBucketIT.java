@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.config.BackupConfig.Bucket;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.store.DatabaseCheck;
+import dev.verdigris.store.database.DatabaseCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

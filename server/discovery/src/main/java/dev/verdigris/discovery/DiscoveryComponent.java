@@ -13,6 +13,7 @@ import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.discovery.model.Node;

@@ -9,6 +9,7 @@ import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.schema.SchemaText;

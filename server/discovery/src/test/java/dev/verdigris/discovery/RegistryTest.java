@@ -19,7 +19,7 @@ import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.store.Feed;
-import dev.verdigris.store.PeerSnapshot;
+import dev.verdigris.store.database.PeerSnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.Json;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.node.runtime.NodeContext;

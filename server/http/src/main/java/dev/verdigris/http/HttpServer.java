@@ -16,7 +16,7 @@ import dev.verdigris.net.EventLoops;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.ClientSql;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

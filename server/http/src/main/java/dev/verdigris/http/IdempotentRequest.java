@@ -48,7 +48,7 @@ record IdempotentRequest(IdempotencyKeys.Key key, String digest) {
   ///
   /// @throws HttpStatusException with 422 if that request was different
   @Nullable Response findResponse(LocalSession session, RequestMemory.Reservation memory) {
-    IdempotencyKeys.Entry entry = IdempotencyKeys.find(session, key, Instant.now());
+    IdempotencyKeys.Entry entry = session.findIdempotencyKey(key, Instant.now());
     if (entry == null) {
       return null;
     }
@@ -73,8 +73,7 @@ record IdempotentRequest(IdempotencyKeys.Key key, String digest) {
               + (IdempotencyKeys.RESULT_BYTES_MAX >> 20)
               + " MiB: return less, or split the transaction");
     }
-    IdempotencyKeys.save(
-        session,
+    session.saveIdempotencyKey(
         key,
         new IdempotencyKeys.Entry(
             digest, new String(response.body(), StandardCharsets.UTF_8), response.position()),

@@ -23,6 +23,7 @@ import dev.verdigris.live.Subscription;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ProtectedNames;
 import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.StatementOrigin;
 import dev.verdigris.store.StoreException;
@@ -160,7 +161,7 @@ final class SubscriptionHandler {
         exchange,
         permit,
         () -> {
-          String protectedName = SqlNames.checkProtected(table);
+          String protectedName = ProtectedNames.checkText(table);
           if (protectedName != null) {
             throw toHttpError(ErrorFormat.PLAIN, SqlFailureException.notAllowed(protectedName));
           }

@@ -26,7 +26,6 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.IdempotencyKeys;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.LocalWork;
@@ -197,7 +196,7 @@ final class TransactionHandler implements Route.InlineHandler {
       if (once == null) {
         return execution;
       }
-      Response response = committed(execution, IdempotencyKeys.pendingPosition(session), format);
+      Response response = committed(execution, session.pendingPosition(), format);
       once.saveResponse(session, response);
       return new Stored(response, false);
     };

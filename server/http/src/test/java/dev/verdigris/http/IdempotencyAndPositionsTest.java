@@ -102,15 +102,13 @@ class IdempotencyAndPositionsTest {
                 node.store.transactUngrouped(
                     Deadline.NONE,
                     session -> {
-                      IdempotencyKeys.save(session, key, entry, now);
-                      assertThat(IdempotencyKeys.find(session, key, now)).isEqualTo(entry);
+                      session.saveIdempotencyKey(key, entry, now);
+                      assertThat(session.findIdempotencyKey(key, now)).isEqualTo(entry);
                       assertThat(
-                              IdempotencyKeys.find(
-                                  session, new IdempotencyKeys.Key("bob", "k"), now))
+                              session.findIdempotencyKey(new IdempotencyKeys.Key("bob", "k"), now))
                           .isNull();
                       assertThat(
-                              IdempotencyKeys.find(
-                                  session, key, now.plus(IdempotencyKeys.RETENTION)))
+                              session.findIdempotencyKey(key, now.plus(IdempotencyKeys.RETENTION)))
                           .isNull();
                       var other = new IdempotencyKeys.Key("ann", "large");
                       assertThatExceptionOfType(StoreException.class)
@@ -119,14 +117,14 @@ class IdempotencyAndPositionsTest {
                                 for (long bytes = 0;
                                     bytes <= IdempotencyKeys.RECENT_BYTES_MAX;
                                     bytes += IdempotencyKeys.RESULT_BYTES_MAX) {
-                                  IdempotencyKeys.save(session, other, large, now);
+                                  session.saveIdempotencyKey(other, large, now);
                                 }
                               })
                           .withMessageContaining("too many idempotency keys");
-                      assertThat(IdempotencyKeys.find(session, key, now)).isEqualTo(entry);
-                      IdempotencyKeys.save(
-                          session, other, large, now.plus(IdempotencyKeys.RETENTION_MIN));
-                      assertThat(IdempotencyKeys.find(session, key, now)).isNull();
+                      assertThat(session.findIdempotencyKey(key, now)).isEqualTo(entry);
+                      session.saveIdempotencyKey(
+                          other, large, now.plus(IdempotencyKeys.RETENTION_MIN));
+                      assertThat(session.findIdempotencyKey(key, now)).isNull();
                       throw new IllegalStateException("roll back");
                     }))
         .withMessage("roll back");

@@ -8,7 +8,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -9,15 +9,16 @@ import java.util.Set;
 /// Checks that dependencies between the top-level directories point one way: `cli`, `server`,
 /// `node`, `engine`.
 final class LayerRules {
-  /// The other layers that each layer may use. `cli` uses `testing` for the `sim` command.
+  /// The other layers that each layer may use.
   private static final Map<String, Set<String>> ALLOWED =
       Map.of(
           "engine", Set.of(),
           "clients", Set.of(),
+          "sim", Set.of("engine"),
           "node", Set.of("engine"),
           "server", Set.of("engine", "node", "clients"),
-          "cli", Set.of("engine", "node", "clients", "server", "testing"),
-          "testing", Set.of("engine", "node", "clients", "server", "cli"));
+          "cli", Set.of("engine", "node", "clients", "server", "sim"),
+          "testing", Set.of("engine", "node", "clients", "server", "sim", "cli"));
 
   private LayerRules() {}
 

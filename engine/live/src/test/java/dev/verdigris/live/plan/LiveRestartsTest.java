@@ -8,7 +8,7 @@ import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.database.Store;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package dev.verdigris.live.plan;
 
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.types.SqlValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -9,6 +9,7 @@ import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ProtectedNames;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;

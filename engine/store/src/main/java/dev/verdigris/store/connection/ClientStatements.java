@@ -3,6 +3,7 @@ package dev.verdigris.store.connection;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.ProtectedNames;
 import dev.verdigris.store.TablePolicy;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,13 @@
 package dev.verdigris.store.maintenance;
 
+import static dev.verdigris.store.StoreLog.LOG;
+
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaderActivity;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.WalStats;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.writer.DiskMonitor;
@@ -56,7 +57,6 @@ public final class Checkpointer implements AutoCloseable {
   /// The minimum interval between two warnings about a reader in another process.
   private static final long EXTERNAL_READER_WARNING_INTERVAL_NANOS = 60_000_000_000L;
 
-  private static final System.Logger LOG = System.getLogger(Store.class.getName());
   private static final int FRAME_HEADER_BYTES = 24;
 
   private final Connection connection;

@@ -1,8 +1,9 @@
 package dev.verdigris.store.maintenance;
 
+import static dev.verdigris.store.StoreLog.LOG;
+
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DiskSpace;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.Threads;
 import dev.verdigris.store.writer.DiskMonitor;
@@ -16,7 +17,6 @@ import java.util.concurrent.locks.LockSupport;
 /// The background thread of a store. It runs checkpoints, prunes the version log, removes
 /// tombstones, resolves orphaned rows, and probes whether a failed disk accepts writes again.
 public final class MaintenanceThread implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
   /// The interval between two passes when nothing triggers one earlier.
   static final long TICK_NANOS = 1_000_000_000;

@@ -1,12 +1,13 @@
 package dev.verdigris.store.maintenance;
 
+import static dev.verdigris.store.StoreLog.LOG;
+
 import dev.verdigris.crr.reap.InvalidFilterException;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.ReaperStats;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.TombstoneCollector;
 import dev.verdigris.store.writer.Writer;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// kept until the next scan, because the initial causal length of new rows must first be raised
 /// above it.
 public final class TombstoneGcTask implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
   /// The pause between two steps, as a multiple of the last step's duration. It limits the scan to
   /// 10 % of one core.

@@ -1,6 +1,7 @@
 package dev.verdigris.store.maintenance;
 
-import dev.verdigris.store.Store;
+import static dev.verdigris.store.StoreLog.LOG;
+
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
@@ -20,7 +21,6 @@ final class WalPrefetcher {
   static final int AHEAD_BYTES = 4 << 20;
 
   private static final int BUFFER_BYTES = 64 << 10;
-  private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
   private final Path file;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);

@@ -1,5 +1,6 @@
 package dev.verdigris.store.reader;
 
+import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.Changeset;
@@ -15,7 +16,6 @@ import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
-import dev.verdigris.store.types.ChunkSink;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

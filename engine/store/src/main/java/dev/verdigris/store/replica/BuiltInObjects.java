@@ -34,7 +34,7 @@ public final class BuiltInObjects {
     }
   }
 
-  /// See [dev.verdigris.store.Store#defineBuiltInView].
+  /// See `Store.defineBuiltInView`.
   public static void defineView(ReplicaCore replica, String name, @Nullable String select) {
     Connection connection = replica.connection();
     String wanted =
@@ -75,7 +75,7 @@ public final class BuiltInObjects {
             + " (name TEXT PRIMARY KEY NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID");
   }
 
-  /// See [dev.verdigris.store.Store#replaceDownNodes].
+  /// See `Store.replaceDownNodes`.
   public static void replaceDownNodes(ReplicaCore replica, Map<String, Long> sinceByName) {
     Connection connection = replica.connection();
     TransactionManager transactions = replica.transactions();

@@ -1,11 +1,11 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.IdempotencyKeys;
+import dev.verdigris.store.ProtectedNames;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.connection.ProtectedNames;
-import dev.verdigris.store.types.SqlValues;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /// The connection that writes a database, and the components that operate on it.
 ///
-/// [dev.verdigris.store.Replica] exposes these components to single-threaded callers, and the
-/// writer thread of a [dev.verdigris.store.Store] uses them directly. Not thread-safe: it has one
+/// `Replica` exposes these components to single-threaded callers, and the
+/// writer thread of a `Store` uses them directly. Not thread-safe: it has one
 /// owner at a time, which must be a platform thread.
 public final class ReplicaCore implements AutoCloseable {
   private final Engine engine;

@@ -9,11 +9,14 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.GeneratedKey;
 import dev.verdigris.store.GeneratedValues;
+import dev.verdigris.store.IdempotencyKeys;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -193,15 +196,28 @@ public final class WriteSession implements LocalSession {
     privileged.writeProtected(work);
   }
 
+  @Override
+  public IdempotencyKeys.@Nullable Entry findIdempotencyKey(IdempotencyKeys.Key key, Instant now) {
+    var found = new AtomicReference<IdempotencyKeys.@Nullable Entry>();
+    withIdempotencyTable(table -> found.set(table.find(key, now.getEpochSecond())));
+    return found.get();
+  }
+
+  @Override
+  public void saveIdempotencyKey(
+      IdempotencyKeys.Key key, IdempotencyKeys.Entry entry, Instant now) {
+    withIdempotencyTable(table -> table.save(key, entry, now.getEpochSecond()));
+  }
+
   /// Runs `work` without the authorizer.
-  public void withIdempotencyTable(Consumer<IdempotencyTable> work) {
+  private void withIdempotencyTable(Consumer<IdempotencyTable> work) {
     if (!connection.inTransaction()) {
       throw new TransactionRolledBackException();
     }
     privileged.withIdempotencyTable(work);
   }
 
-  /// See [dev.verdigris.store.IdempotencyKeys#pendingPosition].
+  @Override
   public @Nullable Position pendingPosition() {
     return privileged.positionOf(version);
   }

@@ -1,5 +1,7 @@
 package dev.verdigris.store.writer;
 
+import static dev.verdigris.store.StoreLog.LOG;
+
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
@@ -10,7 +12,6 @@ import dev.verdigris.schema.SchemaText;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.store.replica.TombstoneCollector;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// Runs the writes that keep a node in step with its cluster: remote changesets, schema changes and
 /// causal length upgrades. Publishes the local versions that they produce. Thread-safe.
 public final class ClusterWrites {
-  private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
   private final Writer writer;
   private final CommitNotifier commits;

@@ -1,9 +1,10 @@
 package dev.verdigris.store.writer;
 
+import static dev.verdigris.store.StoreLog.LOG;
+
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
-import dev.verdigris.store.Store;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// Commits and checkpoints are tracked separately. A full disk may still accept commits into the
 /// reused part of the write-ahead log while every checkpoint fails.
 public final class DiskMonitor {
-  private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
   private final FailureState commits = new FailureState("commits");
   private final FailureState checkpoints = new FailureState("checkpoints");

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The thread that owns the [ReplicaCore] of a [dev.verdigris.store.Store]. It runs one job at a
+/// The thread that owns the [ReplicaCore] of a `Store`. It runs one job at a
 /// time, client jobs before replication jobs, and each kind in arrival order.
 ///
 /// While transactions arrive one at a time, it lends the replica to the submitting thread, which

@@ -9,7 +9,7 @@ import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.config.AccessConfig;
-import dev.verdigris.store.ProtectedRecords;
+import dev.verdigris.store.database.ProtectedRecords;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
-import dev.verdigris.discovery.DiscoveryConfig;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.net.tls.KeyFiles;

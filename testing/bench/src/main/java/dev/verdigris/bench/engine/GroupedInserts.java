@@ -2,8 +2,8 @@ package dev.verdigris.bench.engine;
 
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreConfig;
+import dev.verdigris.store.database.Store;
 import java.util.concurrent.CountDownLatch;
 
 /// Compares concurrent one-row inserts through a store, which uses group commit, with a single

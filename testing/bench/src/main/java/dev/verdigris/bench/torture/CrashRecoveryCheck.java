@@ -1,5 +1,7 @@
 package dev.verdigris.bench.torture;
 
+import dev.verdigris.crr.types.CheckProgress;
+import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -11,11 +13,9 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Commit;
-import dev.verdigris.store.DatabaseCheck;
-import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.types.CheckProgress;
-import dev.verdigris.store.types.CheckReport;
+import dev.verdigris.store.database.DatabaseCheck;
+import dev.verdigris.store.database.Replica;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.verdigris</groupId>
+    <artifactId>verdigris</artifactId>
+    <version>0.2.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>verdigris-crr</artifactId>
+  <name>Verdigris CRDT engine</name>
+  <description>Conflict-free replicated tables in SQLite: change capture, merging and constraint resolution.</description>
+
+  <properties>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-sqlite</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-sql</artifactId>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,713 @@
+package dev.verdigris.crr;
+
+import dev.verdigris.crr.capture.Capture;
+import dev.verdigris.crr.capture.LastWriteWins;
+import dev.verdigris.crr.conflicts.CheckViolations;
+import dev.verdigris.crr.conflicts.Conflicts;
+import dev.verdigris.crr.conflicts.ExpressionFailures;
+import dev.verdigris.crr.conflicts.MergedConstraint;
+import dev.verdigris.crr.conflicts.RowPlacement;
+import dev.verdigris.crr.conflicts.Uniqueness;
+import dev.verdigris.crr.keys.KeyGenerator;
+import dev.verdigris.crr.merge.MergeAttemptException;
+import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.merge.MergedRows;
+import dev.verdigris.crr.merge.Merger;
+import dev.verdigris.crr.merge.RemoteWrites;
+import dev.verdigris.crr.merge.TableRows;
+import dev.verdigris.crr.merge.UnknownSchemaRegistry;
+import dev.verdigris.crr.reap.CausalLengthUpgrade;
+import dev.verdigris.crr.reap.Reaper;
+import dev.verdigris.crr.references.Deletions;
+import dev.verdigris.crr.references.Orphans;
+import dev.verdigris.crr.references.References;
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Layout;
+import dev.verdigris.crr.tables.MemberTable;
+import dev.verdigris.crr.tables.MergeSql;
+import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.RaiseGuards;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.ReplicationObjects;
+import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.TombstoneGcStateTable;
+import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.crr.types.IncompatibleDatabaseException;
+import dev.verdigris.crr.types.ParkedVersion;
+import dev.verdigris.crr.verify.RowRepairs;
+import dev.verdigris.crr.versions.Chunks;
+import dev.verdigris.crr.versions.EpochTable;
+import dev.verdigris.crr.versions.FreshChanges;
+import dev.verdigris.crr.versions.LogPruner;
+import dev.verdigris.crr.versions.NewIdentity;
+import dev.verdigris.crr.versions.VersionLog;
+import dev.verdigris.crr.versions.VersionVectorTables;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.versionvector.PendingVersionVector;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.VersionVectorDelta;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Assembles the replication engine on one write connection.
+///
+/// The caller begins and ends transactions, and must call [#onRollback] after each rollback. The
+/// engine keeps rows and the version vector consistent: whatever applies a version also records it
+/// in the pending version vector.
+public final class Engine implements AutoCloseable {
+  /// Large enough to need new pages.
+  private static final int PROBE_BYTES = 64 * 1024;
+
+  private final EngineSql sql;
+  private final Tables tables;
+  private final ReplicationObjects objects;
+  private final Alterations alterations;
+  private final Sites sites;
+  private final Capture capture;
+  private final LastWriteWins lastWriteWins;
+  private final KeyGenerator keys;
+  private final VersionLog log;
+  private final FreshChanges freshChanges;
+  private final VersionVectorTables versionVectorTables;
+  private final Merger merger;
+  private final RemoteWrites remote;
+  private final MemberTable members;
+  private final EpochTable epochs;
+  private final TombstoneGcStateTable gcStateTable;
+  private final LogPruner pruner;
+  private final Reaper reaper;
+  private final CausalLengthUpgrade causalLengthUpgrade;
+  private final Conflicts conflicts;
+  private final References references;
+  private final Orphans orphans;
+  private final Uniqueness uniqueness;
+  private final ExpressionFailures expressionFailures;
+  private final CheckViolations checkViolations;
+  private final List<MergedConstraint> constraints;
+  private final List<Savepoint> savepoints = new ArrayList<>();
+  private @Nullable LocalEpoch localEpoch;
+
+  /// A client savepoint.
+  ///
+  /// @param touched the number of rows that the transaction had modified when it was set
+  private record Savepoint(String name, int touched) {}
+
+  private Engine(Connection connection) {
+    sql = new EngineSql(connection);
+    tables = new Tables(sql);
+    sites = new Sites(sql);
+    capture = new Capture(sql, tables);
+    lastWriteWins = new LastWriteWins(sql, tables);
+    keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
+    log = new VersionLog(sql);
+    freshChanges = new FreshChanges(sql, tables);
+    versionVectorTables = new VersionVectorTables(sql, sites);
+    references = new References(sql, tables);
+    merger = new Merger(sql, tables, sites, new Deletions(sql, references));
+    objects = new ReplicationObjects(sql, tables);
+    conflicts = new Conflicts(sql, tables);
+    uniqueness = new Uniqueness(sql, tables, sites, conflicts);
+    expressionFailures =
+        new ExpressionFailures(sql, tables, objects, conflicts, uniqueness, this::placement);
+    checkViolations = new CheckViolations(sql, tables, conflicts, uniqueness);
+    alterations = new Alterations(sql, tables, sites, objects, conflicts, uniqueness);
+    remote =
+        new RemoteWrites(
+            sql,
+            tables,
+            sites,
+            merger,
+            log,
+            new UnknownSchemaRegistry(tables, objects),
+            expressionFailures);
+    members = new MemberTable(sql);
+    epochs = new EpochTable(sql, sites);
+    gcStateTable = new TombstoneGcStateTable(sql);
+    pruner = new LogPruner(sql);
+    reaper = new Reaper(sql, tables);
+    causalLengthUpgrade = new CausalLengthUpgrade(sql, tables);
+    orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
+    constraints = List.of(uniqueness, expressionFailures, orphans, checkViolations);
+  }
+
+  /// Opens the engine and initializes the database if necessary, within the current transaction.
+  ///
+  /// @param actorIfNew the actor for a new or [unowned][Layout#isUnowned] database, or null if the
+  ///     database must already have an owner
+  /// @throws IncompatibleDatabaseException if the database belongs to another program or has an
+  ///     unsupported format
+  public static Engine open(Connection connection, @Nullable ActorId actorIfNew) {
+    if (Layout.isPresent(connection)) {
+      Layout.check(connection);
+      if (Layout.isUnowned(connection)) {
+        if (actorIfNew == null) {
+          throw new IncompatibleDatabaseException(
+              "the file is a backup, not a node's database; restore it with `verdigris restore`");
+        }
+        Layout.assignOwner(connection, actorIfNew);
+      }
+    } else if (actorIfNew == null) {
+      throw new IncompatibleDatabaseException("the file does not contain a Verdigris database");
+    } else {
+      Layout.rejectCorrosionDatabase(connection);
+      Layout.create(connection, actorIfNew);
+    }
+    var engine = new Engine(connection);
+    engine.epochs.create();
+    engine.tables.refresh();
+    if (Layout.hasLegacyTriggers(connection)) {
+      engine.recreateTriggers();
+    }
+    engine.recheckRows(DerivedValuesUpgrade.run(engine.sql, engine.tables, engine.uniqueness));
+    engine.reconcileTriggers();
+    return engine;
+  }
+
+  /// Recreates the capture triggers, regardless of their current state.
+  public void recreateTriggers() {
+    objects.recreateTriggers();
+    Layout.markTriggersUpgraded(sql);
+    reconcileTriggers();
+  }
+
+  public EngineSql sql() {
+    return sql;
+  }
+
+  public Tables tables() {
+    return tables;
+  }
+
+  /// Returns the schema operations on replicated tables. Call [#refresh] after using them.
+  public Alterations alterations() {
+    return alterations;
+  }
+
+  public Conflicts conflicts() {
+    return conflicts;
+  }
+
+  /// Ensures that the capture triggers fire before user triggers. Must be called before the next
+  /// write whenever a client may have created a trigger. Does nothing if none was created.
+  public void ensureCaptureFiresFirst() {
+    if (tables.takeNewTriggers()) {
+      reconcileTriggers();
+    }
+  }
+
+  /// Updates both user triggers and capture triggers to match the current tables.
+  public void reconcileTriggers() {
+    keys.completeTriggers();
+    RaiseGuards.install(sql, tables);
+    orphans.installTriggers();
+    objects.ensureTriggersFireFirst();
+  }
+
+  /// Rechecks foreign keys and the constraints within rows. Call it after [#refresh], once new or altered tables have their final
+  /// definitions.
+  ///
+  /// @param changed the names of those tables
+  public void recheckForeignKeys(Collection<String> changed) {
+    clearTableCaches();
+    recheckRows(changed);
+    orphans.recheckAll(changed);
+  }
+
+  private void recheckRows(Collection<String> changed) {
+    expressionFailures.recheck(changed);
+    checkViolations.recheck(changed);
+  }
+
+  private RowPlacement placement(ReplicatedTable table) {
+    merger.clearCaches(); // the table has been prepared for hidden rows
+    return new TableRows(sql, sites, table);
+  }
+
+  /// Returns the conflict resolutions that the schema prescribes for locally written rows found
+  /// since the last call.
+  public List<Orphans.PendingAction> takeLocalResolutions() {
+    return withDeletions(orphans.takeLocalActions(), uniqueness.takeLocalLosers());
+  }
+
+  /// Returns the resolutions for all rows whose writer has not resolved them within `timeout`; see
+  /// [Orphans#overdueActions].
+  public List<Orphans.PendingAction> overdueResolutions(Duration timeout) {
+    return withDeletions(orphans.overdueActions(timeout), uniqueness.losersToDelete());
+  }
+
+  /// Returns whether [#overdueResolutions] may find anything. Thread-safe.
+  public boolean mayHaveOverdueResolutions() {
+    return orphans.mayHaveOrphans() || uniqueness.mayHaveLosers();
+  }
+
+  private List<Orphans.PendingAction> withDeletions(
+      List<Orphans.PendingAction> resolutions, List<RowKey> losers) {
+    if (losers.isEmpty()) {
+      return resolutions;
+    }
+    return Stream.concat(
+            resolutions.stream(),
+            losers.stream()
+                .map(
+                    row ->
+                        new Orphans.PendingAction(
+                            new MergeSql(Objects.requireNonNull(tables.find(row.table())))
+                                .deleteRow(false),
+                            row.key())))
+        .toList();
+  }
+
+  /// Returns the tracker of rows whose foreign key parent is missing.
+  public Orphans orphans() {
+    return orphans;
+  }
+
+  /// Returns the generator of primary keys for clients' rows.
+  public KeyGenerator keys() {
+    return keys;
+  }
+
+  /// Assigns the database to a new actor. The previous actor keeps its writes up to the given
+  /// version. This engine must not be used afterwards.
+  public void changeActor(ActorId newActor, long lastOldActorVersion) {
+    NewIdentity.assign(sql, tables, newActor, lastOldActorVersion);
+  }
+
+  public ActorId actor() {
+    return sites.actor(Sites.OWN);
+  }
+
+  public VersionVector loadVersionVector() {
+    return new VersionVector(storedActorVersions());
+  }
+
+  /// Returns the stored version vector entry of every actor.
+  public SortedMap<ActorId, ActorVersions> storedActorVersions() {
+    return versionVectorTables.load();
+  }
+
+  /// Advances the clock past the stored timestamps: always past local ones, and past remote ones
+  /// within the clock's drift limit. The clock is then used to generate keys.
+  public void advanceClock(HybridClock clock) {
+    Statement rows =
+        sql.get(
+            "SELECT ordinal, ts FROM (SELECT ordinal, (SELECT ts FROM "
+                + "__vg_log WHERE site = ordinal ORDER BY version DESC LIMIT 1) AS ts "
+                + "FROM __vg_site) WHERE ts IS NOT NULL UNION ALL SELECT site, ts "
+                + "FROM __vg_buffer");
+    while (rows.step()) {
+      var stored = new Timestamp(rows.columnLong(1));
+      if (rows.columnLong(0) == Sites.OWN) {
+        clock.resume(stored);
+      } else {
+        clock.observe(stored);
+      }
+    }
+    rows.reset();
+    keys.begin(clock);
+    orphans.begin(clock);
+  }
+
+  /// Draws the epoch in which this process writes. Call it once, before the first write.
+  ///
+  /// @param random differs between any two processes, also on copies of one database
+  public void beginEpoch(HybridClock clock, long random) {
+    localEpoch = new LocalEpoch(epochs, keys, clock, actor(), random);
+  }
+
+  /// Requires [#beginEpoch].
+  public LocalEpoch localEpoch() {
+    return Objects.requireNonNull(localEpoch);
+  }
+
+  public EpochTable epochs() {
+    return epochs;
+  }
+
+  /// Stores the epochs that peers have reported.
+  public void saveEpochs(List<Epoch> reported) {
+    for (Epoch epoch : reported) {
+      epochs.save(epoch);
+      keys.addEpoch(epoch);
+    }
+  }
+
+  // Local writes.
+
+  /// Starts capturing writes to replicated tables under this local version. [#record] writes the
+  /// clocks, and requires that statements run one at a time through
+  /// [dev.verdigris.sqlite.Statement].
+  public void beginCapture(DbVersion version) {
+    savepoints.clear();
+    capture.begin(version.value());
+  }
+
+  /// Makes triggers write clocks immediately for the rest of the transaction. Call it between
+  /// statements, before reading clocks or changing the schema.
+  public void writeClocksImmediately() {
+    capture.switchToImmediate();
+  }
+
+  /// Sets a savepoint in the local transaction. If a name is reused, it refers to the latest
+  /// savepoint.
+  public void savepoint(String name) {
+    capture.switchToImmediate();
+    sql.connection().exec("SAVEPOINT " + savepointName(name));
+    savepoints.add(new Savepoint(name, capture.touched().count()));
+  }
+
+  public void rollbackTo(String savepoint) {
+    sql.connection().exec("ROLLBACK TO " + savepointName(savepoint));
+    int at = lastSavepoint(savepoint);
+    capture.rollBackTo(savepoints.get(at).touched());
+    savepoints.subList(at + 1, savepoints.size()).clear();
+  }
+
+  private int lastSavepoint(String name) {
+    int at = savepoints.size() - 1;
+    while (!savepoints.get(at).name().equals(name)) {
+      at--; // SQLite accepted the name, so the loop terminates
+    }
+    return at;
+  }
+
+  /// Releases a savepoint and all later ones.
+  public void release(String savepoint) {
+    sql.connection().exec("RELEASE " + savepointName(savepoint));
+    savepoints.subList(lastSavepoint(savepoint), savepoints.size()).clear();
+  }
+
+  /// Prefixes the name so that it cannot collide with the node's own savepoints.
+  private static String savepointName(String name) {
+    return Names.quoted("client " + name);
+  }
+
+  public void endCapture() {
+    capture.end();
+  }
+
+  /// Returns whether a failed statement may have undone the work of others, so that the transaction
+  /// must be rolled back.
+  public boolean mustRollBack() {
+    return capture.mustRollBack();
+  }
+
+  /// Releases the captured rows of a finished transaction. A bulk load can have millions.
+  public void clearCaptured() {
+    capture.touched().clear();
+  }
+
+  /// Returns whether any replicated row was modified.
+  public boolean hasCaptured() {
+    return capture.touched().count() > 0;
+  }
+
+  /// Receives modified rows. The key bytes are valid only during the call.
+  @FunctionalInterface
+  public interface CapturedRowVisitor {
+    void visit(String table, byte[] bytes, int start, int end);
+  }
+
+  /// Passes each captured row to the visitor.
+  public void forEachCaptured(CapturedRowVisitor visitor) {
+    TouchedRows touched = capture.touched();
+    for (int row = 0; row < touched.count(); row++) {
+      visitor.visit(
+          tables.byId(touched.table(row)).name(),
+          touched.keyBytes(),
+          touched.keyStart(row),
+          touched.keyEnd(row));
+    }
+  }
+
+  /// Writes the clocks and the version log for the captured rows. The log entry itself marks a
+  /// local version as applied, so the version vector tables need no update.
+  ///
+  /// @return the last sequence number
+  public Seq record(DbVersion version, Timestamp timestamp) {
+    capture.writeClocks();
+    TouchedRows touched = capture.touched();
+    lastWriteWins.stamp(touched, version.value(), timestamp);
+    log.write(version.value(), timestamp, touched, capture.overwriting());
+    keys.store();
+    return new Seq(touched.count() - 1L);
+  }
+
+  /// Reads the captured rows as a changeset. Call it after [#record].
+  ///
+  /// @return null if there are more than a few rows, more than one chunk, or no remaining changes
+  public Changeset.@Nullable Full readFresh(DbVersion version, Timestamp timestamp) {
+    return freshChanges.read(actor(), version, timestamp, capture.touched());
+  }
+
+  /// Maintains the constraints after [#record], if the schema may have any. If this
+  /// throws, the client's transaction must be rolled back.
+  ///
+  /// @return the rows whose visible values changed, including rows of the conflicts table
+  public List<RowKey> maintainConstraints(DbVersion version) {
+    expressionFailures.discardReplacedRows(capture.touched());
+    var changed = new ArrayList<RowKey>();
+    for (MergedConstraint constraint : constraints) {
+      List<RowKey> before = List.copyOf(changed);
+      changed.addAll(constraint.afterLocalWrite(version.value(), capture.touched()));
+      if (!before.isEmpty()) {
+        changed.addAll(constraint.afterMerge(before));
+      }
+    }
+    changed.addAll(conflicts.takeTouched());
+    return changed;
+  }
+
+  /// See [Uniqueness#restorePendingValues].
+  public List<RowKey> restorePendingUniqueValues() {
+    refresh();
+    var changed = new ArrayList<>(uniqueness.restorePendingValues());
+    changed.addAll(expressionFailures.afterMerge(changed));
+    checkViolations.afterMerge(changed);
+    return changed;
+  }
+
+  // Remote writes.
+
+  /// The result of applying a batch.
+  ///
+  /// @param skippedTriggers see [EngineSql#takeSkippedTriggers]
+  public record ApplyResult(
+      MergedRows touched, List<ParkedVersion> parked, SortedMap<String, String> skippedTriggers) {}
+
+  /// Applies changesets in order.
+  ///
+  /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
+  public ApplyResult apply(
+      PendingVersionVector pending, List<Changeset> batch, MergeRetryPolicy retryPolicy)
+      throws MergeAttemptException {
+    RemoteWrites.Effects effects = remote.begin(retryPolicy);
+    disableForeignKeysIfNeeded(retryPolicy);
+    for (Changeset changeset : Chunks.joinCompleteVersions(batch)) {
+      remote.apply(pending, changeset, effects);
+    }
+
+    return finishBatch(effects);
+  }
+
+  /// Disables foreign keys if the policy requires it, since a row may arrive before its parent,
+  /// or if SQLite would otherwise repeat an `ON UPDATE` action.
+  private void disableForeignKeysIfNeeded(MergeRetryPolicy retryPolicy) {
+    if (retryPolicy.disablesForeignKeys() && !references.isEmpty()
+        || references.haveUpdateActions()) {
+      sql.enforceForeignKeys(false);
+    }
+  }
+
+  private ApplyResult finishBatch(RemoteWrites.Effects effects) {
+    if (tables.haveConflicts()) {
+      for (MergedConstraint constraint : constraints) {
+        var changed = new ArrayList<RowKey>();
+        effects.touched().forEachPage(rows -> changed.addAll(constraint.afterMerge(rows)));
+        effects.touched().addAll(changed);
+      }
+      effects.touched().addAll(conflicts.takeTouched());
+    }
+    sql.enforceChecks(true);
+    return new ApplyResult(effects.touched(), effects.parked(), sql.takeSkippedTriggers());
+  }
+
+  /// Retries the parked versions after a schema change.
+  ///
+  /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
+  public ApplyResult retryParked(MergeRetryPolicy retryPolicy) throws MergeAttemptException {
+    RemoteWrites.Effects effects = remote.begin(retryPolicy);
+    disableForeignKeysIfNeeded(retryPolicy);
+    merger.clearCaches();
+    remote.retryParked(effects);
+    return finishBatch(effects);
+  }
+
+  /// Writes repairs, with the same consequences for constraints as a batch of remote changes.
+  ///
+  /// @param work passes each row that it changes to its second argument
+  public ApplyResult repair(BiConsumer<RowRepairs, Consumer<RowKey>> work)
+      throws MergeAttemptException {
+    RemoteWrites.Effects effects = remote.begin(MergeRetryPolicy.withSavepoints());
+    disableForeignKeysIfNeeded(effects.retryPolicy());
+    var preparations =
+        new RowRepairs.Preparations(
+            new UnknownSchemaRegistry(tables, objects),
+            expressionFailures,
+            causalLength -> {
+              if (raiseInitialCausalLength(causalLength)) {
+                sql.connection().clearStatementCache(); // compiled with the old triggers
+              }
+            });
+    work.accept(
+        new RowRepairs(sql, tables, sites, merger, log, preparations),
+        row -> effects.touched().addAll(List.of(row)));
+    return finishBatch(effects);
+  }
+
+  /// Persists the version vector changes caused by remote versions.
+  public void save(PendingVersionVector pending) {
+    for (VersionVectorDelta delta : pending.deltas()) {
+      versionVectorTables.save(delta);
+      keys.addActor(delta.actor());
+    }
+  }
+
+  // Caches and maintenance.
+
+  /// Reloads the tables if the schema seen by the current transaction has changed.
+  public void refresh() {
+    if (tables.refresh()) {
+      clearTableCaches();
+    }
+  }
+
+  /// A cheaper [#refresh] that assumes only this engine changes the schema.
+  public void reloadIfInvalidated() {
+    if (tables.reloadIfInvalidated()) {
+      clearTableCaches();
+    }
+  }
+
+  private void clearTableCaches() {
+    merger.clearCaches();
+    keys.clearTableCache();
+    references.invalidate();
+  }
+
+  /// Discards the state that belonged to a transaction that was rolled back.
+  public void onRollback() {
+    conflicts.takeTouched();
+    orphans.onRollback();
+    sql.takeSkippedTriggers();
+    uniqueness.onRollback();
+    sites.clearCache();
+    tables.invalidate();
+    clearTableCaches();
+  }
+
+  /// Must be called after rolling back to a savepoint that precedes a schema change.
+  public void onSchemaRollback() {
+    onRollback();
+    refresh();
+  }
+
+  /// Removes overwritten entries from the version log.
+  public void prune(LogPruner.ScanResult found) {
+    pruner.remove(found);
+  }
+
+  /// Raises the causal length for rows that have no clock yet. This also changes the schema
+  /// version.
+  ///
+  /// @return false if it is already at least `from`
+  public boolean raiseInitialCausalLength(long from) {
+    refresh();
+    if (from <= tables.initialCausalLength()) {
+      return false;
+    }
+    Layout.saveInitialCausalLength(sql, from);
+    tables.load();
+    objects.recreateTriggers();
+    tables.invalidate();
+    refresh();
+    return true;
+  }
+
+  /// See [dev.verdigris.crr.tables.ReplicatedTable#initialCausalLength].
+  public long initialCausalLength() {
+    return tables.initialCausalLength();
+  }
+
+  /// Rewrites a batch of rows that only this node has written, so that they start from the current
+  /// initial causal length. Must run in a local transaction that is being captured.
+  ///
+  /// @return where the next step starts, or null if the scan is complete
+  public Reaper.@Nullable Position upgradeCausalLengths(Reaper.Position from, int clocksMax) {
+    return causalLengthUpgrade.step(from, clocksMax);
+  }
+
+  /// Removes tombstones.
+  ///
+  /// @return the number removed
+  public int reap(Reaper.ScanResult found) {
+    refresh();
+    return reaper.remove(found);
+  }
+
+  /// Returns whether any version is parked.
+  public boolean hasParked() {
+    return sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
+  }
+
+  public TombstoneGcState loadGcState() {
+    return gcStateTable.load();
+  }
+
+  public void saveGcState(TombstoneGcState state) {
+    gcStateTable.store(state);
+  }
+
+  /// See [LogPruner#keptBytes].
+  public void saveLogKeptBytes(long bytes) {
+    pruner.saveKeptBytes(bytes);
+  }
+
+  /// Returns how much was written to the version log since the engine was opened. Thread-safe.
+  public VersionLog.Growth logGrowth() {
+    return log.growth();
+  }
+
+  /// Writes a few filler pages to test that the disk accepts writes. [#dropWriteProbe] removes
+  /// them.
+  public void writeProbe() {
+    sql.run("INSERT OR REPLACE INTO __vg_state VALUES ('probe', zeroblob(" + PROBE_BYTES + "))");
+  }
+
+  public void dropWriteProbe() {
+    sql.run("DELETE FROM __vg_state WHERE key = 'probe'");
+  }
+
+  public void saveMembers(List<PersistedMember> list) {
+    members.replace(list);
+    list.forEach(member -> keys.addActor(member.update().member().actor()));
+  }
+
+  public int clusterId() {
+    return members.clusterId();
+  }
+
+  public void setClusterId(int id) {
+    members.setClusterId(id);
+  }
+
+  public List<PersistedMember> loadMembers() {
+    return members.load();
+  }
+
+  @Override
+  public void close() {
+    sql.close();
+  }
+}

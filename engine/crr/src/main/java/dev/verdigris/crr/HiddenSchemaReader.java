@@ -1,0 +1,107 @@
+package dev.verdigris.crr;
+
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Identities;
+import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.ReplicationObjects;
+import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.types.HiddenSchemaStats;
+import dev.verdigris.sqlite.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Collects the [HiddenSchemaStats] of a database.
+public final class HiddenSchemaReader {
+  /// The maximum number of distinct reasons reported.
+  private static final int REASONS_MAX = 20;
+
+  private HiddenSchemaReader() {}
+
+  /// Reads the statistics in one transaction.
+  public static HiddenSchemaStats read(EngineSql sql) {
+    sql.control("BEGIN");
+    try {
+      var tables = new Tables(sql);
+      tables.refresh();
+      var absent = new ArrayList<HiddenSchemaStats.Absent>();
+      for (ReplicatedTable table : tables.all()) {
+        if (!Names.isInternal(Identities.initialName(table.identity()))
+            && (!table.isPresent() || !table.hasAllColumns())) {
+          absent.add(absent(sql, table));
+        }
+      }
+      return new HiddenSchemaStats(
+          tables.present().stream()
+              .map(ReplicatedTable::name)
+              .filter(table -> !Names.isInternal(table))
+              .toList(),
+          absent,
+          altered(sql),
+          parked(sql));
+    } finally {
+      sql.control("COMMIT");
+    }
+  }
+
+  private static HiddenSchemaStats.Absent absent(EngineSql sql, ReplicatedTable table) {
+    List<String> columns =
+        IntStream.range(0, table.columns().size())
+            .filter(column -> !table.hasColumn(column))
+            .mapToObj(table::columnIdentity)
+            .toList();
+    return new HiddenSchemaStats.Absent(
+        table.isPresent() ? table.name() : table.identity(),
+        table.keys().size(),
+        table.isPresent(),
+        columns,
+        sql.queryLong(new TableSql(table).countRows()),
+        sql.queryLong(
+            "SELECT count(*) FROM __vg_attic WHERE tbl = "
+                + table.id()
+                + " AND col IN (SELECT id FROM __vg_column WHERE tbl = "
+                + table.id()
+                + " AND present = "
+                + ReplicationObjects.ABSENT
+                + ")"));
+  }
+
+  private static List<HiddenSchemaStats.Altered> altered(EngineSql sql) {
+    var altered = new ArrayList<HiddenSchemaStats.Altered>();
+    Statement rows =
+        sql.get(
+            "SELECT t.name, c.name, count(*) FROM __vg_attic a "
+                + "JOIN __vg_column c ON c.tbl = a.tbl AND c.id = a.col "
+                + "JOIN __vg_table t ON t.id = a.tbl WHERE c.present = "
+                + ReplicationObjects.ALTERED
+                + " GROUP BY c.tbl, c.id ORDER BY 1, 2");
+    while (rows.step()) {
+      altered.add(
+          new HiddenSchemaStats.Altered(
+              Objects.requireNonNull(rows.columnText(0)),
+              Objects.requireNonNull(rows.columnText(1)),
+              rows.columnLong(2)));
+    }
+    rows.reset();
+    return altered;
+  }
+
+  private static Map<String, Long> parked(EngineSql sql) {
+    var parked = new TreeMap<String, Long>();
+    Statement rows =
+        sql.get(
+            "SELECT reason, count(*) FROM __vg_parked GROUP BY reason "
+                + "ORDER BY 2 DESC LIMIT "
+                + REASONS_MAX);
+    while (rows.step()) {
+      parked.put(Objects.requireNonNull(rows.columnText(0)), rows.columnLong(1));
+    }
+    rows.reset();
+    return parked;
+  }
+}

@@ -1,0 +1,380 @@
+package dev.verdigris.crr.references;
+
+import dev.verdigris.crr.conflicts.Conflict;
+import dev.verdigris.crr.conflicts.Conflict.Kind;
+import dev.verdigris.crr.conflicts.Conflicts;
+import dev.verdigris.crr.conflicts.MergedConstraint;
+import dev.verdigris.crr.conflicts.Uniqueness;
+import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.crr.types.SqlValues;
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.time.HybridClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks rows whose foreign key parent is missing. SQLite prevents clients from writing such rows,
+/// so they arise only from merges, in two ways:
+///
+/// 1. A node deletes the parent before it knows of the child.
+/// 2. The child arrives before its parent.
+///
+/// A row is listed as a conflict exactly while it is an orphan, so the list depends only on the
+/// data and is the same on converged nodes. In the first case the schema may specify a
+/// [Reference.Action]. It runs as an ordinary replicated transaction: immediately on the node that
+/// wrote the foreign key or, if that node is offline, later on [any other][#overdueActions]. The
+/// action is idempotent, so it does not matter which node runs it or how often.
+///
+/// A tombstone does not record a [declared key][ParentKey#isDeclared]. The action for the child of
+/// such a key therefore runs only on the node that wrote it, when that node merges the deletion.
+public final class Orphans implements MergedConstraint {
+  /// The number of keys of a local transaction that are held in memory while searching for their
+  /// children.
+  private static final int BATCH_ROWS = 50_000;
+
+  /// The number of listed orphans examined per call of [#overdueActions].
+  private static final int PAGE_SIZE = 1_000;
+
+  private final EngineSql sql;
+  private final Tables tables;
+  private final References references;
+  private final Conflicts conflicts;
+  private final Uniqueness uniqueness;
+  private @Nullable HybridClock clock;
+  private final List<Conflict> found = new ArrayList<>();
+  private final ReleasedKeys releasedKeys;
+
+  /// For the entries of `found` that lost a declared key, the hidden key of the row that had it.
+  private final Map<Conflict, PackedKey> formerParents = new HashMap<>();
+
+  private @Nullable Conflict cursor;
+
+  /// False only if there are certainly no orphans.
+  private volatile boolean mayHaveOrphans = true;
+
+  public Orphans(
+      EngineSql sql,
+      Tables tables,
+      References references,
+      Conflicts conflicts,
+      Uniqueness uniqueness) {
+    this.sql = sql;
+    this.tables = tables;
+    this.references = references;
+    this.conflicts = conflicts;
+    this.uniqueness = uniqueness;
+    this.releasedKeys = new ReleasedKeys(sql, references);
+  }
+
+  /// An action that the schema prescribes for a conflicting row.
+  ///
+  /// @param statement the SQL that performs it, with the key as parameters. For an orphan, it does
+  ///     nothing if the parent exists by then
+  public record PendingAction(String statement, PackedKey key) {}
+
+  /// Sets the clock that timestamps new conflicts.
+  public void begin(HybridClock hybridClock) {
+    clock = hybridClock;
+  }
+
+  /// Must be called after a schema change, before the next write.
+  public void installTriggers() {
+    releasedKeys.installTriggers();
+  }
+
+  @Override
+  public List<RowKey> afterMerge(List<RowKey> touched) {
+    if (!references.isEmpty()) {
+      check(new LinkedHashSet<>(touched));
+    }
+    return List.of();
+  }
+
+  /// If foreign keys are enforced and there are no orphans, SQLite has caught every violation by
+  /// the client. Otherwise the rows must be checked: SQLite only counts violations, so fixing an
+  /// old one can hide a new one.
+  @Override
+  public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
+    if (!references.isEmpty() && (!sql.enforcesForeignKeys() || isAnyListed())) {
+      List<RowKey> rows = touched.asRowKeys(tables);
+      for (int from = 0; from < rows.size(); from += BATCH_ROWS) {
+        check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
+      }
+    }
+    releasedKeys.clear();
+    return List.of();
+  }
+
+  private boolean isAnyListed() {
+    return conflicts.count(Kind.REFERENCE, 1) > 0;
+  }
+
+  private void check(Collection<RowKey> touched) {
+    var missingParents = new LinkedHashMap<Reference, List<PackedKey>>();
+    mayHaveOrphans = isAnyListed();
+    for (RowKey row : touched) {
+      references.ofChild(row.table()).forEach(reference -> check(reference, row.key()));
+      for (Reference reference : references.ofParent(row.table())) {
+        PackedKey key = referencedKey(reference, row.key());
+        if (key != null && mayHaveOrphans) {
+          conflicts
+              .conflictingWith(Kind.REFERENCE, new RowKey(row.table(), key))
+              .forEach(this::recheck);
+        } else if (key == null && !reference.parentKey().isDeclared()) {
+          missingParents.computeIfAbsent(reference, _ -> new ArrayList<>()).add(row.key());
+        }
+      }
+    }
+    missingParents.forEach(
+        (reference, keys) -> children(reference, keys).forEach(child -> check(reference, child)));
+    for (Reference reference : references.toDeclaredKeys()) {
+      releasedKeys.forEachPage(reference, released -> checkChildren(reference, released));
+    }
+    releasedKeys.clear();
+  }
+
+  /// @param released the hidden key of the row that has given up each declared key
+  private void checkChildren(Reference reference, Map<PackedKey, PackedKey> released) {
+    int first = found.size();
+    children(reference, List.copyOf(released.keySet())).forEach(child -> check(reference, child));
+    for (Conflict orphan : found.subList(first, found.size())) {
+      formerParents.compute(orphan, (_, _) -> released.get(orphan.other().key()));
+    }
+  }
+
+  private void recheck(Conflict conflict) {
+    Reference reference = reference(conflict);
+    if (reference != null) {
+      check(reference, conflict.row().key());
+    }
+  }
+
+  private @Nullable Reference reference(Conflict conflict) {
+    return references.ofChild(conflict.row().table()).stream()
+        .filter(reference -> columns(reference).equals(conflict.columns()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String columns(Reference reference) {
+    return Conflicts.columns(reference.columns());
+  }
+
+  /// Returns the key by which children reference a row, or null if the row does not exist.
+  private @Nullable PackedKey referencedKey(Reference reference, PackedKey parent) {
+    Statement row = KeyBinder.bind(sql.get(reference.sql().selectParent()), parent);
+    PackedKey key =
+        row.step()
+            ? reference.parentKey().normalize(values(row, 0, reference.columns().size()))
+            : null;
+    row.reset();
+    return key;
+  }
+
+  private List<PackedKey> children(Reference reference, List<PackedKey> parents) {
+    sql.keyTable().setRows((row, visitor) -> parents.get(row).visit(visitor), 0, parents.size());
+    Statement rows = sql.get(reference.sql().selectChildren());
+    var children = new ArrayList<PackedKey>();
+    while (rows.step()) {
+      children.add(key(reference.child(), rows, 0));
+    }
+    rows.reset();
+    return children;
+  }
+
+  private static PackedKey key(ReplicatedTable table, Statement row, int first) {
+    return table.normalizeKey(values(row, first, table.keys().size()));
+  }
+
+  private static List<SqlValue> values(Statement row, int first, int count) {
+    var values = new ArrayList<SqlValue>();
+    for (int i = 0; i < count; i++) {
+      values.add(SqlValues.read(row, first + i));
+    }
+    return values;
+  }
+
+  /// Updates the conflicts table for one child row.
+  private void check(Reference reference, PackedKey child) {
+    Statement row = KeyBinder.bind(sql.get(reference.sql().selectMissing()), child);
+    List<SqlValue> missing = row.step() ? values(row, 0, reference.columns().size()) : List.of();
+    row.reset();
+    if (mayHaveOrphans || !missing.isEmpty()) {
+      updateConflict(reference, child, missing);
+    }
+  }
+
+  /// Adds or removes a row's conflict. A row with a placeholder in the foreign key is already
+  /// listed as a unique conflict.
+  ///
+  /// @param missing the key of the missing parent, or an empty list if the foreign key is NULL or
+  ///     satisfied
+  private void updateConflict(Reference reference, PackedKey child, List<SqlValue> missing) {
+    var row = new RowKey(reference.child().name(), child);
+    Conflict before =
+        conflicts.of(Kind.REFERENCE, row).stream()
+            .filter(conflict -> conflict.columns().equals(columns(reference)))
+            .findFirst()
+            .orElse(null);
+    if (missing.isEmpty() || uniqueness.hasPlaceholder(row, reference.columns())) {
+      if (before != null) {
+        conflicts.remove(before);
+      }
+      return;
+    }
+    var current =
+        new Conflict(
+            Kind.REFERENCE,
+            row,
+            columns(reference),
+            new RowKey(reference.parent().name(), reference.parentKey().normalize(missing)));
+    if (!current.equals(before)) {
+      mayHaveOrphans = true;
+      conflicts.put(current, missing, Objects.requireNonNull(clock).wallTime());
+    }
+    found.add(current);
+  }
+
+  /// Returns whether [#overdueActions] may find anything. Thread-safe.
+  public boolean mayHaveOrphans() {
+    return mayHaveOrphans;
+  }
+
+  /// Rechecks the rows after a schema change.
+  ///
+  /// @param changed the new or altered tables
+  public void recheckAll(Collection<String> changed) {
+    if (!references.isEmpty()) {
+      conflicts.create();
+    }
+    if (!tables.haveConflicts()) {
+      return;
+    }
+    mayHaveOrphans = true;
+    for (Conflict conflict : conflicts.all(Kind.REFERENCE)) {
+      if (reference(conflict) == null) {
+        conflicts.remove(conflict);
+      } else {
+        recheck(conflict);
+      }
+    }
+    for (Reference reference : references.all()) {
+      if (changed.contains(reference.child().name())
+          || changed.contains(reference.parent().name())) {
+        recheckAll(reference);
+      }
+    }
+  }
+
+  private void recheckAll(Reference reference) {
+    int keys = reference.child().keys().size();
+    var orphans = new LinkedHashMap<PackedKey, List<SqlValue>>();
+    Statement rows = sql.get(reference.sql().selectAllMissing());
+    while (rows.step()) {
+      orphans.put(key(reference.child(), rows, 0), values(rows, keys, reference.columns().size()));
+    }
+    rows.reset();
+    orphans.forEach((child, missing) -> updateConflict(reference, child, missing));
+  }
+
+  /// Returns the actions to run immediately: those for orphans found since the last call whose
+  /// foreign key this node wrote.
+  public List<PendingAction> takeLocalActions() {
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    List<Conflict> latest = List.copyOf(found);
+    found.clear();
+    List<PendingAction> actions = actionsFor(latest, true);
+    formerParents.clear();
+    return actions;
+  }
+
+  /// Returns the actions for orphans that have been listed for at least `timeout`. Each call
+  /// continues where the previous one stopped.
+  public List<PendingAction> overdueActions(Duration timeout) {
+    mayHaveOrphans = !references.isEmpty() && isAnyListed();
+    if (!mayHaveOrphans) {
+      return List.of();
+    }
+    long until = Objects.requireNonNull(clock).wallTime().unixMillis() - timeout.toMillis();
+    List<Conflict> next = conflicts.next(Kind.REFERENCE, cursor, until, PAGE_SIZE);
+    cursor = next.size() < PAGE_SIZE ? null : next.getLast();
+    return actionsFor(next, false);
+  }
+
+  /// Discards the findings of a transaction that was rolled back.
+  public void onRollback() {
+    found.clear();
+    formerParents.clear();
+    mayHaveOrphans = true;
+  }
+
+  private List<PendingAction> actionsFor(List<Conflict> orphans, boolean localOnly) {
+    var actions = new ArrayList<PendingAction>();
+    for (Conflict orphan : orphans) {
+      Reference reference = reference(orphan);
+      if (reference != null
+          && reference.onDelete() != Reference.Action.KEEP
+          && isParentDeleted(reference, orphan)
+          && (!localOnly || isWrittenLocally(reference, orphan.row().key()))) {
+        actions.add(
+            new PendingAction(
+                reference.actionSql(
+                    references.defaults(reference.child().name(), reference.columns())),
+                orphan.row().key()));
+      }
+    }
+    return actions;
+  }
+
+  /// Returns whether the parent has a tombstone. Otherwise it may not have arrived yet.
+  private boolean isParentDeleted(Reference reference, Conflict orphan) {
+    PackedKey key =
+        reference.parentKey().isDeclared() ? formerParents.get(orphan) : orphan.other().key();
+    ClockRow clockRow = key == null ? null : clockOf(reference.parent(), key);
+    return clockRow != null && !clockRow.isAlive();
+  }
+
+  private boolean isWrittenLocally(Reference reference, PackedKey key) {
+    ClockRow row = clockOf(reference.child(), key);
+    return row != null
+        && reference.columns().stream()
+            .anyMatch(
+                name -> {
+                  int column = reference.child().columns().indexOf(name);
+                  return (column >= 0 && row.cells().isPresent(column)
+                          ? row.cells().site(column)
+                          : row.site())
+                      == Sites.OWN;
+                });
+  }
+
+  private @Nullable ClockRow clockOf(ReplicatedTable table, PackedKey key) {
+    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key);
+    ClockRow found = null;
+    if (row.step()) {
+      found = new ClockRow();
+      found.read(table, row, 0);
+    }
+    row.reset();
+    return found;
+  }
+}

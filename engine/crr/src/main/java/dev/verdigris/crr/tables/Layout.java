@@ -1,0 +1,285 @@
+package dev.verdigris.crr.tables;
+
+import dev.verdigris.crr.types.IncompatibleDatabaseException;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Statement;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The engine's internal tables that do not depend on the schema, and the file format number.
+public final class Layout {
+  /// The base format number, which is raised when an older program could not read the file
+  /// correctly. The stored number is this value plus each of the following flags that applies.
+  private static final long FORMAT = 5;
+
+  /// Flags a file with altered columns (see [ReplicatedTable]). An older program would mistake the
+  /// visible value for the written one.
+  private static final long WITH_ALTERED_COLUMNS = 1;
+
+  /// Flags a file whose tombstones may have been garbage-collected. An older program would reinsert
+  /// such keys with a causal length that other nodes have already passed.
+  private static final long WITH_TOMBSTONE_GC = 2;
+
+  /// Flags a file with `UNIQUE` or foreign key constraints. An older program would park the
+  /// versions that violate them.
+  private static final long WITH_CROSS_ROW_CONSTRAINTS = 4;
+
+  /// Flags a file that has NULLs for `NOT NULL` columns in shadow storage. An older program would
+  /// mistake the visible value for the written one.
+  private static final long WITH_SHADOW_NULLS = 8;
+
+  /// Flags a file with replication metadata that version 0.1.0 would misread.
+  private static final long WITH_EXTENDED_METADATA = 16;
+
+  /// Flags a file with a foreign key to a declared key, or with a row that is hidden because of a
+  /// `UNIQUE` conflict. An older program would look for the parent by its hidden key, and would not
+  /// reveal the row when the conflict ends.
+  private static final long WITH_UNIQUE_KEY_DEPENDENTS = 32;
+
+  /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
+  static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
+
+  /// The lower of the two legacy formats (without and with altered columns), whose triggers call
+  /// the capture functions by other names.
+  private static final long LEGACY_TRIGGER_FORMAT = 3;
+
+  /// The key in `__vg_state` that marks a database that no actor owns.
+  private static final String UNOWNED_KEY = "nobodys";
+
+  private static final String CREATE =
+      """
+      CREATE TABLE __vg_state(key TEXT PRIMARY KEY NOT NULL, value) WITHOUT ROWID;
+      CREATE TABLE __vg_site(ordinal INTEGER PRIMARY KEY, site_id BLOB NOT NULL UNIQUE);
+      CREATE TABLE __vg_table(id INTEGER PRIMARY KEY, name TEXT NOT NULL,
+          key_columns INTEGER NOT NULL, originals INTEGER NOT NULL,
+          present INTEGER NOT NULL, UNIQUE (name, key_columns));
+      CREATE TABLE __vg_column(tbl INTEGER NOT NULL, id INTEGER NOT NULL, name TEXT NOT NULL,
+          present INTEGER NOT NULL, PRIMARY KEY (tbl, id)) WITHOUT ROWID;
+      CREATE TABLE __vg_attic(tbl INTEGER NOT NULL, key BLOB NOT NULL, col INTEGER NOT NULL,
+          value, PRIMARY KEY (tbl, key, col)) WITHOUT ROWID;
+      CREATE TABLE __vg_log(site INTEGER NOT NULL, version INTEGER NOT NULL,
+          first_seq INTEGER NOT NULL, last_seq INTEGER NOT NULL, ts INTEGER NOT NULL,
+          entries BLOB NOT NULL, PRIMARY KEY (site, version, first_seq)) WITHOUT ROWID;
+      CREATE TABLE __vg_book(site INTEGER PRIMARY KEY, head INTEGER NOT NULL);
+      CREATE TABLE __vg_gap(site INTEGER NOT NULL, first INTEGER NOT NULL,
+          last INTEGER NOT NULL, PRIMARY KEY (site, first)) WITHOUT ROWID;
+      CREATE TABLE __vg_buffer(site INTEGER NOT NULL, version INTEGER NOT NULL,
+          first_seq INTEGER NOT NULL, last_seq INTEGER NOT NULL,
+          last_of_version INTEGER NOT NULL, ts INTEGER NOT NULL, changes BLOB NOT NULL,
+          PRIMARY KEY (site, version, first_seq, last_seq)) WITHOUT ROWID;
+      CREATE TABLE __vg_parked(site INTEGER NOT NULL, version INTEGER NOT NULL,
+          reason TEXT NOT NULL, PRIMARY KEY (site, version)) WITHOUT ROWID;
+      CREATE TABLE __vg_member(actor BLOB PRIMARY KEY NOT NULL, ip BLOB NOT NULL,
+          port INTEGER NOT NULL, birth INTEGER NOT NULL, cluster INTEGER NOT NULL,
+          incarnation INTEGER NOT NULL, liveness TEXT NOT NULL,
+          rtt_min_nanos INTEGER) WITHOUT ROWID;
+      """;
+
+  /// Compatibility views for scripts and programs that query Corrosion's internal tables.
+  private static final String CREATE_VIEWS =
+      """
+      CREATE VIEW crsql_db_versions(site_id, db_version) AS SELECT * FROM (
+          SELECT site_id, max(
+              ifnull((SELECT head FROM __vg_book WHERE site = ordinal), 0),
+              ifnull((SELECT max(version) FROM __vg_log WHERE site = 0 AND ordinal = 0), 0)
+          ) AS version FROM __vg_site) WHERE version > 0;
+      CREATE VIEW __corro_bookkeeping_gaps(actor_id, start, "end") AS
+          SELECT site_id, first, last FROM __vg_gap JOIN __vg_site ON ordinal = site;
+      CREATE VIEW __corro_seq_bookkeeping(site_id, db_version, start_seq, end_seq, last_seq,
+          ts) AS SELECT site_id, version, first_seq, last_seq, last_of_version,
+              CAST(ts AS TEXT) FROM __vg_buffer b JOIN __vg_site ON ordinal = site
+          WHERE NOT EXISTS (SELECT 1 FROM __vg_parked p
+              WHERE p.site = b.site AND p.version = b.version);
+      CREATE VIEW __corro_members(actor_id, address, foca_state, rtt_min, updated_at) AS
+          SELECT actor, vg_address(ip, port), json_object('id', json_object(
+                  'id', vg_uuid(actor), 'addr', vg_address(ip, port), 'ts', birth,
+                  'cluster_id', cluster & 0xffff), 'incarnation', incarnation,
+              'state', substr(liveness, 1, 1) || lower(substr(liveness, 2))),
+              rtt_min_nanos / 1000000, NULL FROM __vg_member;
+      """;
+
+  private Layout() {}
+
+  public static boolean isPresent(Connection connection) {
+    return hasTable(connection, "__vg_state");
+  }
+
+  /// Returns the tables that [#create] creates and the database lacks.
+  public static List<String> missingTables(Connection connection) {
+    return Pattern.compile("CREATE TABLE (\\w+)")
+        .matcher(CREATE)
+        .results()
+        .map(match -> match.group(1))
+        .filter(table -> !hasTable(connection, table))
+        .toList();
+  }
+
+  private static boolean hasTable(Connection connection, String name) {
+    try (Statement row =
+        connection.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1")) {
+      return row.bindText(1, name).step();
+    }
+  }
+
+  /// Returns whether the database contains cr-sqlite metadata.
+  public static boolean isCorrosionDatabase(Connection connection) {
+    return hasTable(connection, "crsql_site_id");
+  }
+
+  /// Rejects a Corrosion database: its clocks would be ignored, and its triggers would fail every
+  /// write.
+  ///
+  /// @throws IncompatibleDatabaseException if the database contains cr-sqlite metadata
+  public static void rejectCorrosionDatabase(Connection connection) {
+    if (isCorrosionDatabase(connection)) {
+      throw new IncompatibleDatabaseException(
+          "the file is a Corrosion database; convert it with `verdigris import --from FILE --to"
+              + " NEW_FILE`");
+    }
+  }
+
+  /// Creates the internal tables and views, within the current transaction.
+  public static void create(Connection connection, ActorId owner) {
+    connection.exec(CREATE);
+    connection.exec(CREATE_VIEWS);
+    insertOwner(connection, owner);
+    try (Statement format = connection.prepare("INSERT INTO __vg_state VALUES ('format', ?1)")) {
+      format.bindLong(1, FORMAT).run();
+    }
+    ChangesView.create(connection, List.of());
+  }
+
+  /// Returns whether no actor owns the database, as is the case for a backup.
+  public static boolean isUnowned(Connection connection) {
+    try (Statement row =
+        connection.prepare("SELECT 1 FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'")) {
+      return row.step();
+    }
+  }
+
+  public static void markUnowned(EngineSql sql) {
+    sql.run("INSERT INTO __vg_state VALUES ('" + UNOWNED_KEY + "', 1)");
+  }
+
+  /// Assigns an [unowned][#isUnowned] database to an actor, within the current transaction.
+  public static void assignOwner(Connection connection, ActorId owner) {
+    insertOwner(connection, owner);
+    connection.exec("DELETE FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'");
+  }
+
+  private static void insertOwner(Connection connection, ActorId owner) {
+    try (Statement site =
+        connection.prepare(
+            "INSERT INTO __vg_site(ordinal, site_id) VALUES (" + Sites.OWN + ", ?1)")) {
+      site.bindBlob(1, owner.toBytes()).run();
+    }
+  }
+
+  static void flagAlteredColumns(EngineSql sql) {
+    setFormatFlag(sql, WITH_ALTERED_COLUMNS);
+  }
+
+  /// Must be called when the first table with a `UNIQUE` or foreign key constraint is created.
+  public static void flagCrossRowConstraints(EngineSql sql) {
+    setFormatFlag(sql, WITH_CROSS_ROW_CONSTRAINTS);
+  }
+
+  /// Must be called whenever a NULL for a `NOT NULL` column is put in shadow storage.
+  public static void flagShadowNulls(EngineSql sql) {
+    setFormatFlag(sql, WITH_SHADOW_NULLS);
+  }
+
+  /// Must be called in the transaction that first stores metadata that version 0.1.0 would misread.
+  public static void flagExtendedMetadata(EngineSql sql) {
+    setFormatFlag(sql, WITH_EXTENDED_METADATA);
+  }
+
+  /// Must be called in the transaction that stores a foreign key to a declared key, or that hides a
+  /// row because of a `UNIQUE` conflict.
+  public static void flagUniqueKeyDependents(EngineSql sql) {
+    setFormatFlag(sql, WITH_UNIQUE_KEY_DEPENDENTS);
+  }
+
+  private static void setFormatFlag(EngineSql sql, long flag) {
+    sql.run(
+        "UPDATE __vg_state SET value = value + "
+            + flag
+            + " WHERE key = 'format' "
+            + "AND (value - "
+            + FORMAT
+            + " & "
+            + flag
+            + ") = 0");
+  }
+
+  /// Stores the causal length for rows that have no clock yet. The caller must then recreate the
+  /// triggers.
+  public static void saveInitialCausalLength(EngineSql sql, long causalLength) {
+    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + INITIAL_CAUSAL_LENGTH_KEY + "', ?1)")
+        .bindLong(1, causalLength)
+        .run();
+    setFormatFlag(sql, WITH_TOMBSTONE_GC);
+  }
+
+  /// Verifies the file format.
+  ///
+  /// @throws IncompatibleDatabaseException if this program does not support it
+  public static void check(Connection connection) {
+    long format = format(connection);
+    long newest =
+        FORMAT
+            + WITH_ALTERED_COLUMNS
+            + WITH_TOMBSTONE_GC
+            + WITH_CROSS_ROW_CONSTRAINTS
+            + WITH_SHADOW_NULLS
+            + WITH_EXTENDED_METADATA
+            + WITH_UNIQUE_KEY_DEPENDENTS;
+    if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
+      throw new IncompatibleDatabaseException(
+          "the database has format "
+              + format
+              + ", but this program supports formats "
+              + LEGACY_TRIGGER_FORMAT
+              + " to "
+              + newest
+              + (format > newest
+                  ? "; it was created by a newer version of Verdigris, so run that version"
+                  : "; it was created by an older version of Verdigris. Move the file away, and the"
+                      + " node will start empty and sync from its peers"));
+    }
+  }
+
+  /// Returns whether the capture triggers must be recreated before anything is written.
+  public static boolean hasLegacyTriggers(Connection connection) {
+    return format(connection) < FORMAT || hasLegacyColumnComparison(connection);
+  }
+
+  /// Returns whether the triggers use the older test for changed columns, which is correct but
+  /// slower.
+  private static boolean hasLegacyColumnComparison(Connection connection) {
+    try (Statement row =
+        connection.prepare(
+            "SELECT 1 FROM sqlite_schema WHERE type = 'trigger'"
+                + " AND instr(name, '"
+                + Names.TABLE_PREFIX
+                + "') AND instr(sql, '((OLD.')")) {
+      return row.step();
+    }
+  }
+
+  /// Must be called in the transaction that recreates the triggers.
+  public static void markTriggersUpgraded(EngineSql sql) {
+    sql.run(
+        "UPDATE __vg_state SET value = value + "
+            + (FORMAT - LEGACY_TRIGGER_FORMAT)
+            + " WHERE key = 'format' AND value < "
+            + FORMAT);
+  }
+
+  private static long format(Connection connection) {
+    try (Statement row = connection.prepare("SELECT value FROM __vg_state WHERE key = 'format'")) {
+      return row.step() ? row.columnLong(0) : 0;
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package dev.verdigris.crr.verify;
+
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.TombstoneGcStateTable;
+import dev.verdigris.crr.types.LocalNames;
+import dev.verdigris.crr.versions.ChunkBuffer;
+import dev.verdigris.crr.versions.EpochTable;
+import dev.verdigris.crr.versions.VersionVectorTables;
+import dev.verdigris.fork.ContestedVersions;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.verify.KeyRange;
+import dev.verdigris.verify.MergedVersions;
+import dev.verdigris.verify.RowHash;
+import dev.verdigris.verify.RowState;
+import dev.verdigris.verify.TableRef;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Answers the verification requests that only read, each in a transaction of its own. Works on any
+/// connection, including a read-only one. A table that the database does not know counts as empty.
+public final class ContentReader {
+  /// A fetch ends before the row that exceeds this size, unless that row is its first.
+  private static final int FETCH_BYTES_MAX = 4 << 20;
+
+  private final EngineSql sql;
+  private final Tables tables;
+  private final Sites sites;
+
+  public ContentReader(EngineSql sql) {
+    this.sql = sql;
+    tables = new Tables(sql);
+    sites = new Sites(sql);
+  }
+
+  /// @throws IllegalArgumentException if the request does not only read
+  public VerifyResponse read(VerifyRequest request) {
+    return inTransaction(
+        () ->
+            switch (request) {
+              case VerifyRequest.ListTables() ->
+                  new VerifyResponse.TableList(
+                      tables.all().stream().map(ContentReader::refOf).toList());
+              case VerifyRequest.Digest digest -> digest(digest);
+              case VerifyRequest.ListRows list -> listRows(list);
+              case VerifyRequest.Fetch fetch -> fetch(fetch);
+              case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->
+                  throw new IllegalArgumentException(
+                      "not a read request: " + request.getClass().getSimpleName());
+            });
+  }
+
+  /// Returns the local names of the tables that the schema has.
+  public SortedMap<TableRef, LocalNames> localNames() {
+    return inTransaction(
+        () -> {
+          var names = new TreeMap<TableRef, LocalNames>();
+          for (ReplicatedTable table : tables.present()) {
+            var columns = new HashMap<String, String>();
+            for (int column = 0; column < table.columns().size(); column++) {
+              columns.put(table.columnIdentity(column), table.columns().get(column));
+            }
+            names.put(refOf(table), new LocalNames(table.name(), columns));
+          }
+          return names;
+        });
+  }
+
+  private <T> T inTransaction(Supplier<T> work) {
+    sql.control("BEGIN");
+    try {
+      tables.refresh();
+      return work.get();
+    } finally {
+      if (sql.connection().inTransaction()) {
+        sql.control("COMMIT");
+      }
+    }
+  }
+
+  private static TableRef refOf(ReplicatedTable table) {
+    return new TableRef(table.identity(), table.keys().size());
+  }
+
+  private VerifyResponse digest(VerifyRequest.Digest request) {
+    var sums = new long[request.buckets()];
+    long[] rows = {0};
+    PackedKey stoppedAt =
+        scan(
+            request.table(),
+            request.range(),
+            request.rowsMax(),
+            (keyHash, rowHash, _) -> {
+              sums[RowHash.bucket(keyHash, sums.length)] += rowHash;
+              rows[0]++;
+            });
+    return new VerifyResponse.Sums(rows[0], stoppedAt, Arrays.stream(sums).boxed().toList());
+  }
+
+  private VerifyResponse listRows(VerifyRequest.ListRows request) {
+    var hashes = new TreeMap<PackedKey, Long>();
+    scan(
+        request.table(),
+        request.range(),
+        request.rowsMax(),
+        (keyHash, rowHash, key) -> {
+          if (request.selected().contains(RowHash.bucket(keyHash, VerifyRequest.BUCKETS_MAX))) {
+            hashes.put(key.get(), rowHash);
+          }
+        });
+    return new VerifyResponse.RowHashes(hashes);
+  }
+
+  private @Nullable PackedKey scan(
+      TableRef ref, KeyRange range, int rowsMax, RangeScanner.Visitor visitor) {
+    ReplicatedTable table = tables.findByIdentity(ref.name(), ref.keyColumns());
+    return table == null ? null : new RangeScanner(sql, table).scan(range, rowsMax, visitor);
+  }
+
+  private VerifyResponse fetch(VerifyRequest.Fetch request) {
+    ReplicatedTable table =
+        tables.findByIdentity(request.table().name(), request.table().keyColumns());
+    List<RowState> rows =
+        table == null
+            ? request.keys().stream().map(RowState::absent).toList()
+            : readRows(table, request.keys());
+    if (table != null && request.withPositions()) {
+      rows = new LogPositions(sql, sites, table).addTo(rows);
+    }
+    return new VerifyResponse.Rows(mergedVersions(), tables.initialCausalLength(), rows);
+  }
+
+  private List<RowState> readRows(ReplicatedTable table, List<PackedKey> keys) {
+    var states = new RowStates(sql, sites, table);
+    var rows = new ArrayList<RowState>();
+    long bytes = 0;
+    for (PackedKey key : keys) {
+      RowState row = states.read(key);
+      bytes +=
+          key.bytes().length
+              + row.cells().values().stream().mapToLong(cell -> sizeOf(cell.value())).sum();
+      if (bytes > FETCH_BYTES_MAX && !rows.isEmpty()) {
+        break;
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  /// A joining node has versions without the tombstones that peers have collected, and does not know
+  /// the initial causal length yet. Its rows therefore prove nothing.
+  private MergedVersions mergedVersions() {
+    if (new TombstoneGcStateTable(sql).load().joinWatermark() > 0) {
+      return MergedVersions.NONE;
+    }
+    var merged = new TreeMap<ActorId, RangeSet>();
+    new VersionVectorTables(sql, sites)
+        .load()
+        .forEach((actor, versions) -> merged.put(actor, versions.completeVersions()));
+    for (ChunkBuffer.Parked parked : new ChunkBuffer(sql).parked()) {
+      long version = parked.version().value();
+      merged.computeIfPresent(
+          sites.actor(parked.site()), (_, versions) -> versions.minus(version, version));
+    }
+    ContestedVersions.of(new EpochTable(sql, sites).load())
+        .forEach(
+            (actor, contested) ->
+                merged.computeIfPresent(actor, (_, versions) -> versions.minus(contested)));
+    return new MergedVersions(merged);
+  }
+
+  static int sizeOf(SqlValue value) {
+    return switch (value) {
+      case SqlValue.Text(var utf8) -> utf8.length;
+      case SqlValue.Blob(var bytes) -> bytes.length;
+      case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> Long.BYTES;
+    };
+  }
+}

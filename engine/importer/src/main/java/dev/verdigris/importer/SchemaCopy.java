@@ -1,0 +1,174 @@
+package dev.verdigris.importer;
+
+import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.types.SqlValues;
+import dev.verdigris.schema.TableRules;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Recreates the source's tables, indexes, views and triggers, except the internal ones of
+/// Corrosion and cr-sqlite.
+final class SchemaCopy {
+  private final Source source;
+  private final Connection target;
+  private final List<String> notes;
+  private final Set<String> created = new TreeSet<>();
+  private final Set<String> collated = new TreeSet<>();
+
+  SchemaCopy(Source source, Connection target, List<String> notes) {
+    this.source = source;
+    this.target = target;
+    this.notes = notes;
+  }
+
+  /// Returns the replicated tables that can be read.
+  List<SourceTable> replicated() {
+    var tables = new ArrayList<SourceTable>();
+    for (String name : source.replicated()) {
+      if (!source.hasTable(name)) {
+        notes.add("the table " + Source.quoted(name) + " was dropped; its clocks were skipped");
+        continue;
+      }
+      SourceTable table = SourceTable.of(source, name);
+      if (!source.hasTable(table.keyTable())) {
+        throw new ImportException(
+            "the table "
+                + Source.quoted(name)
+                + " has clocks but no key table ("
+                + table.keyTable()
+                + "); the database is corrupt or from an unknown version of cr-sqlite");
+      }
+      tables.add(table);
+    }
+    return tables;
+  }
+
+  void createReplicated(SourceTable table) {
+    TableRules.create(target, sqlOf(table.name()));
+    TableRules.check(target, table.name());
+    if (!table.rowOrder(TableRules.keyCollations(target, table.name())).isEmpty()) {
+      collated.add(table.name());
+    }
+    created.add(table.name());
+  }
+
+  /// Returns the replicated tables created so far whose keys have a collation.
+  Set<String> collated() {
+    return collated;
+  }
+
+  private String sqlOf(String table) {
+    try (Statement row =
+        source
+            .connection()
+            .prepare("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1")) {
+      row.bindText(1, table).step();
+      return Objects.requireNonNull(row.columnText(0));
+    }
+  }
+
+  /// Copies the user's tables that are not replicated.
+  ///
+  /// @return the number of tables copied
+  long copyLocalTables() {
+    long copied = 0;
+    try (Statement rows =
+        source
+            .connection()
+            .prepare(
+                "SELECT s.name, s.sql, l.type FROM "
+                    + "sqlite_schema s JOIN pragma_table_list l ON l.name = s.name AND l.schema = "
+                    + "'main' WHERE s.type = 'table' AND s.sql IS NOT NULL ORDER BY s.name")) {
+      while (rows.step()) {
+        String name = Objects.requireNonNull(rows.columnText(0));
+        if (created.contains(name) || isInternal(name)) {
+          continue;
+        }
+        if (!"table".equals(rows.columnText(2)) || Names.isInternal(name)) {
+          notes.add("the " + rows.columnText(2) + " table " + Source.quoted(name) + " was skipped");
+          continue;
+        }
+        target.exec(Objects.requireNonNull(rows.columnText(1)));
+        copyRows(SourceTable.of(source, name));
+        created.add(name);
+        copied++;
+      }
+    }
+    return copied;
+  }
+
+  private static boolean isInternal(String name) {
+    return name.startsWith("sqlite_")
+        || name.startsWith("__corro_")
+        || name.startsWith("crsql_")
+        || name.contains("__crsql_");
+  }
+
+  private void copyRows(SourceTable table) {
+    String columns = table.all().stream().map(Source::quoted).collect(Collectors.joining(", "));
+    int count = table.all().size();
+    try (Statement rows =
+            source
+                .connection()
+                .prepare("SELECT " + columns + " FROM " + Source.quoted(table.name()));
+        Statement insert =
+            target.prepare(
+                "INSERT INTO "
+                    + Source.quoted(table.name())
+                    + "("
+                    + columns
+                    + ") VALUES ("
+                    + String.join(", ", Collections.nCopies(count, "?"))
+                    + ")")) {
+      while (rows.step()) {
+        for (int i = 0; i < count; i++) {
+          SqlValues.bind(insert, i + 1, SqlValues.read(rows, i));
+        }
+        insert.run();
+      }
+    }
+  }
+
+  /// Creates the indexes, views and triggers. Call it after the rows are loaded.
+  void createDependentObjects() {
+    for (String type : List.of("index", "view", "trigger")) {
+      try (Statement rows =
+          source
+              .connection()
+              .prepare(
+                  "SELECT name, tbl_name, sql FROM "
+                      + "sqlite_schema WHERE type = ?1 AND sql IS NOT NULL ORDER BY rowid")) {
+        rows.bindText(1, type);
+        while (rows.step()) {
+          create(
+              type,
+              Objects.requireNonNull(rows.columnText(0)),
+              Objects.requireNonNull(rows.columnText(1)),
+              Objects.requireNonNull(rows.columnText(2)));
+        }
+      }
+    }
+  }
+
+  private void create(String type, String name, String table, String sql) {
+    boolean isUserObject =
+        type.equals("view") ? !isInternal(name) : created.contains(table) && !isInternal(name);
+    if (!isUserObject) {
+      return;
+    }
+    try {
+      target.exec(sql);
+    } catch (SqliteException e) {
+      notes.add(
+          "the " + type + " " + Source.quoted(name) + " could not be created: " + e.message());
+    }
+  }
+}

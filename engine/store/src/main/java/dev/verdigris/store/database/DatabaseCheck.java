@@ -1,0 +1,21 @@
+package dev.verdigris.store.database;
+
+import dev.verdigris.crr.check.Checker;
+import dev.verdigris.crr.types.CheckProgress;
+import dev.verdigris.crr.types.CheckReport;
+import dev.verdigris.store.connection.DatabaseFiles;
+import java.nio.file.Path;
+
+/// Checks the integrity of a database file, whether or not a node is running on it. The check uses
+/// one read transaction, so it blocks only the truncation of the write-ahead log.
+public final class DatabaseCheck {
+  private DatabaseCheck() {}
+
+  /// Runs the check. Call this on a platform thread.
+  ///
+  /// @throws IllegalStateException if the file is not a Verdigris database
+  /// @throws dev.verdigris.sqlite.SqliteException if the file cannot be read
+  public static CheckReport run(Path file, CheckProgress progress) {
+    return DatabaseFiles.read(file, connection -> Checker.check(connection, progress));
+  }
+}

@@ -1,0 +1,133 @@
+package dev.verdigris.store.database;
+
+import dev.verdigris.crr.tables.ProtectedTable;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ClientSql;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.reader.ReadService;
+import dev.verdigris.store.replica.WriteSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Replicated strings that SQL clients can neither read nor write, such as credential hashes.
+///
+/// Records are grouped into spaces, one per purpose. Each record merges like a row with one column:
+/// the last write wins, and a deletion wins over a concurrent update. Only values are secret; names
+/// also appear in the version log. Thread-safe.
+public final class ProtectedRecords {
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ClientSql writer;
+  private final ReadService reads;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile Supplier<List<String>> outdatedMembers = List::of;
+
+  ProtectedRecords(ClientSql writer, ReadService reads) {
+    this.writer = writer;
+    this.reads = reads;
+  }
+
+  /// Returns the records of a space, by name.
+  public SortedMap<String, String> read(String space) {
+    return reads.readInternal(reader -> read(reader.connection(), space));
+  }
+
+  /// Changes the records of a space in one transaction, and returns once it is committed.
+  ///
+  /// @param edit changes a copy of the current records. It runs once, on the writer thread, and
+  ///     must not block. If it throws, nothing is written
+  public void update(String space, Consumer<SortedMap<String, String>> edit) {
+    writer.transactUngrouped(
+        Deadline.after(WRITE_TIMEOUT), session -> update(session, space, edit));
+  }
+
+  static boolean update(
+      LocalSession session, String space, Consumer<SortedMap<String, String>> edit) {
+    ((WriteSession) session)
+        .writeProtected(
+            connection -> {
+              SortedMap<String, String> before = read(connection, space);
+              var after = new TreeMap<>(before);
+              edit.accept(after);
+              writeDifference(connection, space, before, after);
+            });
+    return true;
+  }
+
+  /// Registers a listener that runs after each local or remote change may have been committed. It
+  /// runs on the writer thread, so it must not block or call this class.
+  ///
+  /// @return an action that removes the listener
+  public Runnable onChange(Runnable listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  /// Returns the addresses of the members that run version 0.1.0. They keep the records in shadow
+  /// storage, where their SQL clients can read them, and do not act on them.
+  public List<String> outdatedMembers() {
+    return outdatedMembers.get();
+  }
+
+  void setOutdatedMembers(Supplier<List<String>> source) {
+    outdatedMembers = source;
+  }
+
+  void notifyListeners() {
+    listeners.forEach(Runnable::run);
+  }
+
+  static SortedMap<String, String> read(Connection connection, String space) {
+    var records = new TreeMap<String, String>();
+    try (Statement table = connection.cached("SELECT 1 FROM sqlite_schema WHERE name = ?1")) {
+      if (!table.bindText(1, ProtectedTable.NAME).step()) {
+        return records;
+      }
+    }
+    try (Statement rows =
+        connection.prepare(
+            "SELECT name, value FROM "
+                + ProtectedTable.NAME
+                + " WHERE space = ?1 AND value IS NOT NULL")) {
+      rows.bindText(1, space);
+      while (rows.step()) {
+        records.put(
+            Objects.requireNonNull(rows.columnText(0)), Objects.requireNonNull(rows.columnText(1)));
+      }
+    }
+    return records;
+  }
+
+  private static void writeDifference(
+      Connection connection, String space, Map<String, String> before, Map<String, String> after) {
+    String delete = "DELETE FROM " + ProtectedTable.NAME + " WHERE space = ?1 AND name = ?2";
+    String upsert =
+        "INSERT INTO "
+            + ProtectedTable.NAME
+            + " VALUES (?1, ?2, ?3) ON CONFLICT (space, name) DO UPDATE SET value = ?3";
+    for (String name : before.keySet()) {
+      if (!after.containsKey(name)) {
+        try (Statement statement = connection.prepare(delete)) {
+          statement.bindText(1, space).bindText(2, name).run();
+        }
+      }
+    }
+    after.forEach(
+        (name, value) -> {
+          if (!value.equals(before.get(name))) {
+            try (Statement statement = connection.prepare(upsert)) {
+              statement.bindText(1, space).bindText(2, name).bindText(3, value).run();
+            }
+          }
+        });
+  }
+}

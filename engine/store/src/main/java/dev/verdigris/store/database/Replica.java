@@ -1,0 +1,274 @@
+package dev.verdigris.store.database;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.check.Digests;
+import dev.verdigris.crr.reap.Reaper;
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.crr.verify.ContentReader;
+import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.Need;
+import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.schema.Permission;
+import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.SchemaText;
+import dev.verdigris.sqlite.Checkpoint;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalWork;
+import dev.verdigris.store.RemoteResult;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.SchemaResult;
+import dev.verdigris.store.connection.Connections;
+import dev.verdigris.store.replica.ReplicaCore;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One node's database, for single-threaded use: the replicated tables, their CRDT metadata and the
+/// version vector. The simulator and the offline tools use it; a running node uses [Store].
+///
+/// Each write is atomic, and rows commit together with the version vector. Not thread-safe: it has
+/// one owner at a time, which must be a platform thread.
+public final class Replica implements AutoCloseable {
+  private final ReplicaCore core;
+  private final ChangesReader changes;
+  private final Digests digests;
+  private final ContentReader content;
+
+  private Replica(ReplicaCore core) {
+    this.core = core;
+    this.changes = new ChangesReader(core.engine().sql());
+    this.content = new ContentReader(core.engine().sql());
+    this.digests = new Digests(core.engine().sql());
+  }
+
+  /// Opens a database. Creates it if it does not exist and the configuration supplies an actor ID.
+  public static Replica open(ReplicaConfig config, HybridClock clock) {
+    return new Replica(ReplicaCore.open(config, clock));
+  }
+
+  /// Gives a database a new actor ID. A node must do this if it may have lost commits that peers
+  /// have already received. Existing versions still belong to the previous actor, and peers send
+  /// back the missing ones. The database must not be open. Call this on a platform thread.
+  ///
+  /// @param lastPreviousVersion the last version that the previous actor had written when the
+  ///     database was copied; later versions are reassigned to the new actor. [Long#MAX_VALUE] if
+  ///     unknown.
+  public static void assignNewActor(Path file, ActorId newActor, long lastPreviousVersion) {
+    try (Connection connection = Connections.writer(ReplicaConfig.file(file, null))) {
+      assignNewActor(connection, newActor, lastPreviousVersion);
+      connection.checkpoint(Checkpoint.Mode.PASSIVE); // Syncs the change to disk, or throws.
+    }
+  }
+
+  /// Like [#assignNewActor(Path, ActorId, long)], for the result of [#image].
+  public static byte[] assignNewActor(byte[] image, ActorId newActor, long lastPreviousVersion) {
+    try (Connection connection = Connections.writer(ReplicaConfig.image(image))) {
+      assignNewActor(connection, newActor, lastPreviousVersion);
+      return Connections.image(connection);
+    }
+  }
+
+  private static void assignNewActor(
+      Connection connection, ActorId newActor, long lastPreviousVersion) {
+    connection.exec("BEGIN IMMEDIATE");
+    Engine engine = Engine.open(connection, newActor);
+    if (!engine.actor().equals(newActor)) { // A backup has no previous actor.
+      engine.changeActor(newActor, lastPreviousVersion);
+    }
+    connection.exec("COMMIT");
+  }
+
+  public ActorId actor() {
+    return core.transactions().actor();
+  }
+
+  /// Returns the version vector: the stored versions of every known actor, including the local one.
+  public SortedMap<ActorId, ActorVersions> versionVector() {
+    return core.transactions().versionVector().snapshot();
+  }
+
+  /// Runs and commits a client transaction. An exception from `work` rolls it back.
+  public <T extends @Nullable Object, X extends Exception> LocalResult<T> transact(
+      LocalWork<T, X> work) throws X {
+    return core.localWrites().transact(work);
+  }
+
+  /// Merges the changesets of other nodes. A version that cannot be merged is parked and does not
+  /// block the others.
+  public RemoteResult apply(List<Changeset> batch) {
+    return core.merger().apply(batch);
+  }
+
+  /// Like [#apply(List)], and stores `epochs` in the same transaction.
+  public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
+    return core.merger().apply(batch, epochs);
+  }
+
+  /// Returns the stored epochs, and the one in which this replica writes.
+  public EpochState loadEpochs() {
+    return core.transactions().epochs();
+  }
+
+  /// Runs the `ON DELETE` action for rows whose parent was deleted concurrently, if the node that
+  /// wrote them has not done so within `gracePeriod`. Call this periodically; each call continues
+  /// where the previous one stopped.
+  ///
+  /// @return null if nothing was written
+  public @Nullable Commit resolveOrphans(Duration gracePeriod) {
+    return core.orphans().resolveOverdue(gracePeriod);
+  }
+
+  /// Like [#applySchema(List, Permission)], but allows only additive changes.
+  public SchemaResult applySchema(List<String> statements) {
+    return applySchema(SchemaText.all("schema", statements), Permission.ADDITIVE);
+  }
+
+  /// Changes the replicated tables to match the `CREATE TABLE` and `CREATE INDEX` statements in
+  /// `texts`.
+  ///
+  /// @throws SchemaException if the change is not possible; the database is unchanged
+  public SchemaResult applySchema(List<SchemaText> texts, Permission permission) {
+    return core.schema().applyFiles(texts, permission);
+  }
+
+  /// Sets the effect of client DDL. In cluster mode, also applies the DDL of other nodes.
+  public SchemaResult setDdlMode(Ddl mode) {
+    return core.schema().setDdlMode(mode);
+  }
+
+  /// Reads the stored part of `need`: transaction chunks and the ranges of cleared versions.
+  public void read(Need need, ChunkSink sink) {
+    changes.readAll(need, sink);
+  }
+
+  /// Reads the current contents of a local version, for broadcasting.
+  public void readVersion(DbVersion version, ChunkSink sink) {
+    read(new Need.Whole(actor(), VersionRange.single(version)), sink);
+  }
+
+  /// Serializes the database, for use with [ReplicaConfig#image].
+  public byte[] image() {
+    return Connections.image(connection());
+  }
+
+  public ContentDigest digest() {
+    return ContentDigest.of(digests.read());
+  }
+
+  /// Performs a request other than [VerifyRequest.Recheck]. A repair that the database rejects is
+  /// reported in the response.
+  ///
+  /// @param onCommit receives the local versions that resolve constraint violations after a repair
+  public VerifyResponse verify(VerifyRequest request, Consumer<Commit> onCommit) {
+    if (!(request instanceof VerifyRequest.Repair repair)) {
+      return content.read(request);
+    }
+    return core.repairer()
+        .repair(
+            repair,
+            result -> Optional.ofNullable(result.orphanCommit()).ifPresent(onCommit),
+            _ -> {});
+  }
+
+  /// Replaces the stored list of cluster members.
+  public void saveMembers(List<PersistedMember> members) {
+    core.saveMembers(members);
+  }
+
+  public List<PersistedMember> loadMembers() {
+    return core.engine().loadMembers();
+  }
+
+  public int clusterId() {
+    return core.engine().clusterId();
+  }
+
+  /// Stores the cluster ID, 0 to 65,535.
+  public void setClusterId(int id) {
+    core.setClusterId(id);
+  }
+
+  /// Scans the whole version log and removes the entries that have been overwritten. A running node
+  /// does the same incrementally.
+  public void pruneLog() {
+    core.storage().pruneWholeLog();
+  }
+
+  /// Returns the causal length given to a row for which no clock exists.
+  public long initialCausalLength() {
+    return core.tombstones().initialCausalLength();
+  }
+
+  /// Raises the initial causal length. Does nothing if it is already at least `causalLength`.
+  public void raiseInitialCausalLength(long causalLength) {
+    core.tombstones().raiseInitialCausalLength(causalLength);
+  }
+
+  /// Rewrites, as local transactions, the rows that only this node has written and whose causal
+  /// length is below the initial causal length.
+  public List<Commit> upgradeLocalRows() {
+    return core.tombstones().upgradeAllLocalRows();
+  }
+
+  /// Scans all clocks and removes the tombstones that `rules` allow. A running node does the same
+  /// incrementally. A tombstone with a higher causal length than any removed before is kept until
+  /// the next call.
+  ///
+  /// @return the number of tombstones removed
+  public long reap(Reaper.Rules rules) {
+    return core.tombstones().removeAll(rules);
+  }
+
+  public TombstoneGcState loadGcState() {
+    return core.tombstones().loadState();
+  }
+
+  public void saveGcState(TombstoneGcState state) {
+    core.tombstones().saveState(state);
+  }
+
+  ReplicaCore core() {
+    return core;
+  }
+
+  /// Returns the connection, on which statements bypass replication. The simulator injects faults
+  /// with it.
+  public Connection connection() {
+    return core.connection();
+  }
+
+  EngineSql sql() {
+    return core.engine().sql();
+  }
+
+  Tables tables() {
+    core.engine().refresh();
+    return core.engine().tables();
+  }
+
+  @Override
+  public void close() {
+    core.close();
+  }
+}

@@ -1,0 +1,265 @@
+package dev.verdigris.store.database;
+
+import dev.verdigris.crr.conflicts.PendingUniqueValues;
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Identities;
+import dev.verdigris.crr.tables.Layout;
+import dev.verdigris.crr.tables.MemberTable;
+import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.ProtectedTable;
+import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.types.IncompatibleDatabaseException;
+import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.crr.versions.EpochTable;
+import dev.verdigris.crr.versions.NewIdentity;
+import dev.verdigris.crr.versions.VersionVectorTables;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Need;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.connection.DatabaseFiles;
+import dev.verdigris.time.HybridClock;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Operations on a database file for backup and restore: copying it from a node, removing its actor
+/// ID, and preparing it for another node.
+///
+/// Except for [#copy], the methods that write need exclusive use of the file, and a crash may leave
+/// it corrupt. Call these methods on a platform thread.
+public final class SnapshotFile {
+
+  /// The timestamp given to all rows of a new cluster: 1 January 2025.
+  private static final long NEW_CLUSTER_UNIX_NANOS = 1_735_689_600_000_000_000L;
+
+  private static final int CLUSTER_ID_MAX = 0xffff;
+
+  /// The temporary author of those rows, until all of them have been written.
+  private static final ActorId TEMPORARY_AUTHOR = new ActorId(0, 1);
+
+  private SnapshotFile() {}
+
+  /// Writes a consistent copy of a database, which a node may be writing to.
+  ///
+  /// @param target must not exist, or be empty
+  /// @param shouldStop polled frequently
+  /// @throws dev.verdigris.sqlite.SqliteException if it fails or is stopped; a partial file may
+  ///     remain at `target`
+  public static void copy(Path database, Path target, BooleanSupplier shouldStop) {
+    DatabaseFiles.copy(database, target, shouldStop);
+  }
+
+  /// Returns the actor ID of a database, or null if it is a snapshot without one.
+  ///
+  /// @throws IncompatibleDatabaseException if it is not a Verdigris database, or was written by a
+  ///     newer version
+  public static @Nullable ActorId actor(Path database) {
+    return DatabaseFiles.peek(
+        database,
+        connection -> {
+          if (!Layout.isPresent(connection)) {
+            throw new IncompatibleDatabaseException("the file is not a Verdigris database");
+          }
+          Layout.check(connection);
+          try (var sql = new EngineSql(connection)) {
+            return Layout.isUnowned(connection) ? null : new Sites(sql).actor(Sites.OWN);
+          }
+        });
+  }
+
+  /// Returns the cluster ID stored in a database or snapshot.
+  public static int cluster(Path database) {
+    return DatabaseFiles.peek(
+        database,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            return new MemberTable(sql).clusterId();
+          }
+        });
+  }
+
+  /// Returns whether the database contains cr-sqlite clocks, and so has to be imported.
+  public static boolean isCorrosionDatabase(Path database) {
+    return DatabaseFiles.peek(database, Layout::isCorrosionDatabase);
+  }
+
+  /// Removes the actor ID and the member list from a copy, so that any node started on it becomes a
+  /// new actor. Existing versions still belong to the previous actor.
+  ///
+  /// @param shouldStop polled frequently; once it is true, this method fails and the file is
+  ///     unusable
+  public static void removeActorId(Path copy, BooleanSupplier shouldStop) {
+    DatabaseFiles.rewrite(copy, shouldStop, NewIdentity::makeUnowned);
+  }
+
+  /// Lets an existing actor continue in a snapshot that has no actor ID, with all versions that it
+  /// has written.
+  ///
+  /// @param temporaryActor an otherwise unused actor ID
+  /// @param previousDatabase the database that the actor has used until now, or null if there is
+  ///     none
+  /// @return whether the snapshot now contains all known versions of the actor. If not, it must not
+  ///     be used, because peers never send a node its own versions.
+  public static boolean resume(
+      Path snapshot,
+      ActorId actor,
+      ActorId temporaryActor,
+      @Nullable Path previousDatabase,
+      HybridClock clock) {
+    try (Replica replica = Replica.open(ReplicaConfig.file(snapshot, temporaryActor), clock)) {
+      if (previousDatabase != null) {
+        copyMissingVersions(replica, actor, previousDatabase);
+      }
+      if (!replica.versionVector().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
+        return false;
+      }
+    }
+    DatabaseFiles.rewrite(
+        snapshot, () -> false, (sql, tables) -> NewIdentity.resume(sql, tables, actor));
+    return true;
+  }
+
+  /// Copies the versions of `actor` that the snapshot lacks from the actor's previous database.
+  private static void copyMissingVersions(Replica replica, ActorId actor, Path previousDatabase) {
+    DatabaseFiles.read(
+        previousDatabase,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            replica.apply(List.of(), new EpochTable(sql, new Sites(sql)).load());
+            copyMissingVersions(
+                replica,
+                sql,
+                actor,
+                new VersionVectorTables(sql, new Sites(sql))
+                    .load()
+                    .getOrDefault(actor, ActorVersions.EMPTY));
+          }
+          return true;
+        });
+  }
+
+  /// Copies the versions of `actor` that another database has and `replica` lacks.
+  static void copyMissingVersions(
+      Replica replica, EngineSql from, ActorId actor, ActorVersions available) {
+    RangeSet missing =
+        available
+            .completeVersions()
+            .minus(
+                replica
+                    .versionVector()
+                    .getOrDefault(actor, ActorVersions.EMPTY)
+                    .completeVersions());
+    var reader = new ChangesReader(from);
+    for (RangeSet.Range range : missing.ranges()) {
+      for (long version = range.first(); version <= range.last(); version++) {
+        var changesets = new ArrayList<Changeset>();
+        reader.readAll(new Need.Whole(actor, VersionRange.of(version, version)), changesets::add);
+        replica.apply(changesets);
+      }
+    }
+  }
+
+  /// Prepares a copy for a new cluster: all rows become new rows, and the previous clocks, version
+  /// log and actors are discarded. So are values that the schema does not show.
+  ///
+  /// Equal rows produce equal clocks, under an actor ID derived from them. Nodes that each do this
+  /// to a copy of the same snapshot are therefore already converged.
+  ///
+  /// @param shouldStop as for [#removeActorId]
+  /// @return the ID of the new cluster, which differs from the previous one
+  public static int resetForNewCluster(Path copy, BooleanSupplier shouldStop) {
+    return reset(copy, Set.of(), shouldStop);
+  }
+
+  /// Like [#resetForNewCluster], for a copy from another cluster: it also erases all protected
+  /// records, and the rows of `emptiedTables`.
+  public static int resetForImport(Path copy, Set<String> emptiedTables) {
+    var emptied = new HashSet<>(emptiedTables);
+    emptied.add(ProtectedTable.NAME);
+    return reset(copy, emptied, () -> false);
+  }
+
+  private static int reset(Path copy, Set<String> emptiedTables, BooleanSupplier shouldStop) {
+    ClusterIdentity identity = ClusterIdentity.of(copy);
+    List<String> tables = new ArrayList<>();
+    var cluster = new AtomicInteger();
+    DatabaseFiles.rewrite(
+        copy,
+        shouldStop,
+        (sql, replicated) -> {
+          cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
+          replicated.present().forEach(table -> tables.add(table.name()));
+          PendingUniqueValues.save(sql);
+          for (String type : List.of("trigger", "view", "table")) {
+            internalObjects(sql, type).stream()
+                .filter(name -> !tables.contains(name) && !PendingUniqueValues.isStagingTable(name))
+                .filter(name -> !name.equals(Identities.TABLE))
+                .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
+          }
+          sql.connection().exec("PRAGMA secure_delete = ON");
+          tables.stream()
+              .filter(emptiedTables::contains)
+              .forEach(name -> sql.connection().exec("DELETE FROM " + Names.quoted(name)));
+        });
+    ContentDigest content;
+    var clock = new HybridClock(() -> NEW_CLUSTER_UNIX_NANOS);
+    try (Replica replica = Replica.open(ReplicaConfig.file(copy, TEMPORARY_AUTHOR), clock)) {
+      replica.setClusterId(cluster.get());
+      tables.forEach(replica.core().schema()::replicate);
+      replica.core().schema().restorePendingUniqueValues();
+      content = replica.digest();
+    }
+    DatabaseFiles.rewrite(
+        copy,
+        shouldStop,
+        (sql, replicated) -> {
+          NewIdentity.makeUnowned(sql, replicated);
+          identity.save(sql.connection());
+          sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
+              .bindBlob(1, deriveActorId(content).toBytes())
+              .bindBlob(2, TEMPORARY_AUTHOR.toBytes())
+              .run();
+        });
+    return cluster.get();
+  }
+
+  /// Returns whether this is the fixed timestamp that [#resetForNewCluster] gives to all rows.
+  static boolean isNewClusterTime(Timestamp time) {
+    return time.unixMillis() == NEW_CLUSTER_UNIX_NANOS / 1_000_000;
+  }
+
+  /// Derives an actor ID from the contents. It is a UUIDv8, so it cannot collide with a random ID.
+  private static ActorId deriveActorId(ContentDigest content) {
+    return new ActorId(
+        content.rows() & ~0xf000L | 0x8000L,
+        content.clocks() & Long.MAX_VALUE >> 1 | Long.MIN_VALUE);
+  }
+
+  private static List<String> internalObjects(EngineSql sql, String type) {
+    var names = new ArrayList<String>();
+    try (Statement rows =
+        sql.connection().prepare("SELECT name FROM sqlite_schema WHERE type = ?1")) {
+      rows.bindText(1, type);
+      while (rows.step()) {
+        String name = Objects.requireNonNull(rows.columnText(0));
+        if (Names.isInternal(name)) {
+          names.add(name);
+        }
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,320 @@
+package dev.verdigris.store.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.crr.check.Checker;
+import dev.verdigris.crr.types.CheckProgress;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests foreign keys under concurrent writes on partitioned replicas.
+class ForeignKeyTest {
+  private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)";
+
+  private final AtomicLong nanos = new AtomicLong(1_700_000_000_000_000_000L);
+  private final List<Replica> opened = new ArrayList<>();
+
+  private Replica open(long id, String... schema) {
+    Replica replica =
+        Replica.open(ReplicaConfig.memory(new ActorId(0, id)), new HybridClock(nanos::get));
+    replica.applySchema(List.of(schema));
+    opened.add(replica);
+    return replica;
+  }
+
+  /// Returns two replicas that both had parents 1 and 2. The first has deleted parent 1 while the
+  /// second inserted a child of it.
+  private List<Replica> partitionedReplicas(String onDelete, String... more) {
+    var schema =
+        new ArrayList<>(
+            List.of(
+                PARENT,
+                "CREATE TABLE c(id INTEGER PRIMARY KEY, "
+                    + "p INTEGER DEFAULT 2 REFERENCES p "
+                    + onDelete
+                    + ", a TEXT)"));
+    schema.addAll(List.of(more));
+    Replica one = open(1, schema.toArray(String[]::new));
+    Replica two = open(2, schema.toArray(String[]::new));
+    write(one, "INSERT INTO p VALUES (1, 'x'), (2, 'y')");
+    Peers.sendMissing(one, two);
+    write(one, "DELETE FROM p WHERE id = 1");
+    write(two, "INSERT INTO c VALUES (7, 1, 'a')");
+    return List.of(one, two);
+  }
+
+  @AfterEach
+  void close() {
+    Replicas.checkAndClose(opened);
+  }
+
+  private static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
+        });
+  }
+
+  private static String rows(Replica replica, String query) {
+    var rows = new ArrayList<String>();
+    try (Statement row = replica.connection().prepare(query)) {
+      while (row.step()) {
+        rows.add(
+            IntStream.range(0, row.columnCount())
+                .mapToObj(i -> String.valueOf(row.columnText(i)))
+                .collect(Collectors.joining(",")));
+      }
+    }
+    return String.join(" ", rows);
+  }
+
+  private static String conflicts(Replica replica) {
+    return rows(
+        replica,
+        "SELECT kind, table_name, key, columns, value, other_table, other_key"
+            + " FROM verdigris_conflicts ORDER BY table_name, key");
+  }
+
+  @Test
+  void localInsertWithMissingParentFails() {
+    Replica one = partitionedReplicas("").getFirst();
+    assertThatThrownBy(() -> write(one, "INSERT INTO c VALUES (1, 1, 'a')"))
+        .isInstanceOf(SqliteException.class)
+        .hasMessageContaining("FOREIGN KEY constraint failed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      nullValues = "-",
+      textBlock =
+          """
+          ON DELETE CASCADE     | ''
+          ON DELETE SET NULL    | 7,null,a
+          ON DELETE SET DEFAULT | 7,2,a
+          """)
+  void nodeThatWroteTheOrphanRunsOnDeleteAction(String onDelete, String expected) {
+    List<Replica> replicas = partitionedReplicas(onDelete);
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    Peers.sendMissing(two, one);
+    assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo("7,1,a");
+
+    Peers.sendMissing(one, two);
+    assertThat(rows(two, "SELECT * FROM c")).isEqualTo(expected);
+    Peers.sendMissing(two, one);
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo(expected);
+    assertThat(conflicts(one) + conflicts(two)).isEmpty();
+    assertThat(one.digest()).isEqualTo(two.digest());
+  }
+
+  @Test
+  void otherNodesRunOnDeleteActionAfterGracePeriod() {
+    List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
+    Replica one = replicas.getFirst();
+    Peers.sendMissing(replicas.getLast(), one);
+    Duration gracePeriod = Duration.ofMinutes(1);
+    assertThat(one.resolveOrphans(gracePeriod)).isNull();
+    nanos.addAndGet(gracePeriod.toNanos());
+    assertThat(one.resolveOrphans(gracePeriod)).isNotNull();
+    assertThat(rows(one, "SELECT * FROM c")).isEmpty();
+    assertThat(conflicts(one)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"''", "ON DELETE RESTRICT", "DEFERRABLE INITIALLY DEFERRED"})
+  void orphanWithoutActionIsListedUntilClientFixesIt(String onDelete) {
+    List<Replica> replicas = partitionedReplicas(onDelete);
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    Peers.sendMissing(two, one);
+    Peers.sendMissing(one, two);
+    nanos.addAndGet(Duration.ofDays(1).toNanos());
+    for (Replica replica : replicas) {
+      assertThat(replica.resolveOrphans(Duration.ZERO)).isNull();
+      assertThat(rows(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
+      assertThat(conflicts(replica)).isEqualTo("reference,c,7,p,1,p,1");
+    }
+    write(one, "UPDATE c SET p = 2");
+    assertThat(conflicts(one)).isEmpty();
+    Peers.sendMissing(one, two);
+    assertThat(conflicts(two)).isEmpty();
+  }
+
+  @Test
+  void reinsertingParentResolvesTheConflict() {
+    List<Replica> replicas = partitionedReplicas("");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    Peers.sendMissing(two, one);
+    Peers.sendMissing(one, two);
+    write(one, "INSERT INTO p VALUES (1, 'again')");
+    assertThat(conflicts(one)).isEmpty();
+    Peers.sendMissing(one, two);
+    assertThat(conflicts(two)).isEmpty();
+  }
+
+  @Test
+  void childArrivingBeforeParentIsKept() {
+    String child =
+        "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER NOT NULL DEFAULT 0 "
+            + "REFERENCES p(id) ON DELETE CASCADE)";
+    Replica one = open(1, PARENT, child);
+    Replica two = open(2, PARENT, child);
+    Replica three = open(3, PARENT, child);
+    write(one, "INSERT INTO p VALUES (1, 'x')");
+    Peers.sendMissing(one, two);
+    write(two, "INSERT INTO c VALUES (7, 1)");
+    three.apply(Peers.writtenBy(two));
+    assertThat(conflicts(three)).isEqualTo("reference,c,7,p,1,p,1");
+    nanos.addAndGet(Duration.ofDays(1).toNanos());
+    assertThat(three.resolveOrphans(Duration.ZERO)).isNull();
+    three.apply(Peers.writtenBy(one));
+    assertThat(conflicts(three)).isEmpty();
+    assertThat(rows(three, "SELECT * FROM c")).isEqualTo("7,1");
+  }
+
+  @Test
+  void cascadeOnOrphanDeletesItsChildren() {
+    List<Replica> replicas =
+        partitionedReplicas(
+            "ON DELETE CASCADE",
+            "CREATE TABLE g(id INTEGER PRIMARY KEY,"
+                + " c INTEGER REFERENCES c(id) ON DELETE CASCADE)");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(two, "INSERT INTO g VALUES (1, 7), (2, 7)");
+    Peers.sendMissing(one, two);
+    Peers.sendMissing(two, one);
+    assertThat(rows(one, "SELECT * FROM c, g")).isEmpty();
+    assertThat(one.digest()).isEqualTo(two.digest());
+  }
+
+  @Test
+  void orphanIsKeptIfItsChildrenForbidDeletion() {
+    List<Replica> replicas =
+        partitionedReplicas(
+            "ON DELETE CASCADE",
+            "CREATE TABLE g(id INTEGER PRIMARY KEY,"
+                + " c INTEGER REFERENCES c(id) DEFERRABLE INITIALLY DEFERRED)");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(two, "INSERT INTO g VALUES (1, 7)", "INSERT INTO c VALUES (8, 1, 'b')");
+    Peers.sendMissing(one, two);
+    assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
+    Peers.sendMissing(two, one);
+    assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
+    assertThat(conflicts(two)).isEqualTo(conflicts(one));
+  }
+
+  /// The deleted row is referenced by both a local table and a replicated one.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ON DELETE CASCADE     | ''
+          ON DELETE SET NULL    | 9,null
+          ON DELETE SET DEFAULT | 9,2
+          """)
+  void localTableRunsOnDeleteActionForRemoteDeletion(String onDelete, String expected) {
+    List<Replica> replicas = partitionedReplicas("");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    String plain = "CREATE TABLE plain(id, p INTEGER DEFAULT 2 REFERENCES p(id) " + onDelete + ")";
+    write(two, plain, "INSERT INTO plain VALUES (9, 1)");
+    Peers.sendMissing(one, two);
+    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(expected);
+    assertThat(conflicts(two)).isEqualTo("reference,c,7,p,1,p,1");
+  }
+
+  @Test
+  void localTableWithoutActionKeepsItsRowButNotTheDeletedParent() {
+    List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))", "INSERT INTO plain VALUES (1)");
+    write(one, "INSERT INTO p VALUES (3, 'z')");
+    Peers.sendMissing(one, two);
+    assertThat(rows(two, "SELECT id FROM p")).isEqualTo("2 3");
+    assertThat(rows(two, "SELECT * FROM c")).isEmpty();
+    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo("1");
+  }
+
+  @Test
+  void schemaFileCanAddAndRemoveForeignKeyWithoutDataLoss() {
+    String plain = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER)";
+    Replica one = open(1, PARENT, plain);
+    write(one, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 2)");
+    one.applySchema(
+        List.of(
+            "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER, CONSTRAINT owned"
+                + " FOREIGN KEY (p) REFERENCES p(id) DEFERRABLE INITIALLY DEFERRED)",
+            PARENT));
+    assertThat(conflicts(one)).isEqualTo("reference,c,2,p,2,p,2");
+    one.applySchema(List.of(PARENT, plain));
+    assertThat(conflicts(one)).isEmpty();
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo("1,1 2,2");
+  }
+
+  @Test
+  void replayedWritesIgnoreForeignKeyOrder() {
+    String child = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)";
+    Replica retired = open(1, PARENT, child);
+    write(retired, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
+    Replica restarted = open(2, PARENT, child);
+    LocalWriteReplayer.replay(retired, restarted.versionVector(), restarted::transact);
+    assertThat(rows(restarted, "SELECT * FROM c")).isEqualTo("1,1 2,1");
+    assertThat(conflicts(restarted)).isEmpty();
+  }
+
+  @Test
+  void newClusterFromBackupListsOrphans(@TempDir Path directory) throws IOException {
+    List<Replica> replicas = partitionedReplicas("");
+    Replica one = replicas.getFirst();
+    Peers.sendMissing(replicas.getLast(), one);
+    Path backup = directory.resolve("backup.db");
+    Files.write(backup, one.image());
+    SnapshotFile.resetForNewCluster(backup, () -> false);
+    Replica restarted =
+        Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(nanos::get));
+    opened.add(restarted);
+    assertThat(conflicts(restarted)).isEqualTo("reference,c,7,p,1,p,1");
+  }
+
+  @Test
+  void integrityCheckFindsUnlistedOrphans() {
+    List<Replica> replicas = partitionedReplicas("");
+    Replica one = replicas.getFirst();
+    Peers.sendMissing(replicas.getLast(), one);
+    one.connection().exec("UPDATE verdigris_conflicts SET kind = 'lost'");
+    assertThat(Checker.check(one.connection(), CheckProgress.NONE).findings())
+        .extracting(Object::toString)
+        .containsExactly(
+            "row: table \"c\", key (7): the row references a missing parent but is not listed as a"
+                + " conflict");
+    one.connection().exec("UPDATE verdigris_conflicts SET kind = 'reference'");
+  }
+}

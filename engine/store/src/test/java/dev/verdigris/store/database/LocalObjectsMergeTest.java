@@ -1,0 +1,97 @@
+package dev.verdigris.store.database;
+
+import static dev.verdigris.store.database.ReplicaGroup.run;
+import static dev.verdigris.store.database.ReplicaGroup.sync;
+import static dev.verdigris.store.database.Rows.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests that a node's own tables and triggers never make it park a version.
+class LocalObjectsMergeTest {
+  private static final String TABLE = "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT)";
+  private static final String ROWS = "SELECT * FROM t ORDER BY id";
+  private static final String PARKED = "SELECT reason FROM __vg_parked";
+
+  private final ReplicaGroup group = new ReplicaGroup();
+
+  @AfterEach
+  void checkAndClose() {
+    group.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CREATE TABLE pin(t NOT NULL REFERENCES t ON DELETE SET NULL)",
+        "CREATE TABLE pin(t DEFAULT 7 REFERENCES t ON DELETE SET DEFAULT DEFERRABLE INITIALLY"
+            + " DEFERRED)",
+        "CREATE TABLE pin(t NOT NULL REFERENCES t ON DELETE SET NULL);; CREATE TABLE keep(t"
+            + " REFERENCES t);; INSERT INTO keep VALUES (1)",
+        "CREATE TABLE pin(t REFERENCES t ON DELETE CASCADE);; CREATE TRIGGER no BEFORE DELETE ON"
+            + " pin BEGIN SELECT RAISE(ABORT, 'no'); END",
+        "CREATE TABLE pin(t REFERENCES t ON DELETE CASCADE);; CREATE TABLE keep(t REFERENCES t);;"
+            + " INSERT INTO keep VALUES (1);; CREATE TRIGGER no BEFORE DELETE ON pin"
+            + " BEGIN SELECT RAISE(ROLLBACK, 'no'); END"
+      })
+  void rowIsDeletedEvenIfTheActionOfALocalForeignKeyFails(String objects) {
+    Replica a = group.open(TABLE);
+    Replica b = group.open(TABLE);
+    run(a, "INSERT INTO t VALUES (1, 1), (2, 2)");
+    sync(a, b);
+    run(b, objects.split(";;"));
+    run(b, "INSERT INTO pin VALUES (1)");
+
+    run(a, "DELETE FROM t WHERE id = 1");
+    sync(a, b);
+
+    assertThat(text(b, PARKED)).isEmpty();
+    assertThat(text(b, ROWS)).isEqualTo("2,2");
+  }
+
+  @Test
+  void triggerThatViolatesADeferredForeignKeyRejectsNoChange() {
+    Replica a = group.open(TABLE);
+    Replica b = group.open(TABLE);
+    run(
+        b,
+        "CREATE TABLE known(n INTEGER PRIMARY KEY)",
+        "CREATE TABLE log(n REFERENCES known DEFERRABLE INITIALLY DEFERRED)",
+        "CREATE TRIGGER audit AFTER INSERT ON t BEGIN INSERT INTO log VALUES (NEW.n); END");
+
+    run(a, "INSERT INTO t VALUES (1, 1)");
+    sync(a, b);
+
+    assertThat(text(b, PARKED)).isEmpty();
+    assertThat(text(b, ROWS)).isEqualTo("1,1");
+  }
+
+  /// Without a user trigger, the merge overrides the clause in any case.
+  @ParameterizedTest
+  @ValueSource(strings = {"IGNORE", "ROLLBACK", "FAIL", "REPLACE"})
+  void conflictClauseOfAGeneratedColumnRejectsNoChange(String clause) {
+    String table =
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT UNIQUE, a INT, b INT,"
+            + " d AS (sqrt(n) + nullif(a, b)) NOT NULL ON CONFLICT "
+            + clause
+            + ")";
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    run(b, "CREATE TRIGGER audit AFTER UPDATE ON t BEGIN SELECT 1; END");
+    run(a, "INSERT INTO t VALUES (1, 1, 2, 3)");
+    sync(a, b);
+
+    run(a, "UPDATE t SET a = 5", "INSERT INTO t VALUES (2, 4, 2, 3)");
+    run(b, "UPDATE t SET b = 5", "INSERT INTO t VALUES (3, 4, 2, 3)");
+    sync(a, b);
+
+    for (Replica replica : List.of(a, b)) {
+      assertThat(text(replica, PARKED)).isEmpty();
+      assertThat(text(replica, ROWS)).isEqualTo("1,1,1,5,2.0 2,4,2,3,4.0");
+    }
+  }
+}

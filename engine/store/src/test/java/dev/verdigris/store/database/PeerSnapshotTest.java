@@ -1,0 +1,160 @@
+package dev.verdigris.store.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.crr.types.CheckProgress;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the snapshot that a node sends to a joining node.
+class PeerSnapshotTest {
+  private static final List<String> SCHEMA =
+      List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a)");
+  private static final ActorId SENDER = new ActorId(0, 1);
+  private static final ActorId OTHER = new ActorId(0, 2);
+  private static final ActorId JOINER = new ActorId(0, 3);
+  private static final ActorId NEW_ACTOR = new ActorId(0, 4);
+  private static final String SECRET = "local secret";
+
+  private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
+  @TempDir private Path directory;
+  private Path database = Path.of("");
+  private Path snapshot = Path.of("");
+
+  @BeforeEach
+  void createSenderWithLocalObjects() {
+    database = directory.resolve("state.db");
+    snapshot = directory.resolve("snapshot.db");
+    try (Replica sender = open(database, SENDER);
+        Replica other = Replica.open(ReplicaConfig.memory(OTHER), clock)) {
+      sender.applySchema(SCHEMA);
+      other.applySchema(SCHEMA);
+      write(sender, "INSERT INTO t VALUES (1, 'sender'), (2, 'sender'), (3, 'sender')");
+      Peers.sendMissing(sender, other);
+      write(other, "UPDATE t SET a = 'other' WHERE id = 2");
+      Peers.sendMissing(other, sender);
+      write(sender, "DELETE FROM t WHERE id = 3");
+      write(
+          sender,
+          "CREATE TABLE mine(a)",
+          "INSERT INTO mine VALUES ('" + SECRET + "')",
+          "CREATE VIEW seen AS SELECT * FROM t",
+          "CREATE TRIGGER after_t AFTER INSERT ON t BEGIN INSERT INTO mine VALUES (1);" + " END",
+          "CREATE VIRTUAL TABLE words USING fts5(a)");
+    }
+  }
+
+  private Replica open(Path file, ActorId ifNew) {
+    return Replica.open(ReplicaConfig.file(file, ifNew), clock);
+  }
+
+  private static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
+        });
+  }
+
+  private static String rows(Replica replica) {
+    try (Statement row =
+        replica
+            .connection()
+            .prepare("SELECT group_concat(id || a, ' ') FROM (SELECT * FROM t ORDER BY id)")) {
+      row.step();
+      return Objects.requireNonNull(row.columnText(0));
+    }
+  }
+
+  private static void assertConsistent(Path file) {
+    assertThat(DatabaseCheck.run(file, CheckProgress.NONE).findings()).isEmpty();
+  }
+
+  @Test
+  void snapshotContainsReplicatedDataButNoLocalObjects() throws IOException {
+    assertThat(PeerSnapshot.hasLocalObjects(database)).isTrue();
+    PeerSnapshot.create(database, snapshot, () -> false);
+    assertThat(PeerSnapshot.hasLocalObjects(snapshot)).isFalse();
+    assertThat(Files.readString(snapshot, StandardCharsets.ISO_8859_1)).doesNotContain(SECRET);
+    try (Replica sender = open(database, SENDER);
+        Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      assertThat(joiner.actor()).isEqualTo(NEW_ACTOR);
+      assertThat(joiner.versionVector()).isEqualTo(sender.versionVector());
+      assertThat(joiner.digest()).isEqualTo(sender.digest());
+      write(joiner, "INSERT INTO t VALUES (3, 'joiner')", "UPDATE t SET a = 'joiner' WHERE id = 1");
+      Peers.sendMissing(joiner, sender);
+      assertThat(rows(sender)).isEqualTo("1joiner 2other 3joiner");
+    }
+    assertConsistent(snapshot);
+  }
+
+  @Test
+  void versionsFromDuringTheDownloadAreCarriedOver() {
+    PeerSnapshot.create(database, snapshot, () -> false);
+    Path before = directory.resolve("before.db");
+    try (Replica joiner = open(before, JOINER);
+        Replica sender = open(database, SENDER)) {
+      joiner.applySchema(SCHEMA);
+      write(joiner, "INSERT INTO t VALUES (9, 'joiner')");
+      write(joiner, "UPDATE t SET a = 'later' WHERE id = 9");
+      write(sender, "INSERT INTO t VALUES (8, 'sender')");
+      Peers.sendMissing(sender, joiner);
+    }
+    new ClusterIdentity(List.of("sender's CA"), false).saveTo(snapshot);
+    new ClusterIdentity(List.of("joiner's CA"), false).saveTo(before);
+    try (Replica fresh = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      PeerSnapshot.copyMissingState(fresh, before);
+      assertThat(rows(fresh)).isEqualTo("1sender 2other 8sender 9later");
+      assertThat(fresh.versionVector().get(JOINER)).isNotNull();
+    }
+    assertThat(ClusterIdentity.of(snapshot).authorities())
+        .containsExactly("joiner's CA", "sender's CA");
+    assertConsistent(snapshot);
+  }
+
+  @Test
+  void triggersInSnapshotAreRecreated() {
+    PeerSnapshot.create(database, snapshot, () -> false);
+    try (Connection forger = Connection.open(snapshot, OpenMode.READ_WRITE)) {
+      forger.exec(
+          "DROP TRIGGER t__vg_insert; CREATE TRIGGER t__vg_insert AFTER INSERT ON t"
+              + " BEGIN DELETE FROM t; END;"
+              + "CREATE TRIGGER x__vg_y AFTER INSERT ON t BEGIN DELETE FROM t; END");
+    }
+    try (Replica joiner = PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false)) {
+      write(joiner, "INSERT INTO t VALUES (7, 'joiner')");
+      assertThat(rows(joiner)).isEqualTo("1sender 2other 7joiner");
+    }
+    assertConsistent(snapshot);
+  }
+
+  @Test
+  void corruptSnapshotIsRejected() throws IOException {
+    PeerSnapshot.create(database, snapshot, () -> false);
+    byte[] bytes = Files.readAllBytes(snapshot);
+    int page = 4096;
+    for (int at = 3 * page; at < bytes.length; at++) {
+      bytes[at] ^= 0x55;
+    }
+    Files.write(snapshot, bytes);
+    assertThatThrownBy(() -> PeerSnapshot.receive(snapshot, NEW_ACTOR, clock, () -> false))
+        .isInstanceOfAny(IllegalStateException.class, SqliteException.class);
+  }
+}

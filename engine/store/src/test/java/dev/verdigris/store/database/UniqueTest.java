@@ -1,0 +1,351 @@
+package dev.verdigris.store.database;
+
+import static dev.verdigris.store.database.Peers.sendMissing;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.crr.check.Checker;
+import dev.verdigris.crr.types.CheckProgress;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.schema.Permission;
+import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.SchemaText;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests `UNIQUE` constraints other than the primary key. Each node enforces them locally, and all
+/// nodes resolve concurrent violations by the same rule.
+class UniqueTest {
+  private static final String PERSON =
+      "CREATE TABLE person(id INTEGER PRIMARY KEY, "
+          + "email TEXT UNIQUE, login TEXT NOT NULL UNIQUE, rank INTEGER NOT NULL UNIQUE)";
+
+  private final List<Replica> replicas = new ArrayList<>();
+  private long seconds = 1_700_000_000;
+  private final Replica a = replica();
+  private final Replica b = replica();
+
+  /// Opens a replica on a shared clock that advances by one second on each reading.
+  private Replica replica() {
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
+            new HybridClock(() -> seconds++ * 1_000_000_000L));
+    replica.setDdlMode(Ddl.CLUSTER);
+    replicas.add(replica);
+    return replica;
+  }
+
+  @AfterEach
+  void checkAndClose() {
+    Replicas.checkAndClose(replicas);
+  }
+
+  private static void run(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
+        });
+  }
+
+  private void syncAll() {
+    sendMissing(a, b);
+    sendMissing(b, a);
+  }
+
+  private static String rows(Replica replica, String sql) {
+    var rows = new ArrayList<String>();
+    try (var all = replica.connection().prepare(sql)) {
+      while (all.step()) {
+        var row = new ArrayList<String>();
+        for (int column = 0; column < all.columnCount(); column++) {
+          row.add(String.valueOf(all.columnText(column)));
+        }
+        rows.add(String.join(",", row));
+      }
+    }
+    return String.join(" ", rows);
+  }
+
+  private void assertOnBoth(String sql, String expected) {
+    assertThat(rows(a, sql)).isEqualTo(expected);
+    assertThat(rows(b, sql)).isEqualTo(expected);
+  }
+
+  private static final String CONFLICTS =
+      "SELECT \"key\", columns, value, other_key "
+          + "FROM verdigris_conflicts ORDER BY pk, columns";
+
+  private void createPersonTable() {
+    run(a, PERSON);
+    syncAll();
+  }
+
+  @Test
+  void nodeRejectsDuplicateOfKnownValue() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    syncAll();
+    assertThatThrownBy(() -> run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)"))
+        .isInstanceOf(SqliteException.class)
+        .hasMessage("UNIQUE constraint failed: person.email");
+    run(
+        b,
+        "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2) "
+            + "ON CONFLICT (email) DO UPDATE SET login = excluded.login");
+    syncAll();
+    assertOnBoth("SELECT * FROM person", "1,ida@x,ole,1");
+    assertOnBoth(CONFLICTS, "");
+  }
+
+  @Test
+  void firstWriterKeepsTheValue() {
+    createPersonTable();
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 7)");
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 7)");
+    syncAll();
+    assertOnBoth("SELECT id, email, login FROM person", "1,null,ida (conflict 1) 2,ida@x,ida");
+    assertOnBoth("SELECT count(DISTINCT rank), min(rank) < 0, max(rank) FROM person", "2,1,7");
+    assertOnBoth(CONFLICTS, "1,email,ida@x,2 1,login,ida,2 1,rank,7,2");
+    assertThat(a.digest()).isEqualTo(b.digest());
+  }
+
+  @Test
+  void losingRowGetsItsValueWhenWinnerReleasesIt() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
+    syncAll();
+    run(b, "UPDATE person SET email = 'i@x' WHERE id = 1");
+    assertThat(rows(b, "SELECT id, email FROM person")).isEqualTo("1,i@x 2,ida@x");
+    syncAll();
+    assertOnBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
+    assertOnBoth(CONFLICTS, "");
+  }
+
+  @Test
+  void conflictIsResolvedByUpdatingOrDeletingLosingRow() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
+    syncAll();
+    run(a, "UPDATE person SET email = 'i@x' WHERE id = 2");
+    syncAll();
+    assertOnBoth(CONFLICTS, "2,login,ida,1");
+    run(b, "DELETE FROM person WHERE id = 2");
+    syncAll();
+    assertOnBoth(CONFLICTS, "");
+  }
+
+  @Test
+  void rowsCanSwapUniqueValues() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'a@x', 'a', 1), (2, 'b@x', 'b', 2)");
+    syncAll();
+    run(
+        a,
+        "UPDATE person SET login = '' WHERE id = 1",
+        "UPDATE person SET login = 'a' WHERE id = 2",
+        "UPDATE person SET login = 'b' WHERE id = 1");
+    syncAll();
+    assertOnBoth("SELECT id, login FROM person ORDER BY id", "1,b 2,a");
+    assertOnBoth(CONFLICTS, "");
+  }
+
+  /// Applications that update whole rows write back the placeholder that they have read.
+  @Test
+  void writingBackPlaceholderKeepsOriginalValue() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
+    syncAll();
+    run(b, "UPDATE person SET email = NULL, login = 'ida (conflict 2)', rank = 3 WHERE id = 2");
+    run(a, "DELETE FROM person WHERE id = 1");
+    syncAll();
+    assertOnBoth("SELECT * FROM person", "2,ida@x,ida,3");
+  }
+
+  @Test
+  void placeholderIsExemptFromCheckConstraints() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, "
+            + "code TEXT NOT NULL UNIQUE CHECK (length(code) = 2))");
+    syncAll();
+    run(a, "INSERT INTO t VALUES (1, 'ab')");
+    run(b, "INSERT INTO t VALUES (2, 'ab')");
+    syncAll();
+    assertOnBoth("SELECT * FROM t", "1,ab 2,ab (conflict 2)");
+    assertThatThrownBy(() -> run(a, "UPDATE t SET code = 'abc'"))
+        .hasMessageContaining("CHECK constraint failed");
+  }
+
+  @Test
+  void uniqueIndexNeedsNoLocalDuplicatesAndPeersListTheirs() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)",
+        "INSERT INTO t VALUES (1, 'x'), (2, 'y')");
+    syncAll();
+    run(b, "INSERT INTO t VALUES (3, 'x'), (4, 'y'), (5, 'y')");
+    assertThatThrownBy(() -> run(b, "CREATE UNIQUE INDEX t_code ON t(code)"))
+        .hasMessageContaining("3 rows with the same code");
+    assertThat(rows(b, "SELECT count(DISTINCT code) FROM t")).isEqualTo("2");
+    run(a, "CREATE UNIQUE INDEX t_code ON t(code)");
+    syncAll();
+    assertOnBoth("SELECT * FROM t", "1,x 2,y 3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
+    assertOnBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
+
+    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // This rebuilds the table.
+    syncAll();
+    assertOnBoth(
+        "SELECT id, code FROM t WHERE id > 2",
+        "3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
+    assertOnBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
+
+    run(b, "DROP INDEX t_code");
+    syncAll();
+    assertOnBoth("SELECT id, code FROM t", "1,x 2,y 3,x 4,y 5,y");
+    assertOnBoth(CONFLICTS, "");
+  }
+
+  /// Several rows get the same default in a column that their writer did not know.
+  @Test
+  void implicitDefaultsCanConflict() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    syncAll();
+    run(
+        a,
+        "ALTER TABLE t ADD COLUMN code TEXT NOT NULL DEFAULT 'x'",
+        "CREATE UNIQUE INDEX t_code ON t(code)");
+    run(b, "INSERT INTO t VALUES (1), (2), (3)");
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "1,x 2,x (conflict 2) 3,x (conflict 3)");
+    run(b, "DELETE FROM t WHERE id = 1");
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "2,x 3,x (conflict 3)");
+    assertThat(Checker.check(a.connection(), CheckProgress.NONE).findings()).isEmpty();
+    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // This rebuilds the table.
+    syncAll();
+    assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings()).isEmpty();
+    run(b, "DROP TABLE t");
+    syncAll();
+  }
+
+  @Test
+  void conflictingDefaultIsListedWithColumnAffinity() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    syncAll();
+    run(a, "ALTER TABLE t ADD COLUMN size REAL DEFAULT 2", "CREATE UNIQUE INDEX t_size ON t(size)");
+    run(b, "INSERT INTO t VALUES (1), (2)");
+    syncAll();
+    assertOnBoth(CONFLICTS, "2,size,2.0,1");
+    assertThat(a.digest()).isEqualTo(b.digest());
+  }
+
+  @Test
+  void schemaFileAddsUniqueOnlyWithoutDuplicates() {
+    String plain = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)";
+    String unique = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL UNIQUE)";
+    a.applySchema(List.of(plain));
+    run(a, "INSERT INTO t VALUES (1, 'x'), (2, 'x')");
+    assertThatThrownBy(
+            () -> a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE))
+        .isInstanceOf(SchemaException.class)
+        .hasMessageContaining("keys [2] and [1]");
+    run(a, "DELETE FROM t WHERE id = 2");
+    a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE);
+    assertThatThrownBy(() -> run(a, "INSERT INTO t VALUES (2, 'x')"))
+        .hasMessage("UNIQUE constraint failed: t.code");
+  }
+
+  @Test
+  void newClusterFromBackupKeepsOriginalValuesOfConflicts(@TempDir Path directory)
+      throws IOException {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
+    syncAll();
+    Path backup = directory.resolve("backup.db");
+    Files.write(backup, a.image());
+    SnapshotFile.resetForNewCluster(backup, () -> false);
+    try (Replica restored =
+        Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(() -> 0))) {
+      assertThat(rows(restored, "SELECT id, email FROM person ORDER BY id"))
+          .isEqualTo("1,ida@x 2,null");
+      assertThat(rows(restored, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+      run(restored, "DELETE FROM person WHERE id = 1");
+      assertThat(rows(restored, "SELECT email FROM person")).isEqualTo("ida@x");
+      assertThat(Checker.check(restored.connection(), CheckProgress.NONE).findings()).isEmpty();
+    }
+  }
+
+  @Test
+  void integrityCheckFindsUnlistedConflicts() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
+    syncAll();
+    String rename = "UPDATE verdigris_conflicts SET columns = '%s' WHERE columns = '%s'";
+    b.connection().exec(rename.formatted("rank", "email"));
+    assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings())
+        .extracting(Object::toString)
+        .containsExactly(
+            "row: table \"person\", key (2): the row has a placeholder in email but is not listed"
+                + " as a conflict",
+            "row: table \"person\", key (2): the row is listed as a conflict on rank but has no"
+                + " placeholder");
+    b.connection().exec(rename.formatted("email", "rank"));
+  }
+
+  @Test
+  void nothingIsResolvedWithoutUniqueConstraints() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+    assertThat(a.resolveOrphans(Duration.ZERO)).isNull();
+  }
+
+  /// The node that wrote the losing row deletes it in an ordinary local transaction.
+  @Test
+  void onConflictClauseDeletesLosingRow() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, first UNIQUE ON CONFLICT IGNORE, "
+            + "latest, UNIQUE (latest) ON CONFLICT REPLACE)");
+    syncAll();
+    run(a, "INSERT INTO t VALUES (1, 'x', 1), (3, 'y', 3)");
+    run(b, "INSERT INTO t VALUES (2, 'x', 2), (4, 'z', 3)");
+    syncAll();
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "1,x,1 4,z,3");
+    assertOnBoth(CONFLICTS, "");
+    run(b, "INSERT INTO t VALUES (5, 'x', 1)", "INSERT INTO t VALUES (6, 'v', 3)");
+    syncAll();
+    assertOnBoth("SELECT * FROM t ORDER BY id", "1,x,1 6,v,3");
+  }
+
+  @Test
+  void lateJoinerHasTheSameConflicts() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
+    syncAll();
+    Replica late = replica();
+    sendMissing(a, late);
+    assertThat(rows(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+    assertThat(late.digest()).isEqualTo(a.digest());
+  }
+}

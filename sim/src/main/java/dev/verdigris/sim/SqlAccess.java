@@ -1,0 +1,152 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.sim.check.RowKey;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.database.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Accesses a database with plain SQL, as a client would.
+final class SqlAccess {
+  /// The columns of a table.
+  ///
+  /// @param keys the primary key columns, in key order
+  /// @param columns the remaining columns
+  private record TableColumns(String table, List<String> keys, List<String> columns) {
+    String select() {
+      var all = new ArrayList<>(keys);
+      all.addAll(columns);
+      return "SELECT " + String.join(", ", all) + " FROM " + table;
+    }
+  }
+
+  /// The tables of [Workload#SCHEMA].
+  private static final List<TableColumns> TABLES =
+      List.of(
+          new TableColumns("service", List.of("id"), List.of("name", "port", "note")),
+          new TableColumns("tag", List.of("host", "tag"), List.of()),
+          new TableColumns("piece", List.of("lot", "number"), List.of("body")));
+
+  /// The tables of [Workload#MIGRATED_SCHEMA].
+  private static final List<TableColumns> MIGRATED_TABLES =
+      List.of(
+          new TableColumns("service", List.of("id"), List.of("name", "port", "note", "zone")),
+          TABLES.get(1),
+          TABLES.get(2),
+          new TableColumns("lease", List.of("id"), List.of("holder")));
+
+  private static final TableColumns JOURNAL =
+      new TableColumns("journal", List.of("id"), List.of("entry"));
+
+  private SqlAccess() {}
+
+  /// Returns whether [#rows] includes a table.
+  static boolean isCompared(String table) {
+    return table.equals(JOURNAL.table())
+        || MIGRATED_TABLES.stream().anyMatch(tableColumns -> tableColumns.table().equals(table));
+  }
+
+  /// Returns all rows that a client can see.
+  ///
+  /// @param migrated whether the database uses [Workload#MIGRATED_SCHEMA]
+  static SortedMap<RowKey, SortedMap<String, SqlValue>> rows(Replica replica, boolean migrated) {
+    var rows = new TreeMap<RowKey, SortedMap<String, SqlValue>>();
+    var tables = new ArrayList<>(migrated ? MIGRATED_TABLES : TABLES);
+    if (!query(replica, "SELECT 1 FROM sqlite_schema WHERE name = 'journal'").isEmpty()) {
+      tables.add(JOURNAL);
+    }
+    for (TableColumns tableColumns : tables) {
+      read(
+          replica,
+          tableColumns.select(),
+          row -> {
+            var keys = new ArrayList<SqlValue>();
+            for (int i = 0; i < tableColumns.keys().size(); i++) {
+              keys.add(value(row, i));
+            }
+            var values = new TreeMap<String, SqlValue>();
+            for (int i = 0; i < tableColumns.columns().size(); i++) {
+              values.put(tableColumns.columns().get(i), value(row, tableColumns.keys().size() + i));
+            }
+            rows.put(new RowKey(tableColumns.table(), PackedKey.pack(keys)), values);
+          });
+    }
+    return rows;
+  }
+
+  /// Runs a query and returns each value as a string.
+  static List<List<@Nullable String>> query(Replica replica, String sql) {
+    var rows = new ArrayList<List<@Nullable String>>();
+    read(
+        replica,
+        sql,
+        row -> {
+          var values = new ArrayList<@Nullable String>();
+          for (int i = 0; i < row.columnCount(); i++) {
+            values.add(row.columnText(i));
+          }
+          rows.add(values);
+        });
+    return rows;
+  }
+
+  private interface RowReader {
+    void read(Statement row);
+  }
+
+  private static void read(Replica replica, String sql, RowReader reader) {
+    replica.transact(
+        session -> {
+          try (Statement statement = session.prepare(sql)) {
+            while (statement.step()) {
+              reader.read(statement);
+            }
+          }
+          return true;
+        });
+  }
+
+  private static SqlValue value(Statement row, int column) {
+    return switch (row.columnType(column)) {
+      case INTEGER -> SqlValue.of(row.columnLong(column));
+      case FLOAT -> SqlValue.of(row.columnDouble(column));
+      case TEXT -> {
+        byte[] utf8 = row.columnTextUtf8(column);
+        yield utf8 == null ? SqlValue.NULL : new SqlValue.Text(utf8);
+      }
+      case BLOB -> {
+        byte[] bytes = row.columnBlob(column);
+        yield bytes == null ? SqlValue.NULL : new SqlValue.Blob(bytes);
+      }
+      case NULL -> SqlValue.NULL;
+    };
+  }
+
+  /// Runs statements within a client's transaction.
+  static void run(LocalSession session, List<Workload.Sql> statements) {
+    for (Workload.Sql sql : statements) {
+      try (Statement statement = session.prepare(sql.text())) {
+        for (int i = 0; i < sql.values().size(); i++) {
+          bind(statement, i + 1, sql.values().get(i));
+        }
+        statement.run();
+      }
+    }
+  }
+
+  private static void bind(Statement statement, int parameter, SqlValue value) {
+    switch (value) {
+      case SqlValue.Null _ -> statement.bindNull(parameter);
+      case SqlValue.Int(var number) -> statement.bindLong(parameter, number);
+      case SqlValue.Real(var number) -> statement.bindDouble(parameter, number);
+      case SqlValue.Text(var utf8) -> statement.bindTextUtf8(parameter, utf8);
+      case SqlValue.Blob(var bytes) -> statement.bindBlob(parameter, bytes);
+    }
+  }
+}
