@@ -40,6 +40,11 @@ class ArchitectureTest {
   }
 
   @Test
+  void packagesOfShippedModulesFormNoCycle() {
+    assertNoViolations(PackageCycles.check(classes));
+  }
+
+  @Test
   void everyFileNameIsPortable() {
     assertThat(repository.files()).contains("verdigris");
     assertNoViolations(FileNameRules.check(repository.files()));
