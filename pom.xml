@@ -36,6 +36,7 @@
     <module>node</module>
     <module>server/admin</module>
     <module>server/component</module>
+    <module>server/listener</module>
     <module>server/metrics</module>
     <module>clients/java</module>
     <module>server/templates</module>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-pki</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-listener</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

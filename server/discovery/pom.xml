@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-listener</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-core</artifactId>
     </dependency>
     <dependency>

@@ -52,6 +52,10 @@ public final class FileWatcher {
     return changed;
   }
 
+  boolean isEmpty() {
+    return files.isEmpty();
+  }
+
   private List<Stamp> stamps() {
     return files.stream().map(FileWatcher::stamp).toList();
   }

@@ -1,6 +1,6 @@
 /// Building blocks for starting, reloading and stopping, shared by all other packages of the node:
-/// the exceptions that report a failed start or reload, and [ShutdownStack], which closes resources
-/// in reverse order.
+/// the exceptions that report a failed start or reload, [ShutdownStack], which closes resources
+/// in reverse order, and [Scheduler], which runs periodic tasks.
 @NullMarked
 package dev.verdigris.node.lifecycle;
 

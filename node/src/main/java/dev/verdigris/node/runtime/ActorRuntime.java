@@ -15,6 +15,7 @@ import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.Loop;
@@ -87,6 +88,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final List<Consumer<Event>> membershipListeners = new CopyOnWriteArrayList<>();
   private final ProblemRegistry problems = new ProblemRegistry();
   private final CatchUpStatus catchUp = new CatchUpStatus();
+  private final Scheduler scheduler = new Scheduler();
   private final NodeSettings settings;
   private final ShutdownStack resources;
   private final ActorStorage storage;
@@ -106,6 +108,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
       throws IOException, TlsException, NodeException, InterruptedException {
     this.settings = settings;
     this.resources = resources;
+    resources.add("scheduler", scheduler);
     GossipSettings gossip = settings.gossip();
     memberId = gossip.memberId();
     Path database = settings.storage().database();
@@ -133,7 +136,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     certificates =
         resources.add(
             "certificates",
-            Certificates.watch(
+            new Certificates(
+                scheduler,
                 gossip.tls(),
                 preloaded.identity(),
                 gossipAddress.getAddress(),
@@ -252,7 +256,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     verifier.start();
     resources.add("verifier", verifier);
     clock.pauses().start(() -> new SecureRandom().nextLong());
-    resources.add("health monitor", healthMonitor).start(HEALTH_POLL_PERIOD, clock.pauses()::tick);
+    resources.add(
+        "health monitor", healthMonitor.start(scheduler, HEALTH_POLL_PERIOD, clock.pauses()::tick));
   }
 
   private static NodeStateMachine newStateMachine(
@@ -344,6 +349,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public Positions positions() {
     return positions;
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   @Override

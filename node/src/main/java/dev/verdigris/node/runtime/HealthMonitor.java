@@ -5,6 +5,7 @@ import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.health.Sampler;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.StatementInfo;
@@ -15,13 +16,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// Detects the problems of an actor that no other part reports: stalls, isolation, parked versions,
-/// an unfinished catch-up and the state of the disk. Its thread never waits for the event loop or
+/// an unfinished catch-up and the state of the disk. A poll never waits for the event loop or
 /// the database. Thread-safe.
-final class HealthMonitor implements AutoCloseable {
+final class HealthMonitor {
   /// The event loop runs only short steps, and peers declare a node down after about this long.
   static final int LOOP_STALL_POLLS = 10;
 
@@ -36,7 +35,6 @@ final class HealthMonitor implements AutoCloseable {
   private final Sampler<ProtocolSample> protocol;
   private final Sampler<Long> parked;
   private final Instant started = Instant.now();
-  private final CountDownLatch closed = new CountDownLatch(1);
   private final StallDetector loopStall = new StallDetector();
   private final StallDetector writerStall = new StallDetector();
 
@@ -58,24 +56,18 @@ final class HealthMonitor implements AutoCloseable {
   /// Starts to poll. The event loop must be running.
   ///
   /// @param onPoll runs first in each poll
-  void start(Duration period, Runnable onPoll) {
-    Thread.ofPlatform().daemon().name("health").start(() -> run(period, onPoll));
+  Scheduler.Task start(Scheduler scheduler, Duration period, Runnable onPoll) {
+    return scheduler.repeatInline(
+        period,
+        () -> {
+          onPoll.run();
+          poll(period);
+        });
   }
 
   /// See [NodeContext#protocolSample].
   ProtocolSample sample() throws InterruptedException {
     return protocol.get();
-  }
-
-  private void run(Duration period, Runnable onPoll) {
-    try {
-      do {
-        onPoll.run();
-        poll(period);
-      } while (!closed.await(period.toNanos(), TimeUnit.NANOSECONDS));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private void poll(Duration period) {
@@ -162,10 +154,5 @@ final class HealthMonitor implements AutoCloseable {
                   : "the node has not caught up with its peers since it started"));
     }
     return current;
-  }
-
-  @Override
-  public void close() {
-    closed.countDown();
   }
 }

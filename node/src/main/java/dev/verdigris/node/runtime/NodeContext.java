@@ -9,6 +9,7 @@ import dev.verdigris.net.TransportStats;
 import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
@@ -54,6 +55,9 @@ public interface NodeContext {
 
   /// Returns the positions of writes, for which clients can wait.
   Positions positions();
+
+  /// Returns the scheduler for periodic tasks.
+  Scheduler scheduler();
 
   /// Returns the problems of this actor.
   ProblemRegistry problems();

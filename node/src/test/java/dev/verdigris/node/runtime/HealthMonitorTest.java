@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.verdigris.node.health.IntegrityMonitor;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.health.ProblemRegistry;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.SchemaSettings;
@@ -45,13 +46,12 @@ class HealthMonitorTest {
         NodeHooks.NONE);
   }
 
-  private HealthMonitor monitor(NodeContext node) throws InterruptedException {
+  private Scheduler.Task monitor(NodeContext node) throws InterruptedException {
     ProtocolSample sample = node.protocolSample();
     var monitor =
         new HealthMonitor(
             node.store(), problems, node.catchUp(), () -> node.inspect(_ -> sample), sample);
-    monitor.start(Duration.ofMillis(5), () -> {});
-    return monitor;
+    return monitor.start(node.scheduler(), Duration.ofMillis(5), () -> {});
   }
 
   private static void execute(NodeContext node, String sql) {
@@ -70,7 +70,7 @@ class HealthMonitorTest {
   @Test
   void reportsAStalledEventLoopUntilItResumes() throws Exception {
     try (NodeSupervisor node = start();
-        HealthMonitor _ = monitor(node.current())) {
+        Scheduler.Task _ = monitor(node.current())) {
       Thread.ofVirtual()
           .start(
               () -> {
@@ -87,7 +87,7 @@ class HealthMonitorTest {
   @Test
   void reportsAStalledWriterOnlyWhileWritesAreWaiting() throws Exception {
     try (NodeSupervisor node = start();
-        HealthMonitor _ = monitor(node.current())) {
+        Scheduler.Task _ = monitor(node.current())) {
       var entered = new CompletableFuture<Boolean>();
       node.current().catchUp().awaitReady();
       Thread.ofVirtual()

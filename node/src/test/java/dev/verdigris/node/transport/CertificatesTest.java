@@ -1,6 +1,8 @@
 package dev.verdigris.node.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,13 +13,17 @@ import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +42,8 @@ class CertificatesTest {
           lines.add(event.getLevel() + " " + event.getFormattedMessage());
         }
       };
-  private final List<TlsIdentity> reloaded = new ArrayList<>();
+  private final List<TlsIdentity> reloaded = new CopyOnWriteArrayList<>();
+  private final Scheduler scheduler = new Scheduler();
   private final Instant now = Instant.now();
   private final CertificateAuthority authority = CertificateAuthority.create(now);
   @TempDir private Path directory;
@@ -50,36 +57,25 @@ class CertificatesTest {
 
   @AfterEach
   void detachAppender() {
+    scheduler.close();
     logger.detachAppender(appender);
     logger.setLevel(null);
   }
 
   @Test
-  void reloadsOnceCertificateAndKeyAreBothRenewed() throws Exception {
+  void loadsFilesThatWereMissingAtReconfigurationOnceTheyAppear() throws Exception {
     write(FileTime.from(now));
-    byte[] oldKey = Files.readAllBytes(directory.resolve("key"));
-    Certificates certificates = certificates();
-    certificates.poll();
+    try (Certificates certificates = certificates()) {
+      Files.delete(directory.resolve("key"));
+      assertThatThrownBy(certificates::reloadFiles)
+          .isInstanceOf(ReloadFailedException.class)
+          .hasMessageContaining("keeping the previous ones");
+      assertThat(reloaded).isEmpty();
 
-    write(FileTime.from(now.plusSeconds(60)));
-    byte[] newKey = Files.readAllBytes(directory.resolve("key"));
-    Files.write(directory.resolve("key"), oldKey);
-    certificates.poll();
-    assertThat(reloaded).isEmpty();
-    certificates.poll();
-    assertThat(reloaded).isEmpty();
-    assertThat(lines)
-        .singleElement()
-        .asString()
-        .contains("keeping the previous ones")
-        .contains("does not match the certificate");
-
-    Files.write(directory.resolve("key"), newKey);
-    Files.setLastModifiedTime(directory.resolve("key"), FileTime.from(now.plusSeconds(120)));
-    certificates.poll();
-    certificates.poll();
-    certificates.poll();
-    assertThat(reloaded).singleElement().isEqualTo(Certificates.read(files()));
+      write(FileTime.from(now.plusSeconds(60)));
+      await().atMost(Duration.ofMinutes(1)).until(() -> !reloaded.isEmpty());
+      assertThat(reloaded).singleElement().isEqualTo(Certificates.read(files()));
+    }
   }
 
   @Test
@@ -114,10 +110,10 @@ class CertificatesTest {
 
   private Certificates certificates() throws Exception {
     return new Certificates(
+        scheduler,
         files(),
         Certificates.read(files()),
         InetAddress.getLoopbackAddress(),
-        reloaded::add,
-        () -> now);
+        reloaded::add);
   }
 }

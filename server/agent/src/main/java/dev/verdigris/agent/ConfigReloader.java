@@ -5,6 +5,7 @@ import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
@@ -83,7 +84,7 @@ final class ConfigReloader implements AutoCloseable {
   private List<String> needRestart = List.of();
   private Set<String> pendingRetry = Set.of(); // keys that a listener failed to apply
   private @Nullable String lastError; // the configuration error that the last poll found
-  private @Nullable Thread thread;
+  private Scheduler.@Nullable Task polls;
 
   /// @param initial the configuration that the process started with
   ConfigReloader(Config initial, SchemaReconciler schema) {
@@ -117,7 +118,7 @@ final class ConfigReloader implements AutoCloseable {
   ///
   /// @param latest the initial configuration, or a later one that the node applied before it
   ///     restarted as a new actor
-  void start(Config latest) {
+  void start(Config latest, Scheduler scheduler) {
     for (EffectiveSetting key : initial.settings()) {
       if (key.isReloadable()
           && bindings.stream().noneMatch(binding -> binding.matchesKey().test(key.key()))) {
@@ -128,23 +129,9 @@ final class ConfigReloader implements AutoCloseable {
     if (latest != initial) {
       applyChanges(latest);
     }
-    if (initial.files().isEmpty()) {
-      return;
+    if (!initial.files().isEmpty()) {
+      polls = scheduler.repeat("configuration", POLL_INTERVAL, POLL_INTERVAL, this::poll);
     }
-    thread =
-        Thread.ofVirtual()
-            .name("configuration")
-            .start(
-                () -> {
-                  try {
-                    while (true) {
-                      Thread.sleep(POLL_INTERVAL);
-                      poll();
-                    }
-                  } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt(); // the reloader was closed
-                  }
-                });
   }
 
   /// Returns the most recently loaded configuration. Keys that require a restart already have their
@@ -303,8 +290,8 @@ final class ConfigReloader implements AutoCloseable {
 
   @Override
   public void close() {
-    if (thread != null) {
-      thread.interrupt();
+    if (polls != null) {
+      polls.close();
     }
   }
 }

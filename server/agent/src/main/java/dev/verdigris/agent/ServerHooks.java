@@ -67,7 +67,7 @@ final class ServerHooks implements NodeHooks {
         resources.add("configuration reloader", new ConfigReloader(initial, node.schema()));
     ReloadBindings.bind(reloader, node, components.users()::reconfigure);
     components.bindTo(reloader);
-    reloader.start(latest());
+    reloader.start(latest(), node.scheduler());
 
     var routes = new ArrayList<AdminRoute<?>>();
     routes.add(

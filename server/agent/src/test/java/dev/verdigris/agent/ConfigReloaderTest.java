@@ -14,6 +14,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
@@ -224,10 +225,11 @@ class ConfigReloaderTest {
   @Test
   void restartAsNewActorKeepsReloadedConfiguration() throws IOException {
     try (Store store = store();
+        var scheduler = new Scheduler();
         ConfigReloader reloader = newReloader(store)) {
       reloader.on(key -> !key.startsWith("log."), _ -> {});
       write("log.level = 'debug'");
-      reloader.start(Config.load(file, Map.of()));
+      reloader.start(Config.load(file, Map.of()), scheduler);
       assertThat(levels).containsExactly("debug");
     }
   }

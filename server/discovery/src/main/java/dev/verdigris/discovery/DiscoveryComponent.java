@@ -101,7 +101,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     this.authorities = readAuthorities(config.checkCaFile());
     this.registry =
         new LocalRegistry(node, catalog, settings(node, authorities, config.limits()), shutdown);
-    this.files = new DefinitionFiles(registry, node.problems());
+    this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());
   }
 
   private static Node localNode(

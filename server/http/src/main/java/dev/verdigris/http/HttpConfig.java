@@ -1,9 +1,9 @@
 package dev.verdigris.http;
 
 import dev.verdigris.access.Identities;
-import dev.verdigris.component.ListenerTls;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.http.transport.OriginPolicy;
+import dev.verdigris.listener.ListenerTls;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param spillDirectory where results are buffered for slow clients. The files are unlinked once
 ///     open and are readable only by the owner. It should be on the database's disk rather than in
 ///     memory, and is created if missing
-/// @param tls like `origins`, may be changed while the server runs
+/// @param tls null for plain HTTP; like `origins`, may be changed while the server runs
 /// @param componentRoutes the routes of other components, which are not part of the API
 public record HttpConfig(
     List<InetSocketAddress> bindAddresses,
@@ -25,7 +25,7 @@ public record HttpConfig(
     Identities identities,
     Path spillDirectory,
     HttpLimits limits,
-    ListenerTls tls,
+    @Nullable ListenerTls tls,
     OriginPolicy origins,
     List<WebRoute> componentRoutes) {
   /// Creates the configuration of a server without TLS that allows no web page.
@@ -41,7 +41,7 @@ public record HttpConfig(
         identities,
         spillDirectory,
         limits,
-        new ListenerTls(),
+        null,
         new OriginPolicy(),
         List.of());
   }

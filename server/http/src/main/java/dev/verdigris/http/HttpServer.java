@@ -3,34 +3,25 @@ package dev.verdigris.http;
 import dev.verdigris.access.Role;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.result.SpillSpace;
-import dev.verdigris.http.transport.ConnectionRegistry;
 import dev.verdigris.http.transport.ConnectionSetup;
 import dev.verdigris.http.transport.Dispatcher;
-import dev.verdigris.http.transport.ListenerChannel;
+import dev.verdigris.http.transport.ExchangeRegistry;
 import dev.verdigris.http.transport.RequestAuthenticator;
 import dev.verdigris.http.transport.Route;
 import dev.verdigris.http.transport.TransportLimits;
 import dev.verdigris.http.transport.WriteBacklog;
+import dev.verdigris.listener.HttpListener;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.net.EventLoops;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.database.Store;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the HTTP API of a node. See `docs/reference/http.md`.
@@ -40,32 +31,29 @@ public final class HttpServer implements AutoCloseable {
   /// Event loops perform I/O and handle only requests that take at most a millisecond.
   private static final int EVENT_LOOPS = 2;
 
-  /// The length of the operating system's queue of connections waiting to be accepted.
-  private static final int ACCEPT_BACKLOG = 1_024;
-
   /// The concurrency limit of rarely used routes.
   private static final int RARE_ROUTE_PERMITS = 4;
 
   /// Unsent responses may use half of the request memory budget.
   private static final int WRITE_BACKLOG_DIVISOR = 2;
 
-  private final ConnectionRegistry connections;
+  private final ExchangeRegistry exchanges;
   private final List<Route> routes;
   private final RequestAuthenticator authenticator;
   private final ReplicationWaits waits;
-  private final EventLoopGroup eventLoops;
-  private final List<Channel> listeners = new ArrayList<>();
+  private final HttpListener listener;
 
   private HttpServer(
-      ConnectionRegistry connections,
+      ExchangeRegistry exchanges,
       List<Route> routes,
       RequestAuthenticator authenticator,
-      ReplicationWaits waits) {
+      ReplicationWaits waits,
+      HttpListener listener) {
     this.waits = waits;
     this.authenticator = authenticator;
-    this.connections = connections;
+    this.exchanges = exchanges;
     this.routes = routes;
-    this.eventLoops = EventLoops.create(EVENT_LOOPS, "http");
+    this.listener = listener;
   }
 
   /// Starts a server for a store that has no peers, without a [RequestListener].
@@ -90,10 +78,8 @@ public final class HttpServer implements AutoCloseable {
       throws IOException {
     var waits = new ReplicationWaits(positions);
     HttpLimits limits = config.limits();
-    TransportLimits transportLimits = transportLimits(limits);
-    var connections =
-        new ConnectionRegistry(
-            transportLimits,
+    var exchanges =
+        new ExchangeRegistry(
             new WriteBacklog(limits.requests().memoryBytes() / WRITE_BACKLOG_DIVISOR));
     List<Route> routes = routes(config, store, live, waits, healthSource, listener);
     var authenticator =
@@ -104,39 +90,37 @@ public final class HttpServer implements AutoCloseable {
     var allRoutes = new ArrayList<>(routes);
     config.componentRoutes().forEach(each -> allRoutes.add(ComponentRouteHandler.toRoute(each)));
     var dispatcher = new Dispatcher(authenticator, allRoutes, memory);
-    var server = new HttpServer(connections, routes, authenticator, waits);
-    try {
-      for (InetSocketAddress address : config.bindAddresses()) {
-        server.listen(
-            address, new ConnectionSetup(connections, dispatcher, transportLimits, config.tls()));
-      }
-    } catch (IOException failure) {
-      server.close();
-      throw failure;
+    HttpListener http = listen(config, exchanges, dispatcher);
+    return new HttpServer(exchanges, routes, authenticator, waits, http);
+  }
+
+  private static HttpListener listen(
+      HttpConfig config, ExchangeRegistry exchanges, Dispatcher dispatcher) throws IOException {
+    HttpLimits limits = config.limits();
+    HttpLimits.Connections connections = limits.connections();
+    var timeouts =
+        new TransportLimits(
+            connections.drainTimeout(),
+            limits.requests().stallTimeout(),
+            limits.results().stallTimeout());
+    var listener =
+        new HttpListener(
+            "http",
+            EVENT_LOOPS,
+            new HttpListener.Limits(
+                connections.openMax(), connections.idleTimeout(), connections.shutdownGrace()),
+            new ConnectionSetup(exchanges, dispatcher, timeouts));
+    for (InetSocketAddress address : config.bindAddresses()) {
+      listener.bind(address, config.tls(), reason -> "cannot listen on " + address + ": " + reason);
     }
-    long idleCheckMillis = Math.max(1, limits.connections().idleTimeout().toMillis() / 4);
-    var _ =
-        server.eventLoops.scheduleWithFixedDelay(
-            connections::closeIdle, idleCheckMillis, idleCheckMillis, TimeUnit.MILLISECONDS);
-    var _ = server.eventLoops.scheduleWithFixedDelay(connections::tick, 1, 1, TimeUnit.SECONDS);
-    return server;
+    listener.repeat(Duration.ofSeconds(1), exchanges::tick);
+    return listener;
   }
 
   /// Changes the endpoint name that requests must match; see [HttpConfig]. Active requests are not
   /// affected.
   public void setEndpointName(@Nullable String endpointName) {
     authenticator.setEndpointName(endpointName);
-  }
-
-  private static TransportLimits transportLimits(HttpLimits limits) {
-    HttpLimits.Connections connections = limits.connections();
-    return new TransportLimits(
-        connections.openMax(),
-        connections.idleTimeout(),
-        connections.shutdownGrace(),
-        connections.drainTimeout(),
-        limits.requests().stallTimeout(),
-        limits.results().stallTimeout());
   }
 
   private static List<Route> routes(
@@ -184,28 +168,9 @@ public final class HttpServer implements AutoCloseable {
     return new Route(method, path, Role.READ, new Semaphore(permits), handler);
   }
 
-  private void listen(InetSocketAddress address, ConnectionSetup setup) throws IOException {
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(eventLoops)
-            .channelFactory((ChannelFactory<ListenerChannel>) ListenerChannel::new)
-            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true) // Detects dead clients.
-            .childHandler(setup)
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw new IOException(
-          "cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
-    }
-    listeners.add(bound.channel());
-  }
-
   /// Returns the bound addresses, with their actual ports, in configuration order.
   public List<InetSocketAddress> localAddresses() {
-    return listeners.stream().map(each -> (InetSocketAddress) each.localAddress()).toList();
+    return listener.addresses();
   }
 
   /// Returns the routes, in the form `POST /v1/queries`.
@@ -223,18 +188,12 @@ public final class HttpServer implements AutoCloseable {
 
   /// Returns the number of open connections.
   public int openConnections() {
-    return connections.openCount();
+    return listener.openConnections();
   }
 
-  /// Blocks until every event loop has run a task. This takes milliseconds unless a loop is stuck.
+  /// See [HttpListener#awaitEventLoops].
   public void awaitEventLoops() throws InterruptedException {
-    for (EventExecutor each : eventLoops) {
-      try {
-        each.submit(() -> {}).await();
-      } catch (RejectedExecutionException _) {
-        return; // The server is closed.
-      }
-    }
+    listener.awaitEventLoops();
   }
 
   /// Returns the number of query results that are being sent to clients.
@@ -250,11 +209,7 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     waits.stop();
-    connections.stopAccepting();
-    for (Channel listener : listeners) {
-      listener.close().awaitUninterruptibly();
-    }
-    connections.drain();
-    var _ = eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    exchanges.disableKeepAlive();
+    listener.close();
   }
 }

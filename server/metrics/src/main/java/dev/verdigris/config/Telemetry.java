@@ -1,5 +1,6 @@
 package dev.verdigris.config;
 
+import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param prometheusAddr the address of the Prometheus endpoint; null to disable it
 /// @param traces the trace export settings; null to disable tracing
-public record Telemetry(@Nullable InetSocketAddress prometheusAddr, @Nullable Traces traces) {
+/// @param prometheusTls the certificate of the Prometheus endpoint; null for plain HTTP
+public record Telemetry(
+    @Nullable InetSocketAddress prometheusAddr,
+    @Nullable Traces traces,
+    @Nullable KeyFiles prometheusTls) {
+  /// Creates the settings for a Prometheus endpoint without TLS.
+  public Telemetry(@Nullable InetSocketAddress prometheusAddr, @Nullable Traces traces) {
+    this(prometheusAddr, traces, null);
+  }
+
   /// The destination of traces.
   ///
   /// @param collector the OTLP/HTTP endpoint; null to use the `OTEL_` environment variables

@@ -23,7 +23,7 @@ class MetricsServerTest {
 
   /// The snapshot source returns null, as it does for a stopping node.
   MetricsServerTest() throws IOException {
-    server = new MetricsServer(ANY_PORT, metrics, () -> null);
+    server = new MetricsServer(ANY_PORT, null, metrics, () -> null);
   }
 
   @AfterEach
@@ -77,7 +77,7 @@ class MetricsServerTest {
 
   @Test
   void bindFailureReportsAddress() {
-    assertThatThrownBy(() -> new MetricsServer(server.address(), metrics, () -> null))
+    assertThatThrownBy(() -> new MetricsServer(server.address(), null, metrics, () -> null))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot listen for Prometheus on " + server.address());
   }

@@ -9,8 +9,8 @@ import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
-import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
@@ -51,8 +51,8 @@ final class ManagedNode implements AutoCloseable {
   private final LongAdder rejections;
   private final LongAdder failedRenewals = new LongAdder();
   private final Object renewalLock = new Object();
-  private final List<Thread> threads = new ArrayList<>();
-  private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal thread
+  private final List<Scheduler.Task> tasks = new ArrayList<>();
+  private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal task
   private @Nullable Long lastStatusNanos; // likewise
   private volatile List<NodeProblem> clusterIdProblem = List.of();
   private volatile Credentials own;
@@ -71,7 +71,7 @@ final class ManagedNode implements AutoCloseable {
     this.sync = new RecordSync(node, pki, this);
   }
 
-  /// Starts two threads, so that an unreachable signer does not delay revocations.
+  /// Starts two tasks, so that an unreachable signer does not delay revocations.
   void start() throws IOException, PkiException, TlsException {
     if (config.get().bindAddress() != null
         && !Files.exists(pki.files().signer())) { // a signer of version 0.2.0
@@ -95,14 +95,14 @@ final class ManagedNode implements AutoCloseable {
     node.problems().addSource(this::problems);
     node.problems().addSource(() -> clusterIdProblem);
     sync.start();
-    threads.add(
+    tasks.add(
         repeat(
             "certificate-renewal",
             () -> {
               checkStatusIfDue();
               renewIfDue();
             }));
-    threads.add(repeat("revocations", sync::poll));
+    tasks.add(repeat("revocations", sync::poll));
   }
 
   private synchronized void startSigner() throws IOException, PkiException {
@@ -117,20 +117,8 @@ final class ManagedNode implements AutoCloseable {
     }
   }
 
-  private static Thread repeat(String name, Runnable task) {
-    return Thread.ofVirtual()
-        .name(name)
-        .start(
-            () -> {
-              try {
-                while (true) {
-                  task.run();
-                  Thread.sleep(POLL_INTERVAL);
-                }
-              } catch (InterruptedException | NodeStoppingException _) {
-                Thread.currentThread().interrupt(); // closed
-              }
-            });
+  private Scheduler.Task repeat(String name, Runnable task) {
+    return node.scheduler().repeat(name, Duration.ZERO, POLL_INTERVAL, task);
   }
 
   NodePki pki() {
@@ -429,10 +417,10 @@ final class ManagedNode implements AutoCloseable {
   public void close() {
     Optional.ofNullable(server).ifPresent(SignerServer::close);
     sync.stop();
-    threads.forEach(Thread::interrupt);
+    tasks.forEach(Scheduler.Task::close);
     try {
-      for (Thread thread : threads) {
-        thread.join();
+      for (Scheduler.Task task : tasks) {
+        task.join();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -1,14 +1,11 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.component.SslContexts;
+import dev.verdigris.net.tls.Credentials;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -29,53 +26,27 @@ public final class ServerTls {
   private final boolean requiresClientCertificate;
   private volatile Keys keys;
 
-  /// @param chain the certificate chain, starting with the server's own certificate
   /// @param clientTrustManager verifies client certificates; null if none are requested
   /// @param requiresClientCertificate whether every client must present a certificate
-  /// @throws GeneralSecurityException if the key or a certificate is invalid
+  /// @throws IllegalArgumentException if the key or a certificate is invalid
   public ServerTls(
-      PrivateKey key,
-      List<X509Certificate> chain,
+      Credentials own,
       @Nullable X509TrustManager clientTrustManager,
-      boolean requiresClientCertificate)
-      throws GeneralSecurityException {
+      boolean requiresClientCertificate) {
     this.requiresClientCertificate = requiresClientCertificate;
-    this.keys = keys(key, chain, clientTrustManager);
+    this.keys = keys(own, clientTrustManager);
   }
 
   /// Replaces the key and certificates for future connections.
   ///
-  /// @throws GeneralSecurityException if they are invalid; the previous ones then stay in use
-  public void reload(
-      PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clientTrustManager)
-      throws GeneralSecurityException {
-    keys = keys(key, chain, clientTrustManager);
+  /// @throws IllegalArgumentException if they are invalid; the previous ones then stay in use
+  public void reload(Credentials own, @Nullable X509TrustManager clientTrustManager) {
+    keys = keys(own, clientTrustManager);
   }
 
-  private static Keys keys(
-      PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clientTrustManager)
-      throws GeneralSecurityException {
-    char[] noPassword = {};
-    KeyStore keyStore = empty();
-    keyStore.setKeyEntry("server", key, noPassword, chain.toArray(X509Certificate[]::new));
-    var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    managers.init(keyStore, noPassword);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(
-        managers.getKeyManagers(),
-        clientTrustManager == null ? new TrustManager[0] : new TrustManager[] {clientTrustManager},
-        null);
-    return new Keys(context, chain.getFirst(), clientTrustManager != null);
-  }
-
-  private static KeyStore empty() throws GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    try {
-      store.load(null, null);
-    } catch (IOException impossible) {
-      throw new GeneralSecurityException(impossible); // An empty key store performs no I/O.
-    }
-    return store;
+  private static Keys keys(Credentials own, @Nullable X509TrustManager clients) {
+    TrustManager[] trusted = clients == null ? new TrustManager[0] : new TrustManager[] {clients};
+    return new Keys(SslContexts.create(own, trusted), own.certificate(), clients != null);
   }
 
   /// Returns the server certificate, which SCRAM uses for channel binding.

@@ -24,6 +24,7 @@ final class ClassRules {
           "engine/net",
           "node",
           "server/http",
+          "server/listener",
           "server/metrics",
           "server/agent",
           "server/discovery");

@@ -5,14 +5,13 @@ import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.component.Component;
-import dev.verdigris.component.TrustedAuthorities;
+import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -101,8 +100,8 @@ final class ScheduledBackups implements AutoCloseable {
   private static SnapshotBucket.TrustLoader trustLoader(Path file) {
     return () -> {
       try {
-        return TrustedAuthorities.of(file);
-      } catch (TlsException | GeneralSecurityException invalid) {
+        return SslContexts.trustOnly(file);
+      } catch (TlsException | IllegalArgumentException invalid) {
         throw new IOException("backup.s3.ca_file cannot be used: " + invalid.getMessage(), invalid);
       }
     };

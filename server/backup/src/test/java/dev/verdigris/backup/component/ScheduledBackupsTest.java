@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
-import dev.verdigris.component.TrustedAuthorities;
+import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.CertificateAuthority;
@@ -27,14 +27,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,15 +173,7 @@ class ScheduledBackupsTest {
   }
 
   private static SSLContext serverContext(KeyFiles files) throws Exception {
-    Credentials serverKeys = Credentials.load(files);
-    KeyStore keys = TrustedAuthorities.emptyStore();
-    keys.setKeyEntry(
-        "own", serverKeys.key(), new char[0], serverKeys.chain().toArray(new X509Certificate[0]));
-    var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    managers.init(keys, new char[0]);
-    var context = SSLContext.getInstance("TLS");
-    context.init(managers.getKeyManagers(), null, null);
-    return context;
+    return SslContexts.create(Credentials.load(files), null);
   }
 
   /// Creates an HTTPS object store that lists one backup, and writes its CA certificate to a file.

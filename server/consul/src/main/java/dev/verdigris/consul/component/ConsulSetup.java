@@ -1,6 +1,6 @@
 package dev.verdigris.consul.component;
 
-import dev.verdigris.component.TrustedAuthorities;
+import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulSync;
@@ -13,12 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.Set;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -57,33 +52,10 @@ public final class ConsulSetup {
   }
 
   public static @Nullable SSLContext tls(ConsulConfig.@Nullable Tls files) throws TlsException {
-    if (files == null) {
-      return null;
-    }
-    try {
-      var context = SSLContext.getInstance("TLS");
-      // Without a CA file, the JVM's default trust store is used.
-      context.init(
-          clientKeyManagers(files),
-          files.caFile() == null ? null : TrustedAuthorities.of(files.caFile()),
-          null);
-      return context;
-    } catch (GeneralSecurityException | IOException invalid) {
-      throw new IllegalArgumentException("consul.client.tls cannot be used: " + invalid, invalid);
-    }
-  }
-
-  private static KeyManager @Nullable [] clientKeyManagers(ConsulConfig.Tls files)
-      throws TlsException, GeneralSecurityException, IOException {
-    if (files.own() == null) {
-      return null;
-    }
-    Credentials credentials = Credentials.load(files.own());
-    KeyStore store = TrustedAuthorities.emptyStore();
-    store.setKeyEntry(
-        "own", credentials.key(), new char[0], credentials.chain().toArray(new X509Certificate[0]));
-    var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    managers.init(store, new char[0]);
-    return managers.getKeyManagers();
+    return files == null
+        ? null
+        : SslContexts.create(
+            files.own() == null ? null : Credentials.load(files.own()),
+            files.caFile() == null ? null : SslContexts.trustOnly(files.caFile()));
   }
 }

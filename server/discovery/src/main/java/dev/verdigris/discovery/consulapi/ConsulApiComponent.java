@@ -1,8 +1,6 @@
 package dev.verdigris.discovery.consulapi;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.component.ListenerCertificate;
-import dev.verdigris.component.ListenerTls;
 import dev.verdigris.component.Metric;
 import dev.verdigris.discovery.consulapi.endpoints.Endpoints;
 import dev.verdigris.discovery.consulapi.http.AccessPolicy;
@@ -12,6 +10,7 @@ import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -32,14 +31,13 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   private final DiscoveryContext context;
   private final ConsulApiConfig config;
   private final ListenerStats stats = new ListenerStats();
-  private final ListenerTls tls = new ListenerTls();
-  private final ListenerCertificate certificate =
-      new ListenerCertificate(ConsulApiSection.TLS, tls);
+  private final ListenerTls tls;
   private volatile @Nullable Running running;
 
   ConsulApiComponent(DiscoveryContext context, ConsulApiConfig config) {
     this.context = context;
     this.config = config;
+    this.tls = new ListenerTls(context.server().node().scheduler(), ConsulApiSection.TLS);
   }
 
   @Override
@@ -50,7 +48,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
     ConsulApiConfig.Tls initial = config.tls();
     if (initial != null) {
       ConsulApiConfig.Tls current = latest.frontEnd(ConsulApiConfig.class).tls();
-      certificate.start(initial.files(), Objects.requireNonNullElse(current, initial).files());
+      tls.start(initial.files(), Objects.requireNonNullElse(current, initial).files());
       initial.addresses().forEach(each -> bindings.add(new Listener.Binding(each, tls)));
     }
     if (bindings.isEmpty()) {
@@ -84,13 +82,13 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   public void reload(ConsulApiConfig next) throws ReloadFailedException {
     // Adding or removing the listener needs a restart.
     if (config.tls() != null && next.tls() != null) {
-      certificate.reconfigure(next.tls().files());
+      tls.reconfigure(next.tls().files());
     }
   }
 
   @Override
   public void close() {
-    certificate.close();
+    tls.close();
   }
 
   @Override

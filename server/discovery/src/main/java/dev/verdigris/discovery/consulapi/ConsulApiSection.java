@@ -3,15 +3,14 @@ package dev.verdigris.discovery.consulapi;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.config.AccessKeys;
 import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.KeyPairKeys;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
-import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 
 /// The `consul_api_` keys of `[discovery]`.
@@ -29,10 +28,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   private static final Key<List<InetSocketAddress>> TLS_ADDR =
       Key.of(TLS + ".addr", Types.listOf(Types.ADDRESS))
           .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8501)));
-  private static final Key<Path> CERT_FILE = Key.of(TLS + ".cert_file", Types.PATH).reloadable();
-  private static final Key<Path> KEY_FILE = Key.of(TLS + ".key_file", Types.PATH).reloadable();
-  private static final Key<String> KEY_PASSWORD =
-      Key.of(TLS + ".key_password", Types.TEXT).secret().reloadable();
+  private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
 
   @Override
   public Class<ConsulApiConfig> type() {
@@ -46,15 +42,14 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(ADDR, ANONYMOUS, WATCHERS_MAX, TLS_ADDR, CERT_FILE, KEY_FILE, KEY_PASSWORD);
+    return KEY_PAIR.and(ADDR, ANONYMOUS, WATCHERS_MAX, TLS_ADDR);
   }
 
   @Override
   public void check(Values values) {
     checkExposure(values, ADDR);
+    KEY_PAIR.check(values);
     if (values.has(TLS)) {
-      values.require(CERT_FILE);
-      values.require(KEY_FILE);
       checkExposure(values, TLS_ADDR);
     }
   }
@@ -89,13 +84,8 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
         values.get(ADDR),
         values.get(ANONYMOUS),
         values.get(WATCHERS_MAX).intValue(),
-        values.has(TLS) ? tls(values) : null);
-  }
-
-  private static ConsulApiConfig.Tls tls(Values values) {
-    return new ConsulApiConfig.Tls(
-        values.get(TLS_ADDR),
-        new KeyFiles(
-            values.get(CERT_FILE), values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)));
+        values.has(TLS)
+            ? new ConsulApiConfig.Tls(values.get(TLS_ADDR), KEY_PAIR.get(values))
+            : null);
   }
 }

@@ -1,7 +1,6 @@
 package dev.verdigris.discovery.registry;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.discovery.concurrent.Worker;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.FileSyntax;
@@ -12,6 +11,8 @@ import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.health.ProblemRegistry;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -42,9 +43,9 @@ public final class DefinitionFiles implements AutoCloseable {
 
   private final LocalRegistry registry;
   private final ProblemRegistry problems;
-  private final Worker worker = new Worker("discovery-files");
+  private final Scheduler scheduler;
 
-  // Confined to the worker.
+  // Guarded by this.
   private Definitions configured = Definitions.NONE;
   private List<Path> paths = List.of();
   private Listing listing = new Listing(List.of(), List.of());
@@ -52,45 +53,42 @@ public final class DefinitionFiles implements AutoCloseable {
   private Map<Path, Definitions> applied = Map.of();
   private List<String> errors = List.of();
   private List<String> notices = List.of();
-  private boolean isPolling;
+  private Scheduler.@Nullable Task polls;
+  private boolean isClosed;
 
   private record Listing(List<Path> files, List<String> errors) {}
 
-  public DefinitionFiles(LocalRegistry registry, ProblemRegistry problems) {
+  public DefinitionFiles(LocalRegistry registry, ProblemRegistry problems, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.registry = registry;
     this.problems = problems;
   }
 
   /// Reads and applies everything now.
-  public void configure(List<ServiceDefinition> services, List<Path> newPaths) {
-    worker.run(
-        () -> {
-          configured = new Definitions(services, List.of());
-          paths = newPaths;
-          listing = list();
-          watcher = new FileWatcher(listing.files());
-          apply();
-          if (!isPolling && !paths.isEmpty()) {
-            isPolling = true;
-            worker.repeat(POLL_INTERVAL, this::poll);
-          }
-        });
+  public synchronized void configure(List<ServiceDefinition> services, List<Path> newPaths) {
+    configured = new Definitions(services, List.of());
+    paths = newPaths;
+    reload();
+    if (polls == null && !paths.isEmpty()) {
+      polls = scheduler.repeat("discovery-files", POLL_INTERVAL, POLL_INTERVAL, this::poll);
+    }
   }
 
   /// Reads and applies the files now, and returns the errors.
-  public List<String> reload() {
-    var found = new ArrayList<String>();
-    worker.run(
-        () -> {
-          listing = list();
-          watcher = new FileWatcher(listing.files());
-          apply();
-          found.addAll(errors);
-        });
-    return found;
+  public synchronized List<String> reload() {
+    if (isClosed) {
+      throw new NodeStoppingException();
+    }
+    listing = list();
+    watcher = new FileWatcher(listing.files());
+    apply();
+    return List.copyOf(errors);
   }
 
-  private void poll() {
+  private synchronized void poll() {
+    if (isClosed) {
+      return;
+    }
     Listing current = list();
     if (!current.equals(listing)) {
       listing = current;
@@ -259,7 +257,10 @@ public final class DefinitionFiles implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    worker.close(() -> {});
+  public synchronized void close() {
+    isClosed = true;
+    if (polls != null) {
+      polls.close();
+    }
   }
 }

@@ -6,6 +6,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -15,13 +16,16 @@ import org.jspecify.annotations.Nullable;
 /// Serves xDS. Without an address, it loads neither gRPC nor Protocol Buffers.
 final class XdsFrontEnd implements Component<XdsConfig> {
   private final Catalog catalog;
+  private final Scheduler scheduler;
   private final XdsConfig config;
   private final Supplier<XdsConfig> latestConfig;
   private final XdsStats stats = new XdsStats();
   private volatile @Nullable XdsListener listener;
 
   /// @param latestConfig returns the keys as they were last reloaded
-  XdsFrontEnd(Catalog catalog, XdsConfig config, Supplier<XdsConfig> latestConfig) {
+  XdsFrontEnd(
+      Catalog catalog, Scheduler scheduler, XdsConfig config, Supplier<XdsConfig> latestConfig) {
+    this.scheduler = scheduler;
     this.latestConfig = latestConfig;
     this.catalog = catalog;
     this.config = config;
@@ -38,13 +42,13 @@ final class XdsFrontEnd implements Component<XdsConfig> {
     XdsConfig latest = latestConfig.get();
     XdsConfig rules = latest.address() == null || latest.exposes(address) ? config : latest;
     try {
-      listener = new XdsListener(address, catalog, rules, stats);
+      listener = new XdsListener(address, catalog, rules, stats, scheduler);
     } catch (TlsException unusable) {
       if (rules.equals(config)) {
         throw unusable;
       }
       // A reload that failed must not stop the node. The reload after the restart reports it.
-      listener = new XdsListener(address, catalog, config, stats);
+      listener = new XdsListener(address, catalog, config, stats, scheduler);
     }
   }
 

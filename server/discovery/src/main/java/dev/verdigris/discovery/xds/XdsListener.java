@@ -7,8 +7,10 @@ import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.files.CertificateReloader;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -19,43 +21,40 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.interfaces.ECKey;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Runs an [XdsServer] at one address, and replaces it when its settings or certificate files
 /// change. Clients then reconnect under the new rules, and keep their endpoints meanwhile.
 final class XdsListener implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(XdsListener.class);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
   private static final int ENVOY_CURVE_BITS = 256;
 
   private final Catalog catalog;
   private final XdsStats stats;
-  private final InetSocketAddress address;
-  private final Thread poller;
+
+  private final CertificateReloader reloader;
   private volatile List<HealthProblem> problems = List.of();
+  private volatile InetSocketAddress address;
+  private @Nullable XdsServer server; // confined to the reloader's calls until it is closed
 
-  // Guarded by this.
-  private XdsConfig config;
-  private FileWatcher certificateFiles;
-  private XdsServer server;
-  private boolean closed;
-
-  XdsListener(InetSocketAddress requested, Catalog catalog, XdsConfig config, XdsStats stats)
+  XdsListener(
+      InetSocketAddress requested,
+      Catalog catalog,
+      XdsConfig config,
+      XdsStats stats,
+      Scheduler scheduler)
       throws IOException, TlsException {
     this.catalog = catalog;
     this.stats = stats;
-    this.config = config;
-    this.certificateFiles = watcher(config.tls());
-    this.server =
-        new XdsServer(requested, catalog, config, tls(config.tls()), XdsLimits.DEFAULT, stats);
-    this.address = server.address();
+    this.address = requested;
+    this.reloader = new CertificateReloader(scheduler, "discovery.xds_tls");
+    reloader.load(files(config.tls()), () -> restart(config));
     LOG.log(Level.INFO, "serving xDS address={0} tls={1}", address, config.tls() != null);
-    this.poller = Thread.ofVirtual().name("xds-certificates").start(this::poll);
   }
 
   InetSocketAddress address() {
@@ -66,7 +65,7 @@ final class XdsListener implements AutoCloseable {
     return problems;
   }
 
-  synchronized void reconfigure(XdsConfig next) throws ReloadFailedException {
+  void reconfigure(XdsConfig next) throws ReloadFailedException {
     // The new settings were validated against their own address, which applies after a restart.
     if (next.exposes(address)) {
       var problem = new IOException(XdsSection.exposureMessage(address));
@@ -76,7 +75,7 @@ final class XdsListener implements AutoCloseable {
           problem);
     }
     try {
-      restart(next);
+      reloader.load(files(next.tls()), () -> restart(next));
     } catch (IOException | TlsException problem) {
       throw new ReloadFailedException(
           "cannot apply the new xDS settings: " + problem.getMessage(), problem);
@@ -84,41 +83,24 @@ final class XdsListener implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    poller.interrupt();
-    server.close();
-  }
-
-  private void poll() {
-    try {
-      while (true) {
-        Thread.sleep(POLL_INTERVAL);
-        restartIfNeeded();
-      }
-    } catch (InterruptedException _) {
-      // The listener was closed.
-    }
+  public void close() {
+    reloader.close();
+    Objects.requireNonNull(server).close();
   }
 
   /// Restarts the server if a certificate file has changed, or if the last restart failed.
-  synchronized void restartIfNeeded() {
-    if (!closed && (certificateFiles.pollForChange() || !problems.isEmpty())) {
-      try {
-        restart(config);
-        LOG.log(Level.INFO, "restarted the xDS listener with its current certificates");
-      } catch (IOException | TlsException problem) {
-        LOG.log(Level.WARNING, "cannot reload the xDS listener reason={0}", problem.getMessage());
-      }
-    }
+  void restartIfNeeded() {
+    reloader.poll();
   }
 
   /// Leaves the server running if the certificates of `next` are unusable.
   private void restart(XdsConfig next) throws IOException, TlsException {
-    FileWatcher files = watcher(next.tls());
     SslContext tls = tls(next.tls());
-    config = next;
-    certificateFiles = files;
+    if (server == null) {
+      server = new XdsServer(address, catalog, next, tls, XdsLimits.DEFAULT, stats);
+      address = server.address();
+      return;
+    }
     server.close();
     try {
       server = new XdsServer(address, catalog, next, tls, XdsLimits.DEFAULT, stats);
@@ -127,11 +109,13 @@ final class XdsListener implements AutoCloseable {
       if (problems.isEmpty()) {
         problems = List.of(new HealthProblem(Instant.now(), String.valueOf(failure.getMessage())));
       }
+      reloader.watch(new FileWatcher(files(next.tls())), () -> restart(next));
+      reloader.retry();
       throw failure;
     }
   }
 
-  private static FileWatcher watcher(XdsConfig.@Nullable Tls tls) {
+  private static List<Path> files(XdsConfig.@Nullable Tls tls) {
     var files = new ArrayList<Path>();
     if (tls != null) {
       files.add(tls.own().certificate());
@@ -141,7 +125,7 @@ final class XdsListener implements AutoCloseable {
         files.add(tls.caFile());
       }
     }
-    return new FileWatcher(files);
+    return files;
   }
 
   private static @Nullable SslContext tls(XdsConfig.@Nullable Tls files)

@@ -40,6 +40,7 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
   public Component<XdsConfig> create(DiscoveryContext context, XdsConfig config) {
     return new XdsFrontEnd(
         context.catalog(),
+        context.server().node().scheduler(),
         config,
         () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class));
   }

@@ -11,6 +11,7 @@ import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import io.envoyproxy.envoy.config.cluster.v3.Cluster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
@@ -37,6 +38,7 @@ class XdsListenerTest {
 
   private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
   private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final Scheduler scheduler = new Scheduler();
   private final XdsStats stats = new XdsStats();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private Path directory;
@@ -53,7 +55,7 @@ class XdsListenerTest {
         directory.resolve("ca.pem"), authority.credentials().chain(), Existing.FAIL);
     revoke(authority.issueClient(Instant.now()));
     catalog.markReady();
-    listener = new XdsListener(ANY_PORT, catalog, config("cert.pem"), stats);
+    listener = new XdsListener(ANY_PORT, catalog, config("cert.pem"), stats, scheduler);
     address = listener.address();
   }
 
@@ -61,6 +63,7 @@ class XdsListenerTest {
   void stop() {
     channels.forEach(ManagedChannel::shutdownNow);
     listener.close();
+    scheduler.close();
   }
 
   @Test
@@ -103,7 +106,7 @@ class XdsListenerTest {
   @Test
   void restartAsANewActorUsesTheReloadedRulesFromTheStart() throws Exception {
     var plaintext = new XdsConfig(ANY_PORT, false, true, false, null);
-    var frontEnd = new XdsFrontEnd(catalog, plaintext, () -> config("cert.pem"));
+    var frontEnd = new XdsFrontEnd(catalog, scheduler, plaintext, () -> config("cert.pem"));
     frontEnd.start();
     try {
       address = frontEnd.addresses().getFirst();

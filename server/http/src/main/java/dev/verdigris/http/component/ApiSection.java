@@ -8,10 +8,10 @@ import dev.verdigris.component.ComponentType;
 import dev.verdigris.component.config.AccessKeys;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.KeyPairKeys;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
-import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,10 +28,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
 
   private static final Key<List<String>> CORS_ORIGINS =
       Key.of("api.cors_origins", Types.listOf(ApiSection::origin)).orElse(List.of()).reloadable();
-  private static final Key<Path> CERT_FILE = Key.of("api.tls.cert_file", Types.PATH).reloadable();
-  private static final Key<Path> KEY_FILE = Key.of("api.tls.key_file", Types.PATH).reloadable();
-  private static final Key<String> KEY_PASSWORD =
-      Key.of("api.tls.key_password", Types.TEXT).secret().reloadable();
+  private static final KeyPairKeys TLS = KeyPairKeys.of("api.tls");
   private static final Key<Path> CA_FILE = Key.of("api.tls.ca_file", Types.PATH).reloadable();
 
   private static final Pattern ORIGIN =
@@ -61,15 +58,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(
-        BIND_ADDR,
-        ENDPOINT_NAME,
-        BEARER_TOKEN,
-        CORS_ORIGINS,
-        CERT_FILE,
-        KEY_FILE,
-        KEY_PASSWORD,
-        CA_FILE);
+    return TLS.and(BIND_ADDR, ENDPOINT_NAME, BEARER_TOKEN, CORS_ORIGINS, CA_FILE);
   }
 
   /// Rejects a misspelled token key, which would leave the API unauthenticated.
@@ -84,10 +73,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
               + ") is not a known key, so the API would be unauthenticated: write "
               + BEARER_TOKEN.path());
     }
-    if (values.has("api.tls")) {
-      values.require(CERT_FILE);
-      values.require(KEY_FILE);
-    }
+    TLS.check(values);
     boolean isLocal =
         values.find(BIND_ADDR).orElse(List.of()).stream()
             .allMatch(address -> address.getAddress().isLoopbackAddress());
@@ -108,13 +94,7 @@ public final class ApiSection implements ComponentType<ApiSettings> {
         values.get(BIND_ADDR),
         values.find(ENDPOINT_NAME).orElse(null),
         values.find(BEARER_TOKEN).orElse(null),
-        values
-            .find(CERT_FILE)
-            .map(
-                certificate ->
-                    new KeyFiles(
-                        certificate, values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)))
-            .orElse(null),
+        TLS.find(values),
         values.find(CA_FILE).orElse(null),
         Set.copyOf(values.get(CORS_ORIGINS)));
   }

@@ -3,14 +3,13 @@ package dev.verdigris.http.component;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
-import dev.verdigris.component.ListenerCertificate;
-import dev.verdigris.component.ListenerTls;
 import dev.verdigris.component.Metric;
 import dev.verdigris.http.HttpConfig;
 import dev.verdigris.http.HttpLimits;
 import dev.verdigris.http.HttpServer;
 import dev.verdigris.http.RequestListener;
 import dev.verdigris.http.transport.OriginPolicy;
+import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -27,21 +26,21 @@ import org.jspecify.annotations.Nullable;
 final class HttpComponent implements Component<ApiSettings> {
   private final ComponentContext context;
   private final ApiSettings settings;
-  private final ListenerTls tls = new ListenerTls();
+  private final ListenerTls tls;
   private final OriginPolicy origins = new OriginPolicy();
-  private final ListenerCertificate certificate = new ListenerCertificate("api.tls", tls);
   private volatile @Nullable HttpServer server;
 
   HttpComponent(ComponentContext context, ApiSettings settings) {
     this.context = context;
     this.settings = settings;
+    this.tls = new ListenerTls(context.node().scheduler(), "api.tls");
   }
 
   @Override
   public void start() throws IOException, TlsException {
     ApiSettings latest = context.latestConfig(ApiSettings.class);
     origins.setAllowed(latest.corsOrigins());
-    certificate.start(settings.tls(), latest.tls());
+    tls.start(settings.tls(), latest.tls());
     var config =
         new HttpConfig(
             settings.bindAddresses(),
@@ -71,12 +70,12 @@ final class HttpComponent implements Component<ApiSettings> {
   public void reload(ApiSettings next) throws ReloadFailedException {
     server().setEndpointName(next.endpointName());
     origins.setAllowed(next.corsOrigins());
-    certificate.reconfigure(next.tls());
+    tls.reconfigure(next.tls());
   }
 
   @Override
   public void close() {
-    certificate.close();
+    tls.close();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.verdigris.http.transport;
 
-import dev.verdigris.component.ListenerTls;
+import dev.verdigris.listener.ClientChannel;
+import dev.verdigris.listener.Protocol;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -11,10 +12,11 @@ import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.flow.FlowControlHandler;
+import java.util.List;
 
 /// Sets up the pipeline of a new connection, so that HTTP/1.1 and HTTP/2 deliver the same message
 /// types to [ExchangeHandler].
-public final class ConnectionSetup extends ChannelInitializer<Channel> {
+public final class ConnectionSetup implements Protocol {
   /// The size limit of the request line, including the query string.
   public static final int LINE_BYTES_MAX = 8 * 1024;
 
@@ -27,33 +29,34 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
   /// stream to end before it opens another.
   static final int STREAMS_PER_CONNECTION_MAX = 256;
 
-  private final ConnectionRegistry connections;
+  private final ExchangeRegistry exchanges;
   private final Dispatcher dispatcher;
   private final TransportLimits limits;
-  private final ListenerTls tls;
 
   public ConnectionSetup(
-      ConnectionRegistry connections,
-      Dispatcher dispatcher,
-      TransportLimits limits,
-      ListenerTls tls) {
-    this.tls = tls;
-    this.connections = connections;
+      ExchangeRegistry exchanges, Dispatcher dispatcher, TransportLimits limits) {
+    this.exchanges = exchanges;
     this.dispatcher = dispatcher;
     this.limits = limits;
   }
 
   @Override
-  protected void initChannel(Channel connection) {
-    if (!connections.admit(connection)) {
-      var _ = connection.close();
-      return;
-    }
-    TlsSniffer tlsSniffer =
-        tls.isRequired() ? new TlsSniffer(tls.newEngine("h2", "http/1.1", "http/1.0")) : null;
-    if (tlsSniffer != null) {
-      connection.pipeline().addLast(tlsSniffer);
-    }
+  public List<String> versions() {
+    return List.of("h2", "http/1.1", "http/1.0");
+  }
+
+  @Override
+  public void beginShutdown() {
+    exchanges.closeAfterResponses();
+  }
+
+  @Override
+  public void drain() {
+    exchanges.drain(limits.drainTimeout());
+  }
+
+  @Override
+  public void serve(ClientChannel connection) {
     connection
         .pipeline()
         .addLast(
@@ -79,7 +82,7 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
         .addLast(new RequestDecoder(config))
         .addLast(new ResponseEncoder())
         .addLast(new FlowControlHandler())
-        .addLast(new ExchangeHandler(connections, dispatcher, limits));
+        .addLast(new ExchangeHandler(exchanges, dispatcher, limits));
   }
 
   private void addHttp2(ChannelHandlerContext ctx) {
@@ -99,7 +102,7 @@ public final class ConnectionSetup extends ChannelInitializer<Channel> {
                 stream
                     .pipeline()
                     .addLast(new Http2StreamFrameToHttpObjectCodec(true))
-                    .addLast(new ExchangeHandler(connections, dispatcher, limits));
+                    .addLast(new ExchangeHandler(exchanges, dispatcher, limits));
               }
             });
     ctx.pipeline().addLast(codec).addLast(streams);

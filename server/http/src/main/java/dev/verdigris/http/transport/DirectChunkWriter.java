@@ -1,5 +1,6 @@
 package dev.verdigris.http.transport;
 
+import dev.verdigris.listener.ClientChannel;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
@@ -26,7 +27,7 @@ final class DirectChunkWriter {
   /// Returns null unless the channel is a plaintext HTTP/1 connection.
   static @Nullable DirectChunkWriter of(Channel channel) {
     ChannelHandlerContext encoder = channel.pipeline().context(ResponseEncoder.class);
-    return channel instanceof ListenerChannel.Connection connection
+    return channel instanceof ClientChannel connection
             && encoder != null
             && channel.pipeline().get(SslHandler.class) == null
         ? new DirectChunkWriter(connection.socket(), encoder)

@@ -48,7 +48,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   private static final byte[] PROBE =
       "HTTP/1.1 102 Processing\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  private final ConnectionRegistry connections;
+  private final ExchangeRegistry exchanges;
   private final Dispatcher dispatcher;
   private final TransportLimits limits;
   private @Nullable ActiveExchange current;
@@ -66,8 +66,8 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   private boolean inputEnded;
   private boolean closing;
 
-  ExchangeHandler(ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits) {
-    this.connections = connections;
+  ExchangeHandler(ExchangeRegistry exchanges, Dispatcher dispatcher, TransportLimits limits) {
+    this.exchanges = exchanges;
     this.dispatcher = dispatcher;
     this.limits = limits;
   }
@@ -165,9 +165,9 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
   private void begin(ChannelHandlerContext ctx, RequestHead head, RequestBody content) {
     var exchange =
-        new Exchange(ctx.channel(), head, content, limits.writeTimeout(), connections.backlog());
+        new Exchange(ctx.channel(), head, content, limits.writeTimeout(), exchanges.backlog());
     current = exchange;
-    connections.register(ctx.channel(), exchange);
+    exchanges.register(ctx.channel(), exchange);
     undispatched = exchange;
     if (inputEnded) {
       startProbing(ctx, exchange);
@@ -268,7 +268,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     }
     current = sender;
     sender.start(() -> onEventLoop(ctx, () -> onFinished(ctx, sender)));
-    connections.continueAsStream(exchange, sender);
+    exchanges.continueAsStream(exchange, sender);
     if (exchange.isDisconnected()) {
       sender.onClientDisconnected();
     } else if (inputEnded) {
@@ -285,7 +285,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void onFinished(ChannelHandlerContext ctx, ActiveExchange exchange) {
-    connections.unregister(ctx.channel(), exchange);
+    exchanges.unregister(ctx.channel(), exchange);
     current = null;
     if (ctx.channel() instanceof Http2StreamChannel) {
       if (!bodyEnded && ctx.channel().isActive()) { // RFC 9113, section 8.1

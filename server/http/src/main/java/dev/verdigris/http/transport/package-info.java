@@ -1,4 +1,4 @@
-/// Serves HTTP/1.1 and cleartext HTTP/2 with Netty: connections, authentication, routing and
+/// Serves HTTP/1.1 and HTTP/2 on the connections of an `HttpListener`: authentication, routing and
 /// backpressure. Start with `ExchangeHandler`, which creates an `Exchange` for each request, and
 /// `Dispatcher`, which passes it to the handler of its `Route`.
 ///

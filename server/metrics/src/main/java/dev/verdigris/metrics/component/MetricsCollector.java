@@ -1,5 +1,6 @@
 package dev.verdigris.metrics.component;
 
+import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
 import dev.verdigris.metrics.MetricsSnapshot;
@@ -32,9 +33,10 @@ final class MetricsCollector implements MetricsSnapshot.Source {
   }
 
   /// Opens the Prometheus endpoint.
-  static MetricsServer serve(InetSocketAddress address, Metrics metrics, NodeContext node)
+  static MetricsServer serve(
+      InetSocketAddress address, ListenerTls tls, Metrics metrics, NodeContext node)
       throws IOException {
-    return new MetricsServer(address, metrics, new MetricsCollector(node));
+    return new MetricsServer(address, tls, metrics, new MetricsCollector(node));
   }
 
   @Override

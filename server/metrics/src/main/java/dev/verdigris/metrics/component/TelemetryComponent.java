@@ -4,10 +4,12 @@ import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.config.Telemetry;
+import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.MergeListener;
 import dev.verdigris.traces.Traces;
@@ -25,6 +27,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   private static final System.Logger LOG = Component.logger(TelemetryComponent.class);
 
   private final ComponentContext context;
+  private final ListenerTls tls;
   private Telemetry config; // guarded by this, as are the next three fields
   private @Nullable MetricsServer server;
   private boolean hasComponentMetrics;
@@ -40,6 +43,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   private TelemetryComponent(ComponentContext context, Telemetry config) {
     this.context = context;
     this.config = config;
+    this.tls = new ListenerTls(context.node().scheduler(), TelemetrySection.TLS.table());
     metrics = config.prometheusAddr() == null ? null : new Metrics(context.version());
     traces = createTraces(context, config);
   }
@@ -59,7 +63,11 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   }
 
   @Override
-  public synchronized void start() throws IOException {
+  public synchronized void start() throws IOException, TlsException {
+    Telemetry latest = context.latestConfig(Telemetry.class);
+    tls.start(
+        config.prometheusTls(),
+        (latest.prometheusAddr() == null ? config : latest).prometheusTls());
     listen(config.prometheusAddr());
   }
 
@@ -79,6 +87,10 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
             invalid);
       }
     }
+    // TLS is enabled before a new endpoint opens, and disabled after the previous one has closed.
+    if (next.prometheusTls() != null) {
+      tls.reconfigure(next.prometheusTls());
+    }
     if (!Objects.equals(next.prometheusAddr(), config.prometheusAddr())) {
       try {
         listen(next.prometheusAddr());
@@ -89,13 +101,18 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
             unavailable);
       }
     }
+    if (next.prometheusTls() == null) {
+      tls.reconfigure(null);
+    }
     config = next;
   }
 
   /// Opens the new endpoint first, so that the previous one stays open if that fails.
   private void listen(@Nullable InetSocketAddress address) throws IOException {
     MetricsServer opened =
-        address == null ? null : MetricsCollector.serve(address, completeMetrics(), context.node());
+        address == null
+            ? null
+            : MetricsCollector.serve(address, tls, completeMetrics(), context.node());
     stop();
     server = opened;
     if (opened != null) {
@@ -134,6 +151,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
 
   @Override
   public synchronized void close() {
+    tls.close();
     if (traces != null) {
       traces.close();
     }

@@ -6,6 +6,7 @@ import dev.verdigris.component.ComponentType;
 import dev.verdigris.component.HttpUrls;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.KeyPairKeys;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
@@ -26,6 +27,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
       Key.of("telemetry.prometheus.bind_addr", Types.ADDRESS)
           .withAliases("telemetry.prometheus.addr")
           .reloadable();
+  static final KeyPairKeys TLS = KeyPairKeys.of(PROMETHEUS + ".tls");
   private static final Key<Source> OPEN_TELEMETRY =
       Key.of("telemetry.open-telemetry", Types.choice(Source.class)).reloadable();
   private static final Key<URI> ENDPOINT =
@@ -48,7 +50,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(BIND_ADDR, OPEN_TELEMETRY, ENDPOINT);
+    return TLS.and(BIND_ADDR, OPEN_TELEMETRY, ENDPOINT);
   }
 
   private static URI url(Setting setting) throws InvalidValueException {
@@ -70,6 +72,7 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
     if (values.has(PROMETHEUS)) {
       values.require(BIND_ADDR);
     }
+    TLS.check(values);
     values
         .find(ENDPOINT)
         .filter(url -> HttpUrls.port(url) == GRPC_PORT)
@@ -87,7 +90,8 @@ public final class TelemetrySection implements ComponentType<Telemetry> {
   @Override
   public Telemetry read(Values values) {
     URI collector = values.find(ENDPOINT).map(TelemetrySection::overHttp).orElse(null);
-    return new Telemetry(values.find(BIND_ADDR).orElse(null), traces(values, collector));
+    return new Telemetry(
+        values.find(BIND_ADDR).orElse(null), traces(values, collector), TLS.find(values));
   }
 
   private static Telemetry.@Nullable Traces traces(Values values, @Nullable URI collector) {

@@ -36,14 +36,14 @@ final class PostgresComponent implements Component<PostgresConfig> {
     }
     PostgresConfig latest = withRulesOf(context.latestConfig(PostgresConfig.class));
     try {
-      listeners = PostgresListeners.start(latest, context);
+      listeners = new PostgresListeners(latest, context);
     } catch (TlsException | IllegalArgumentException unusable) {
       if (latest.equals(config)) {
         throw unusable;
       }
       // Unusable certificates in a reloaded configuration must not stop the node. The reload that
       // follows every restart reports them.
-      listeners = PostgresListeners.start(withUsableCertificates(latest), context);
+      listeners = new PostgresListeners(withUsableCertificates(latest), context);
     }
   }
 

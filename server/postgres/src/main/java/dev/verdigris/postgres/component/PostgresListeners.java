@@ -8,8 +8,10 @@ import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.files.CertificateReloader;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.transport.CertificateExpiryWarner;
 import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.postgres.ListenerConfig;
@@ -20,7 +22,7 @@ import dev.verdigris.schema.Ddl;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,42 +35,41 @@ import org.jspecify.annotations.Nullable;
 /// The listeners of `[api.pg]`. Reloads their certificates when the files change.
 final class PostgresListeners implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(PostgresListeners.class);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  private record WatchedCertificate(Tls files, ServerTls tls, FileWatcher changes) {}
+  private record Certificate(Tls files, ServerTls tls) {}
 
   private final PostgresServer server;
   private final Supplier<Dialect> defaultDialect;
-  private volatile List<WatchedCertificate> certificates;
-  private @Nullable Thread thread;
-
-  private PostgresListeners(
-      PostgresServer server,
-      Supplier<Dialect> defaultDialect,
-      List<WatchedCertificate> certificates) {
-    this.defaultDialect = defaultDialect;
-    this.server = server;
-    this.certificates = certificates;
-  }
+  private final CertificateReloader reloader;
+  private final Scheduler.Task crlWarnings;
+  private volatile List<Certificate> certificates;
 
   /// @param config has at least one listener
-  static PostgresListeners start(PostgresConfig config, ComponentContext context)
+  PostgresListeners(PostgresConfig config, ComponentContext context)
       throws IOException, TlsException {
-    var certificates = new ArrayList<WatchedCertificate>();
-    Supplier<Dialect> defaultDialect =
+    defaultDialect =
         () -> context.node().schema().ddl() == Ddl.CLUSTER ? Dialect.POSTGRES : Dialect.SQLITE;
-    var server =
+    FileWatcher baseline = watcher(config);
+    var loaded = new ArrayList<Certificate>();
+    certificates = loaded;
+    server =
         PostgresServer.start(
-            listenerConfigs(config, defaultDialect, certificates),
+            listenerConfigs(config, loaded),
             context.node().store(),
             context.node().positions(),
             context.identities(),
             context.spillDirectory(),
             new ObserverAdapter(context.clientObserver()));
     LOG.log(Level.INFO, "serving the PostgreSQL protocol addresses={0}", server.addresses());
-    var listeners = new PostgresListeners(server, defaultDialect, List.copyOf(certificates));
-    listeners.watch();
-    return listeners;
+    Scheduler scheduler = context.node().scheduler();
+    reloader = new CertificateReloader(scheduler, "api.pg");
+    reloader.watch(baseline, () -> reload(loaded));
+    crlWarnings =
+        scheduler.repeat(
+            "certificate-expiry",
+            Duration.ZERO,
+            Certificates.WARNING_INTERVAL,
+            this::warnOfExpiredCrls);
   }
 
   /// Returns the listening addresses, with their actual ports.
@@ -80,9 +81,11 @@ final class PostgresListeners implements AutoCloseable {
   void reconfigure(PostgresConfig config) throws ReloadFailedException {
 
     try {
-      var next = new ArrayList<WatchedCertificate>();
-      server.reconfigure(listenerConfigs(config, defaultDialect, next));
-      certificates = List.copyOf(next);
+      FileWatcher baseline = watcher(config);
+      var loaded = new ArrayList<Certificate>();
+      server.reconfigure(listenerConfigs(config, loaded));
+      certificates = loaded;
+      reloader.watch(baseline, () -> reload(loaded));
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "the certificates of api.pg cannot be used, so the previous settings remain in effect: "
@@ -91,17 +94,14 @@ final class PostgresListeners implements AutoCloseable {
     }
   }
 
-  /// @param certificates receives the certificates of all listeners
-  private static List<ListenerConfig> listenerConfigs(
-      PostgresConfig config,
-      Supplier<Dialect> defaultDialect,
-      List<WatchedCertificate> certificates)
+  /// @param loaded receives the certificates of all listeners
+  private List<ListenerConfig> listenerConfigs(PostgresConfig config, List<Certificate> loaded)
       throws TlsException {
     var configs = new ArrayList<ListenerConfig>();
     for (PostgresConfig.Listener listener : config.listeners()) {
-      WatchedCertificate tls = listener.tls() == null ? null : loadCertificate(listener.tls());
+      Certificate tls = listener.tls() == null ? null : loadCertificate(listener.tls());
       if (tls != null) {
-        certificates.add(tls);
+        loaded.add(tls);
       }
       configs.add(
           new ListenerConfig(
@@ -127,27 +127,23 @@ final class PostgresListeners implements AutoCloseable {
     }
   }
 
-  private static WatchedCertificate loadCertificate(Tls files) throws TlsException {
-    var changes =
-        new FileWatcher(
-            Stream.of(
-                    Stream.of(files.own().certificate(), files.own().key()),
-                    Stream.ofNullable(files.caFile()),
-                    files.crlFiles().stream())
-                .flatMap(each -> each)
-                .toList());
-    Credentials credentials = Credentials.load(files.own());
-    try {
-      var tls =
-          new ServerTls(
-              credentials.key(),
-              credentials.chain(),
-              clientTrustManager(files),
-              files.verifyClient());
-      return new WatchedCertificate(files, tls, changes);
-    } catch (GeneralSecurityException invalid) {
-      throw new IllegalArgumentException("api.pg.tls cannot be used: " + invalid, invalid);
+  private static Certificate loadCertificate(Tls files) throws TlsException {
+    return new Certificate(
+        files,
+        new ServerTls(
+            Credentials.load(files.own()), clientTrustManager(files), files.verifyClient()));
+  }
+
+  private static FileWatcher watcher(PostgresConfig config) {
+    var paths = new ArrayList<Path>();
+    for (PostgresConfig.Listener listener : config.listeners()) {
+      if (listener.tls() instanceof Tls(var own, var caFile, var crlFiles, _)) {
+        paths.addAll(List.of(own.certificate(), own.key()));
+        Stream.ofNullable(caFile).forEach(paths::add);
+        paths.addAll(crlFiles);
+      }
     }
+    return new FileWatcher(paths);
   }
 
   /// Returns the trust manager for client certificates, or null if none are requested.
@@ -159,60 +155,39 @@ final class PostgresListeners implements AutoCloseable {
     return LoggingTrustManager.ofClients(revocations.authorities(files.caFile()), revocations);
   }
 
-  private void watch() {
-    thread =
-        Thread.ofVirtual()
-            .name("postgres-certificates")
-            .start(
-                () -> {
-                  Instant remindAt = Instant.MIN;
-                  try {
-                    while (true) {
-                      Thread.sleep(POLL_INTERVAL);
-                      certificates.forEach(PostgresListeners::reloadIfChanged);
-                      if (Instant.now().isAfter(remindAt)) {
-                        certificates.forEach(PostgresListeners::warnOfExpiredCrls);
-                        remindAt = Instant.now().plus(Certificates.WARNING_INTERVAL);
-                      }
-                    }
-                  } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt(); // the listeners were closed
-                  }
-                });
-  }
-
-  private static void warnOfExpiredCrls(WatchedCertificate each) {
-    try {
-      CertificateExpiryWarner.logWarnings(Revocations.load(each.files().crlFiles()), Instant.now());
-    } catch (TlsException problem) {
-      LOG.log(
-          Level.WARNING,
-          "cannot read a revocation list of api.pg, keeping the previous one reason={0}",
-          problem.getMessage());
+  private void warnOfExpiredCrls() {
+    for (Certificate each : certificates) {
+      try {
+        CertificateExpiryWarner.logWarnings(
+            Revocations.load(each.files().crlFiles()), Instant.now());
+      } catch (TlsException problem) {
+        LOG.log(
+            Level.WARNING,
+            "cannot read a revocation list of api.pg, keeping the previous one reason={0}",
+            problem.getMessage());
+      }
     }
   }
 
-  private static void reloadIfChanged(WatchedCertificate each) {
-    if (!each.changes().pollForChange()) {
-      return;
+  /// The unusable files of one listener do not keep the others from being reloaded.
+  private static void reload(List<Certificate> certificates) throws TlsException {
+    TlsException failure = null;
+    for (Certificate each : certificates) {
+      try {
+        each.tls().reload(Credentials.load(each.files().own()), clientTrustManager(each.files()));
+      } catch (TlsException unusable) {
+        failure = unusable;
+      }
     }
-    try {
-      Credentials credentials = Credentials.load(each.files().own());
-      each.tls().reload(credentials.key(), credentials.chain(), clientTrustManager(each.files()));
-      LOG.log(Level.INFO, "reloaded the certificates of api.pg");
-    } catch (TlsException | GeneralSecurityException problem) {
-      LOG.log(
-          Level.WARNING,
-          "cannot reload the certificates of api.pg, keeping the previous ones reason={0}",
-          problem.getMessage());
+    if (failure != null) {
+      throw failure;
     }
   }
 
   @Override
   public void close() {
-    if (thread != null) {
-      thread.interrupt();
-    }
+    crlWarnings.close();
+    reloader.close();
     server.close();
   }
 }

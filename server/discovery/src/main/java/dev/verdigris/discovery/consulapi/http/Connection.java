@@ -1,8 +1,8 @@
 package dev.verdigris.discovery.consulapi.http;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.listener.ClientChannel;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
@@ -14,13 +14,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +28,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /// read the response only after they have sent everything.
   private static final long DISCARDED_BYTES_MAX = 8 << 20;
 
-  private static final int IDLE_CHECKS_PER_TIMEOUT = 4;
   private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
 
   private enum State {
@@ -42,7 +37,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private final Listener.Shared shared;
-  private final Channel channel;
+  private final ClientChannel channel;
 
   /// Pipelined input. Reading pauses while there is any, so it holds at most one batch of reads.
   private final ArrayDeque<HttpObject> backlog = new ArrayDeque<>(2);
@@ -53,37 +48,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private boolean isHead;
   private boolean isLastRequest;
   private boolean isDraining;
-  private long lastProgressNanos = System.nanoTime();
-  private @Nullable Future<?> idleCheck;
 
-  Connection(Listener.Shared shared, Channel channel) {
+  Connection(Listener.Shared shared, ClientChannel channel) {
     this.shared = shared;
     this.channel = channel;
-  }
-
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
-    long period = shared.limits().idleTimeout().toNanos() / IDLE_CHECKS_PER_TIMEOUT;
-    idleCheck =
-        channel
-            .eventLoop()
-            .scheduleAtFixedRate(this::closeIfIdle, period, period, TimeUnit.NANOSECONDS);
-    int connectionsMax = shared.limits().connections();
-    if (shared.stats().connections.incrementAndGet() > connectionsMax) {
-      respondAndClose(
-          Response.text(
-              429,
-              "the limit of "
-                  + connectionsMax
-                  + " connections has been reached; raise discovery.consul_api_max_watchers"));
-    }
-  }
-
-  private void closeIfIdle() {
-    long idleNanos = System.nanoTime() - lastProgressNanos;
-    if (state != State.RUNNING && idleNanos > shared.limits().idleTimeout().toNanos()) {
-      var _ = channel.close();
-    }
   }
 
   @Override
@@ -117,6 +85,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       }
       if (message instanceof LastHttpContent && state == State.RECEIVING) {
         state = State.RUNNING;
+        channel.beginRequest();
         if (exchange == null) {
           respond(Objects.requireNonNull(rejection));
         } else {
@@ -128,18 +97,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private InetAddress clientAddress() {
-    return channel.remoteAddress() instanceof InetSocketAddress address
-        ? address.getAddress()
-        : InetAddress.getLoopbackAddress();
-  }
-
   private void begin(HttpRequest head) {
     isHead = head.method().equals(HttpMethod.HEAD);
     isLastRequest = !HttpUtil.isKeepAlive(head);
     boolean isClientWaiting = HttpUtil.is100ContinueExpected(head);
     try {
-      exchange = new Exchange(shared, clientAddress(), head);
+      exchange = new Exchange(shared, channel.remoteAddress().getAddress(), head);
       if (isClientWaiting) {
         var _ = channel.writeAndFlush(Unpooled.copiedBuffer(CONTINUE, StandardCharsets.US_ASCII));
       }
@@ -166,8 +129,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void respond(Response response) {
     closeExchange();
+    if (state == State.RUNNING) {
+      channel.endRequest(); // from now on, only progress in sending keeps the connection open
+    }
     state = State.SENDING;
-    lastProgressNanos = System.nanoTime();
     int status =
         ResponseWriter.send(
             channel, shared.memory(), response, !isHead, isLastRequest, this::onSent);
@@ -175,7 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void onSent(boolean isComplete) {
-    lastProgressNanos = System.nanoTime();
+    channel.resetIdleTime();
     if (isComplete && isLastRequest) {
       var _ = channel.close();
     } else if (isComplete) {
@@ -208,10 +173,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     closeExchange();
     backlog.forEach(ReferenceCountUtil::release);
     backlog.clear();
-    if (idleCheck != null) {
-      idleCheck.cancel(false);
-      shared.stats().connections.decrementAndGet();
-    }
   }
 
   @Override

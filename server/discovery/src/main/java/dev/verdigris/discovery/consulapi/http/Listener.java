@@ -1,32 +1,20 @@
 package dev.verdigris.discovery.consulapi.http;
 
-import dev.verdigris.component.ListenerTls;
-import dev.verdigris.net.EventLoops;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import dev.verdigris.listener.ClientChannel;
+import dev.verdigris.listener.HttpListener;
+import dev.verdigris.listener.ListenerTls;
+import dev.verdigris.listener.Protocol;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Serves routes over HTTP/1.1, with or without TLS. Thread-safe.
+/// Serves routes over HTTP/1.1 on an [HttpListener]. Thread-safe.
 public final class Listener implements AutoCloseable {
   private static final int EVENT_LOOPS = 2;
-  private static final int ACCEPT_BACKLOG = 4096;
   private static final int LINE_BYTES_MAX = 16 * 1024;
   private static final int HEADER_BYTES_MAX = 16 * 1024;
 
@@ -60,11 +48,32 @@ public final class Listener implements AutoCloseable {
       ReplyRunner runner,
       MemoryBudget memory,
       Limits limits,
-      ListenerStats stats) {}
+      ListenerStats stats)
+      implements Protocol {
+    @Override
+    public void serve(ClientChannel channel) {
+      var config =
+          new HttpDecoderConfig()
+              .setMaxInitialLineLength(LINE_BYTES_MAX)
+              .setMaxHeaderSize(HEADER_BYTES_MAX);
+      channel.pipeline().addLast(new HttpRequestDecoder(config), new Connection(this, channel));
+    }
 
-  private final EventLoopGroup eventLoops = EventLoops.create(EVENT_LOOPS, "consul-api");
-  private final Shared shared;
-  private final List<Channel> sockets = new ArrayList<>();
+    @Override
+    public String reject() {
+      stats.countResponse(429);
+      return "the limit of "
+          + limits.connections()
+          + " connections has been reached; raise discovery.consul_api_max_watchers";
+    }
+
+    @Override
+    public void drain() {
+      runner.close();
+    }
+  }
+
+  private final HttpListener http;
 
   /// @throws IOException if an address cannot be bound
   public Listener(
@@ -74,7 +83,7 @@ public final class Listener implements AutoCloseable {
       Limits limits,
       ListenerStats stats)
       throws IOException {
-    shared =
+    var shared =
         new Shared(
             new Router(routes),
             access,
@@ -82,84 +91,41 @@ public final class Listener implements AutoCloseable {
             new MemoryBudget(limits.bodyMemoryBytes()),
             limits,
             stats);
+    http =
+        new HttpListener(
+            "consul-api",
+            EVENT_LOOPS,
+            new HttpListener.Limits(limits.connections(), limits.idleTimeout(), Duration.ZERO),
+            shared);
     for (Binding each : bindings) {
-      listen(each);
+      http.bind(each.address(), each.tls(), reason -> bindError(each, reason));
     }
+    stats.connections = http::openConnections;
   }
 
-  private void listen(Binding binding) throws IOException {
-    InetSocketAddress address = binding.address();
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(eventLoops)
-            .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(new Initializer(binding.tls()))
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      close();
-      throw new IOException(
-          "cannot listen for the Consul API on "
-              + address.getHostString()
-              + ":"
-              + address.getPort()
-              + ": "
-              + bound.cause().getMessage()
-              + "; if Consul runs on this host, set discovery.consul_api_"
-              + (binding.tls() == null ? "addr" : "tls.addr")
-              + " to another port",
-          bound.cause());
-    }
-    sockets.add(bound.channel());
-  }
-
-  private final class Initializer extends ChannelInitializer<Channel> {
-    private final @Nullable ListenerTls tls;
-
-    Initializer(@Nullable ListenerTls tls) {
-      this.tls = tls;
-    }
-
-    @Override
-    protected void initChannel(Channel channel) {
-      if (tls != null) {
-        channel
-            .pipeline()
-            .addLast(new SslHandler(Objects.requireNonNull(tls.newEngine("http/1.1", "http/1.0"))));
-      }
-      var config =
-          new HttpDecoderConfig()
-              .setMaxInitialLineLength(LINE_BYTES_MAX)
-              .setMaxHeaderSize(HEADER_BYTES_MAX);
-      channel.pipeline().addLast(new HttpRequestDecoder(config), new Connection(shared, channel));
-    }
+  private static String bindError(Binding binding, String reason) {
+    return ("cannot listen for the Consul API on %s:%s: %s; if Consul runs on this host, set"
+            + " discovery.consul_api_%s to another port")
+        .formatted(
+            binding.address().getHostString(),
+            binding.address().getPort(),
+            reason,
+            binding.tls() == null ? "addr" : "tls.addr");
   }
 
   /// Returns the bound addresses, with their actual ports.
   public List<InetSocketAddress> addresses() {
-    return sockets.stream().map(each -> (InetSocketAddress) each.localAddress()).toList();
+    return http.addresses();
   }
 
   /// Blocks until every event loop has run a task.
   public void awaitEventLoops() throws InterruptedException {
-    try {
-      for (EventExecutor each : eventLoops) {
-        each.submit(() -> {}).await();
-      }
-    } catch (RejectedExecutionException _) {
-      // The listener is closed.
-    }
+    http.awaitEventLoops();
   }
 
   /// Finishes the writes in progress and closes all connections, which ends the blocking queries.
   @Override
   public void close() {
-    sockets.forEach(each -> each.close().awaitUninterruptibly());
-    shared.runner().close();
-    var _ = eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    http.close();
   }
 }

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 
 /// The counters of a [Listener]. Thread-safe.
 public final class ListenerStats {
-  final AtomicInteger connections = new AtomicInteger();
+  volatile IntSupplier connections = () -> 0;
   final AtomicInteger watchers = new AtomicInteger();
   final LongAdder wakeUps = new LongAdder();
   final LongAdder ignored = new LongAdder();
@@ -25,7 +26,7 @@ public final class ListenerStats {
         Metric.gauge(
             "verdigris_consul_api_connections",
             "Connections of clients to the Consul API.",
-            connections::get),
+            () -> connections.getAsInt()),
         Metric.gauge(
             "verdigris_consul_api_watchers", "Blocking queries that are waiting.", watchers::get),
         Metric.counter(

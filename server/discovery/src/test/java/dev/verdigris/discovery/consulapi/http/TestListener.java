@@ -34,7 +34,7 @@ public final class TestListener implements AutoCloseable {
   }
 
   void awaitConnections(int count) {
-    awaitCount(stats.connections::get, count);
+    awaitCount(stats.connections, count);
   }
 
   private static void awaitCount(IntSupplier actual, int count) {

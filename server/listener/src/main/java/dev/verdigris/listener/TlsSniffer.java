@@ -1,32 +1,26 @@
-package dev.verdigris.http.transport;
+package dev.verdigris.listener;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// Starts TLS on a new connection. A client that sends plain HTTP gets an error that says so.
 final class TlsSniffer extends ByteToMessageDecoder {
-  private static final Logger LOG = System.getLogger(TlsSniffer.class.getName());
+  /// The log filter target `http` covers this logger.
+  private static final Logger LOG = System.getLogger("dev.verdigris.http.TlsSniffer");
 
   /// The first byte of a handshake record (RFC 8446, section 5.1).
   private static final int HANDSHAKE = 22;
 
   private static final String MESSAGE = "this API requires TLS: use an https:// URL\n";
-  private static final String REJECTION =
-      "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nconnection: close\r\n"
-          + ("content-length: " + MESSAGE.length() + "\r\n\r\n" + MESSAGE);
 
   private final @Nullable SSLEngine engine;
-  private boolean isRejected;
 
   /// @param engine null if there is no usable certificate, in which case handshakes fail
   TlsSniffer(@Nullable SSLEngine engine) {
@@ -35,7 +29,7 @@ final class TlsSniffer extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    if (!isRejected && engine != null && in.getByte(in.readerIndex()) == HANDSHAKE) {
+    if (engine != null && in.getByte(in.readerIndex()) == HANDSHAKE) {
       var tls = new SslHandler(engine);
       tls.handshakeFuture()
           .addListener(
@@ -52,10 +46,6 @@ final class TlsSniffer extends ByteToMessageDecoder {
       return;
     }
     in.skipBytes(in.readableBytes());
-    if (!isRejected) {
-      isRejected = true;
-      ctx.writeAndFlush(Unpooled.copiedBuffer(REJECTION, StandardCharsets.US_ASCII))
-          .addListener(ChannelFutureListener.CLOSE);
-    }
+    ctx.pipeline().replace(this, null, new Rejection("400 Bad Request", MESSAGE));
   }
 }

@@ -1,0 +1,72 @@
+package dev.verdigris.component;
+
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.TlsException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// Builds the JDK's TLS objects from keys and certificates.
+public final class SslContexts {
+  private SslContexts() {}
+
+  /// Creates a context for a client or a server.
+  ///
+  /// @param own null to present no certificate
+  /// @param trusted null to trust the JDK's default CAs
+  /// @throws IllegalArgumentException if the JDK rejects the key or a certificate
+  public static SSLContext create(@Nullable Credentials own, TrustManager @Nullable [] trusted) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(own == null ? null : keyManagers(own), trusted, null);
+      return context;
+    } catch (GeneralSecurityException invalid) {
+      throw new IllegalArgumentException("the key pair cannot be used: " + invalid, invalid);
+    }
+  }
+
+  private static KeyManager[] keyManagers(Credentials own) throws GeneralSecurityException {
+    char[] noPassword = {};
+    KeyStore store = emptyStore();
+    store.setKeyEntry("own", own.key(), noPassword, own.chain().toArray(X509Certificate[]::new));
+    var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    managers.init(store, noPassword);
+    return managers.getKeyManagers();
+  }
+
+  /// Returns trust managers that trust only the CAs in `file`, and not the JDK's default CAs.
+  ///
+  /// @throws IllegalArgumentException if the JDK rejects a certificate
+  public static TrustManager[] trustOnly(Path file) throws TlsException {
+    try {
+      KeyStore store = emptyStore();
+      for (X509Certificate each : CertificateFiles.readCertificates(file)) {
+        store.setCertificateEntry("authority " + store.size(), each);
+      }
+      var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      managers.init(store);
+      return managers.getTrustManagers();
+    } catch (GeneralSecurityException invalid) {
+      throw new IllegalArgumentException(file + " cannot be used: " + invalid, invalid);
+    }
+  }
+
+  private static KeyStore emptyStore() throws GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    try {
+      store.load(null, null);
+    } catch (IOException impossible) {
+      throw new GeneralSecurityException(impossible); // An empty key store performs no I/O.
+    }
+    return store;
+  }
+}

@@ -1,0 +1,170 @@
+package dev.verdigris.listener;
+
+import dev.verdigris.net.EventLoops;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/// Serves a [Protocol] at one or more addresses, on event loops of its own. Thread-safe.
+public final class HttpListener implements AutoCloseable {
+  /// The length of the operating system's queue of connections waiting to be accepted.
+  private static final int ACCEPT_BACKLOG = 4_096;
+
+  private static final int IDLE_CHECKS_PER_TIMEOUT = 4;
+  private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
+
+  /// @param connectionsMax the maximum number of open connections; see [Protocol#reject]
+  /// @param idleTimeout how long a connection may stay open without an active request
+  /// @param shutdownGrace how long an idle connection stays open during shutdown
+  public record Limits(int connectionsMax, Duration idleTimeout, Duration shutdownGrace) {}
+
+  private final Limits limits;
+  private final Protocol protocol;
+  private final EventLoopGroup eventLoops;
+  private final List<Channel> sockets = new CopyOnWriteArrayList<>();
+  private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final AtomicInteger openCount = new AtomicInteger();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  /// @param name the name of the threads
+  public HttpListener(String name, int threads, Limits limits, Protocol protocol) {
+    this.limits = limits;
+    this.protocol = protocol;
+    this.eventLoops = EventLoops.create(threads, name);
+    repeat(
+        limits.idleTimeout().dividedBy(IDLE_CHECKS_PER_TIMEOUT),
+        () -> closeIdle(limits.idleTimeout()));
+  }
+
+  /// Starts to accept connections at an address.
+  ///
+  /// @param tls null for plain HTTP
+  /// @param errorMessage builds the exception's message from the operating system's reason
+  /// @throws IOException if the address cannot be bound; the whole listener is then closed
+  public void bind(
+      InetSocketAddress address, @Nullable ListenerTls tls, UnaryOperator<String> errorMessage)
+      throws IOException {
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(eventLoops)
+            .channelFactory((ChannelFactory<ClientChannel.Acceptor>) ClientChannel.Acceptor::new)
+            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.SO_KEEPALIVE, true) // Detects dead clients.
+            .childHandler(
+                new ChannelInitializer<ClientChannel>() {
+                  @Override
+                  protected void initChannel(ClientChannel connection) {
+                    accept(connection, tls != null && tls.isRequired() ? tls : null);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      close();
+      throw new IOException(
+          errorMessage.apply(String.valueOf(bound.cause().getMessage())), bound.cause());
+    }
+    sockets.add(bound.channel());
+  }
+
+  private void accept(ClientChannel connection, @Nullable ListenerTls tls) {
+    if (openCount.incrementAndGet() > limits.connectionsMax() || isClosed.get()) {
+      openCount.decrementAndGet();
+      reject(connection, tls);
+      return;
+    }
+    connections.add(connection);
+    connection.closeFuture().addListener(_ -> openCount.decrementAndGet());
+    if (tls != null) {
+      connection.pipeline().addLast(new TlsSniffer(tls.newEngine(protocol.versions())));
+    }
+    protocol.serve(connection);
+  }
+
+  /// With TLS, the response waits for the handshake, which times out after 10 seconds.
+  private void reject(Channel connection, @Nullable ListenerTls tls) {
+    String text = isClosed.get() ? null : protocol.reject();
+    SSLEngine engine = text == null || tls == null ? null : tls.newEngine(List.of());
+    if (text == null || (tls != null && engine == null)) {
+      var _ = connection.close();
+      return;
+    }
+    if (engine != null) {
+      connection.pipeline().addLast(new SslHandler(engine));
+    }
+    connection.pipeline().addLast(new Rejection("429 Too Many Requests", text));
+  }
+
+  /// Runs a task, which must not block, on one of the event loops until the listener is closed.
+  public void repeat(Duration period, Runnable task) {
+    long nanos = period.toNanos();
+    var _ = eventLoops.scheduleWithFixedDelay(task, nanos, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private void closeIdle(Duration timeout) {
+    for (Channel each : connections) {
+      each.eventLoop().execute(() -> ClientChannel.of(each).closeIfIdleFor(timeout));
+    }
+  }
+
+  /// Returns the bound addresses, with their actual ports, in the order in which they were bound.
+  public List<InetSocketAddress> addresses() {
+    return sockets.stream().map(each -> (InetSocketAddress) each.localAddress()).toList();
+  }
+
+  public int openConnections() {
+    return openCount.get();
+  }
+
+  /// Blocks until every event loop has run a task. This takes milliseconds unless a loop is stuck.
+  public void awaitEventLoops() throws InterruptedException {
+    try {
+      for (EventExecutor each : eventLoops) {
+        each.submit(() -> {}).await();
+      }
+    } catch (RejectedExecutionException _) {
+      // The listener is closed.
+    }
+  }
+
+  /// Stops accepting connections, lets the protocol finish its requests, and closes all connections.
+  @Override
+  public void close() {
+    if (isClosed.getAndSet(true)) {
+      return;
+    }
+    sockets.forEach(each -> each.close().awaitUninterruptibly());
+    protocol.beginShutdown();
+    connections.newCloseFuture().awaitUninterruptibly(limits.shutdownGrace().toMillis());
+    closeIdle(Duration.ZERO);
+    protocol.drain();
+    connections.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+    var _ =
+        eventLoops
+            .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,117 @@
+package dev.verdigris.listener;
+
+import dev.verdigris.component.SslContexts;
+import dev.verdigris.net.tls.Credentials;
+import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.files.CertificateReloader;
+import dev.verdigris.node.files.FileWatcher;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.Scheduler;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// Whether the new connections of a listener need TLS, and with which certificate. Reloads the
+/// certificate when its files change. Thread-safe.
+public final class ListenerTls implements AutoCloseable {
+  private record State(boolean isRequired, @Nullable SSLContext context) {}
+
+  private final String section;
+  private final CertificateReloader reloader;
+  private volatile State state = new State(false, null);
+
+  /// Creates the settings for plain HTTP.
+  ///
+  /// @param section the table of the configuration that specifies the files, for messages
+  public ListenerTls(Scheduler scheduler, String section) {
+    this.section = section;
+    this.reloader = new CertificateReloader(scheduler, section);
+  }
+
+  /// Applies the files that were last configured. Unusable files in a reloaded configuration must
+  /// neither stop a restart as a new actor nor bring back plain HTTP. The reload that follows every
+  /// restart reports them.
+  ///
+  /// @param initial the files that the process started with
+  public void start(@Nullable KeyFiles initial, @Nullable KeyFiles latest)
+      throws IOException, TlsException {
+    try {
+      use(latest);
+    } catch (TlsException unusable) {
+      if (latest == null || latest.equals(initial)) {
+        throw unusable;
+      }
+      if (initial == null) {
+        state = new State(true, null); // rejects all connections
+        reloader.watch(new FileWatcher(paths(latest)), () -> load(latest));
+        reloader.retry();
+      } else {
+        use(initial);
+      }
+    }
+  }
+
+  /// Applies the files of a reloaded configuration to new connections.
+  ///
+  /// @param files null for plain HTTP
+  public void reconfigure(@Nullable KeyFiles files) throws ReloadFailedException {
+    try {
+      use(files);
+    } catch (IOException | TlsException | IllegalArgumentException problem) {
+      throw new ReloadFailedException(
+          "the certificate of "
+              + section
+              + " cannot be used, so the previous one remains in effect: "
+              + problem.getMessage(),
+          problem);
+    }
+  }
+
+  private void use(@Nullable KeyFiles files) throws IOException, TlsException {
+    reloader.load(paths(files), () -> load(files));
+  }
+
+  private static List<Path> paths(@Nullable KeyFiles files) {
+    return files == null ? List.of() : List.of(files.certificate(), files.key());
+  }
+
+  private void load(@Nullable KeyFiles files) throws TlsException {
+    state =
+        files == null
+            ? new State(false, null)
+            : new State(true, SslContexts.create(Credentials.load(files), new TrustManager[0]));
+  }
+
+  /// Returns whether new connections need TLS.
+  boolean isRequired() {
+    return state.isRequired();
+  }
+
+  /// Returns the engine for a new connection, or null if there is no certificate.
+  ///
+  /// @param protocols what to offer with ALPN
+  @Nullable SSLEngine newEngine(List<String> protocols) {
+    SSLContext context = state.context();
+    if (context == null) {
+      return null;
+    }
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    parameters.setApplicationProtocols(protocols.toArray(String[]::new));
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  @Override
+  public void close() {
+    reloader.close();
+  }
+}
