@@ -4,6 +4,7 @@ import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.postgres.sql.ColumnTypes;
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.postgres.sql.SqlType;
 import dev.verdigris.postgres.sql.UserTypes;
 import dev.verdigris.sql.CreateTable;
@@ -91,7 +92,7 @@ record TargetTable(String name, List<Column> columns, List<ForeignKey> foreignKe
     }
     return declaration.matches("(?i)(NUMBER|MONEY)\\b.*")
         ? SqlType.NUMERIC
-        : ColumnTypes.of(declaration, null);
+        : ColumnTypes.of(declaration, Schema.EMPTY);
   }
 
   private List<ForeignKey> readForeignKeys(VerdigrisClient node) {

@@ -1,7 +1,6 @@
 package dev.verdigris.sql;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER TABLE`. SQLite allows one change per statement and cannot alter the default, type,
@@ -89,9 +88,7 @@ public record AlterTable(
     /// Returns whether `USING` is more than a cast of the column.
     public boolean computesValues() {
       return using != null
-          && !(Objects.requireNonNullElse(using.operandOfCast(), using)
-                  instanceof Expression.Column same
-              && same.name().is(column));
+          && !(using.withoutCast() instanceof Expression.Column same && same.name().is(column));
     }
   }
 }

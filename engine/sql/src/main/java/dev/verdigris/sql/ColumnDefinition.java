@@ -11,6 +11,11 @@ public record ColumnDefinition(Name name, String type, List<Constraint> constrai
     constraints = List.copyOf(constraints);
   }
 
+  /// Returns whether the column has a constraint of this kind.
+  public boolean has(Class<? extends Constraint> kind) {
+    return constraints.stream().anyMatch(kind::isInstance);
+  }
+
   @Override
   public List<Node> children() {
     return Children.of(constraints);

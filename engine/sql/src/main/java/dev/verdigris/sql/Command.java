@@ -30,6 +30,14 @@ public sealed interface Command extends Node
         Insert,
         Select,
         Update {
+  /// Returns the tables and views that the statement reads or writes: all but those that have the name of one of its CTEs.
+  default List<Source.Table> storedTables() {
+    List<With.Table> ctes = findAll(With.Table.class);
+    return findAll(Source.Table.class).stream()
+        .filter(table -> ctes.stream().noneMatch(cte -> cte.name().is(table.name())))
+        .toList();
+  }
+
   /// `EXPLAIN` or `EXPLAIN QUERY PLAN`
   record Explain(boolean queryPlan, Command command, Span span) implements Command {
     @Override
@@ -89,6 +97,10 @@ public sealed interface Command extends Node
       implements Command {
     public CreateView {
       columns = List.copyOf(columns);
+    }
+
+    public CreateView withQuery(List<Name> columns, Select select) {
+      return new CreateView(temporary, ifNotExists, schema, name, columns, select, span);
     }
 
     @Override

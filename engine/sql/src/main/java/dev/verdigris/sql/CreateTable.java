@@ -25,6 +25,26 @@ public record CreateTable(
     constraints = List.copyOf(constraints);
   }
 
+  /// Returns the column of this name, or null if there is none.
+  public @Nullable ColumnDefinition column(Name column) {
+    return columns.stream().filter(each -> each.name().is(column)).findFirst().orElse(null);
+  }
+
+  /// Returns a table with these columns and table constraints, and without a query.
+  public CreateTable withElements(List<ColumnDefinition> columns, List<Constraint> constraints) {
+    return new CreateTable(
+        temporary,
+        ifNotExists,
+        schema,
+        name,
+        columns,
+        constraints,
+        withoutRowid,
+        strict,
+        null,
+        span);
+  }
+
   @Override
   public List<Node> children() {
     return new Children().and(columns).and(constraints).and(select).list();

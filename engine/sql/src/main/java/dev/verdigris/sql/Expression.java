@@ -25,6 +25,35 @@ public sealed interface Expression extends Node {
     };
   }
 
+  /// Returns the [operand][#operandOfCast] of a cast, and this expression for anything else.
+  default Expression withoutCast() {
+    Expression operand = operandOfCast();
+    return operand == null ? this : operand;
+  }
+
+  /// Returns the type that a [cast][#operandOfCast] specifies, as written.
+  default String castType() {
+    return this instanceof Call call
+        ? ((Literal) call.arguments().getLast()).string()
+        : ((Cast) this).type();
+  }
+
+  /// Returns whether this is a call of the function.
+  default boolean isCallOf(String function) {
+    return this instanceof Call call && call.function().is(function);
+  }
+
+  /// `function(arguments)`
+  static Call call(String function, Expression... arguments) {
+    return new Call(Name.of(function), List.of(arguments));
+  }
+
+  /// `CASE WHEN condition THEN result ELSE otherwise END`
+  static Case when(Expression condition, Expression result, @Nullable Expression otherwise) {
+    return new Case(
+        null, List.of(new When(condition, result, Span.SYNTHETIC)), otherwise, Span.SYNTHETIC);
+  }
+
   /// `table.column`
   static Column column(Name table, Name column) {
     return new Column(null, table, column);
@@ -50,6 +79,11 @@ public sealed interface Expression extends Node {
 
     public static Literal text(String value) {
       return new Literal(Kind.TEXT, '\'' + value.replace("'", "''") + '\'', Span.SYNTHETIC);
+    }
+
+    /// Returns the string that a `TEXT` literal stands for.
+    public String string() {
+      return text.substring(1, text.length() - 1).replace("''", "'");
     }
   }
 
@@ -216,8 +250,8 @@ public sealed interface Expression extends Node {
       items = List.copyOf(items);
     }
 
-    public InList(Expression left, List<Expression> items) {
-      this(left, false, items, Span.SYNTHETIC);
+    public InList(Expression left, boolean not, List<Expression> items) {
+      this(left, not, items, Span.SYNTHETIC);
     }
 
     @Override
@@ -228,8 +262,8 @@ public sealed interface Expression extends Node {
 
   /// `x IN (SELECT ...)`
   record InSelect(Expression left, boolean not, Select select, Span span) implements Infix {
-    public InSelect(Expression left, Select select) {
-      this(left, false, select, Span.SYNTHETIC);
+    public InSelect(Expression left, boolean not, Select select) {
+      this(left, not, select, Span.SYNTHETIC);
     }
 
     @Override

@@ -21,10 +21,6 @@ public record From(Source first, List<Join> joins, Span span) implements Node {
     return sources;
   }
 
-  public From withFirst(Source changed) {
-    return new From(changed, joins, span);
-  }
-
   public From withJoins(List<Join> changed) {
     return new From(first, changed, span);
   }

@@ -16,14 +16,14 @@ public final class HiddenKey {
   private HiddenKey() {}
 
   public static boolean isIn(CreateTable table) {
-    return table.columns().stream().anyMatch(column -> column.name().is(COLUMN));
+    return table.column(Name.of(COLUMN)) != null;
   }
 
   public static CreateTable addTo(CreateTable table) {
     var columns = new ArrayList<>(table.columns());
     var key = new Constraint.PrimaryKey(List.of(), false, false, null, Span.SYNTHETIC);
     columns.add(new ColumnDefinition(Name.of(COLUMN), "INTEGER", List.of(key), Span.SYNTHETIC));
-    return with(table, columns, table.constraints());
+    return table.withElements(columns, table.constraints());
   }
 
   /// Returns the table as its client has declared it: without a hidden key, and with any declared
@@ -32,8 +32,7 @@ public final class HiddenKey {
     if (!isIn(table)) {
       return table;
     }
-    return with(
-        table,
+    return table.withElements(
         table.columns().stream().filter(column -> !column.name().is(COLUMN)).toList(),
         table.constraints().stream()
             .map(
@@ -90,9 +89,7 @@ public final class HiddenKey {
   /// Returns the columns that an `INSERT` without a column list writes.
   public static List<Name> insertedColumns(CreateTable table) {
     return removeFrom(table).columns().stream()
-        .filter(
-            column ->
-                column.constraints().stream().noneMatch(Constraint.Generated.class::isInstance))
+        .filter(column -> !column.has(Constraint.Generated.class))
         .map(ColumnDefinition::name)
         .toList();
   }
@@ -121,20 +118,5 @@ public final class HiddenKey {
                   default -> Stream.<Constraint>empty();
                 })
         .anyMatch(Constraint.PrimaryKey.class::isInstance);
-  }
-
-  private static CreateTable with(
-      CreateTable table, List<ColumnDefinition> columns, List<Constraint> constraints) {
-    return new CreateTable(
-        table.temporary(),
-        table.ifNotExists(),
-        table.schema(),
-        table.name(),
-        columns,
-        constraints,
-        table.withoutRowid(),
-        table.strict(),
-        null,
-        table.span());
   }
 }

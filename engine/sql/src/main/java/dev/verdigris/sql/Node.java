@@ -1,5 +1,6 @@
 package dev.verdigris.sql;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -48,6 +49,24 @@ public sealed interface Node
     if (visitor.test(this)) {
       children().forEach(child -> child.walk(visitor));
     }
+  }
+
+  /// Returns whether this node or one of its descendants satisfies a condition.
+  default boolean contains(Predicate<? super Node> condition) {
+    var found = new boolean[1];
+    walk(
+        node -> {
+          found[0] = found[0] || condition.test(node);
+          return !found[0];
+        });
+    return found[0];
+  }
+
+  /// Returns this node and its descendants as far as they have a type, in source order.
+  default <T extends Node> List<T> findAll(Class<T> type) {
+    var found = new ArrayList<T>();
+    walk(node -> !type.isInstance(node) || found.add(type.cast(node)));
+    return found;
   }
 
   /// Returns SQL that parses to an equal node.

@@ -1,8 +1,8 @@
 package dev.verdigris.sql;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +45,10 @@ public record NonDeterministicTerm(Cause cause, String text) {
 
   /// Returns all such terms in `node` and its descendants, in source order.
   public static List<NonDeterministicTerm> in(Node node) {
-    var found = new ArrayList<NonDeterministicTerm>();
-    node.walk(
-        child -> {
-          NonDeterministicTerm term = of(child);
-          if (term != null) {
-            found.add(term);
-          }
-          return true;
-        });
-    return found;
+    return node.findAll(Expression.class).stream()
+        .map(NonDeterministicTerm::of)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private static @Nullable NonDeterministicTerm of(Node node) {

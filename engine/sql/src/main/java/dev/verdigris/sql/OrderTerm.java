@@ -16,6 +16,10 @@ public record OrderTerm(Expression expression, boolean descending, Nulls nulls, 
     this(expression, false, Nulls.DEFAULT, Span.SYNTHETIC);
   }
 
+  public OrderTerm withExpression(Expression changed) {
+    return new OrderTerm(changed, descending, nulls, span);
+  }
+
   @Override
   public List<Node> children() {
     return Children.of(expression);

@@ -58,12 +58,7 @@ public final class RangeGuard {
             Literal.integer(min),
             Literal.integer(max),
             Span.SYNTHETIC);
-    var guard =
-        new Expression.Case(
-            null,
-            List.of(new Expression.When(isOutOfRange, OVERFLOW, Span.SYNTHETIC)),
-            plain.value(),
-            Span.SYNTHETIC);
+    Expression guard = Expression.when(isOutOfRange, OVERFLOW, plain.value());
     return new Constraint.Generated(guard, plain.stored(), plain.span());
   }
 }

@@ -2,6 +2,7 @@ package dev.verdigris.sql;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,22 @@ public class Rewriter {
   /// Creates a rewriter that copies the tree unchanged.
   public Rewriter() {}
 
+  /// Replaces the outermost parts of an expression for which `replacement` does not return null.
+  public static Expression replace(
+      Expression tree, Function<Expression, @Nullable Expression> replacement) {
+    return new Rewriter() {
+      @Override
+      public Expression expression(Expression node) {
+        Expression replaced = replacement.apply(node);
+        return replaced == null ? super.expression(node) : replaced;
+      }
+    }.expression(tree);
+  }
+
   public Select select(Select select) {
     With with = select.with() == null ? null : with(select.with());
     Select.Core core = core(select.core());
-    List<Select.Arm> arms =
-        all(select.arms(), arm -> new Select.Arm(arm.operator(), core(arm.core()), arm.span()));
+    List<Select.Arm> arms = all(select.arms(), arm -> arm.withCore(core(arm.core())));
     List<OrderTerm> orderBy = all(select.orderBy(), this::orderTerm);
     Select.Limit limit = select.limit() == null ? null : limit(select.limit());
     return new Select(with, core, arms, orderBy, limit, select.span());
@@ -111,8 +123,7 @@ public class Rewriter {
   }
 
   public OrderTerm orderTerm(OrderTerm term) {
-    return new OrderTerm(
-        expression(term.expression()), term.descending(), term.nulls(), term.span());
+    return term.withExpression(expression(term.expression()));
   }
 
   public Select.Limit limit(Select.Limit limit) {

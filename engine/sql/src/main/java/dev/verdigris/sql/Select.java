@@ -1,6 +1,5 @@
 package dev.verdigris.sql;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +21,21 @@ public record Select(
 
   public Select(Core core) {
     this(null, core, List.of(), List.of(), null, Span.SYNTHETIC);
+  }
+
+  /// `SELECT columns FROM source`
+  public static Select of(List<ResultColumn> columns, @Nullable Source source) {
+    return new Select(new Plain(columns, source == null ? null : new From(source), null));
+  }
+
+  /// `SELECT value FROM source`
+  public static Select of(Expression value, Source source) {
+    return of(List.of(new ResultColumn.Single(value, null)), source);
+  }
+
+  /// `SELECT * FROM source`
+  public static Select all(Source source) {
+    return of(List.of(new ResultColumn.All(Span.SYNTHETIC)), source);
   }
 
   public Select withWith(@Nullable With changed) {
@@ -85,13 +99,6 @@ public record Select(
       return new Plain(distinct, changed, from, where, groupBy, having, windows, span);
     }
 
-    /// Returns a copy with `added` inserted before the existing columns.
-    public Plain withFirstColumns(List<ResultColumn> added) {
-      var all = new ArrayList<ResultColumn>(added);
-      all.addAll(columns);
-      return withColumns(all);
-    }
-
     public Plain withFrom(@Nullable From changed) {
       return new Plain(distinct, columns, changed, where, groupBy, having, windows, span);
     }
@@ -103,14 +110,6 @@ public record Select(
     /// Returns a copy with `condition` added to the `WHERE` clause by `AND`.
     public Plain andWhere(Expression condition) {
       return withWhere(Expression.and(where, condition));
-    }
-
-    public Plain withGroupBy(List<Expression> changed) {
-      return new Plain(distinct, columns, from, where, changed, having, windows, span);
-    }
-
-    public Plain withHaving(@Nullable Expression changed) {
-      return new Plain(distinct, columns, from, where, groupBy, changed, windows, span);
     }
 
     @Override
@@ -152,6 +151,10 @@ public record Select(
 
   /// A set operator and the core that follows it.
   public record Arm(SetOperator operator, Core core, Span span) implements Node {
+    public Arm withCore(Core changed) {
+      return new Arm(operator, changed, span);
+    }
+
     @Override
     public List<Node> children() {
       return Children.of(core);

@@ -19,10 +19,6 @@ public sealed interface Source extends Node {
     public Name exposedName() {
       return alias == null ? name : alias;
     }
-
-    public Table withAlias(@Nullable Name changed) {
-      return new Table(schema, name, changed, indexing, span);
-    }
   }
 
   /// An optional `INDEXED BY index` or `NOT INDEXED` clause.

@@ -8,6 +8,7 @@ import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -63,11 +64,13 @@ class RewriterTest {
         select
             .withCore(
                 plain
-                    .withFirstColumns(List.of(hidden))
+                    .withColumns(
+                        Stream.concat(Stream.of(hidden), plain.columns().stream()).toList())
                     .withFrom(from.withJoins(List.of(join.withKind(Join.Kind.INNER))))
                     .andWhere(
                         new Expression.InList(
                             Expression.column(Name.of("u"), Name.of("id")),
+                            false,
                             List.of(new Parameter(1)))))
             .withOrderBy(List.of());
     assertThat(edited.sql())

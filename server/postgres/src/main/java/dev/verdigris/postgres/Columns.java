@@ -19,7 +19,7 @@ final class Columns {
   /// @param isAtRow whether the statement is positioned on its first row, whose values then supply
   ///     the types that are otherwise unknown
   static List<Column> of(
-      Statement statement, List<Output> outputs, TableColumnCache tables, boolean isAtRow) {
+      Statement statement, List<Output> outputs, SessionSchema tables, boolean isAtRow) {
     int count = statement.columnCount();
     if (count > outputs.size() && RowChecks.COLUMN.equals(statement.columnName(count - 1))) {
       count--;
@@ -60,7 +60,7 @@ final class Columns {
   }
 
   /// Returns whether the type of some column can only be determined from a value.
-  static boolean needValues(Statement statement, List<Output> outputs, TableColumnCache tables) {
+  static boolean needValues(Statement statement, List<Output> outputs, SessionSchema tables) {
     int count = statement.columnCount();
     for (int i = 0; i < count; i++) {
       if (type(statement, i, output(outputs, i, count), tables) == null) {
@@ -71,7 +71,7 @@ final class Columns {
   }
 
   private static @Nullable PgType type(
-      Statement statement, int column, @Nullable Output output, TableColumnCache tables) {
+      Statement statement, int column, @Nullable Output output, SessionSchema tables) {
     String declared = statement.columnDeclaredType(column);
     if (declared != null) {
       // The declared type of a generated key does not tell its width.

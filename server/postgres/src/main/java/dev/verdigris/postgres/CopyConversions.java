@@ -61,7 +61,7 @@ final class CopyConversions {
               .orElseThrow();
       SqlType type = ColumnTypes.of(column.type(), schema);
       if (!PARSED.contains(type.kind())) {
-        SqlType from = isBinary ? ColumnTypes.of(column.type(), null).base() : SqlType.TEXT;
+        SqlType from = isBinary ? ColumnTypes.of(column.type(), Schema.EMPTY).base() : SqlType.TEXT;
         UnaryOperator<Value> assignment = Assignments.of(from, type, variables.timeZone());
         PgType sent = copied.get(i).type();
         if (isBinary && sent.elementType() != null) {

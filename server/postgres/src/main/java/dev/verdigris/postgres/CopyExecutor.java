@@ -28,7 +28,7 @@ final class CopyExecutor {
   private final MessageWriter out;
   private final int messageBytesMax;
   private final Path spillDirectory;
-  private final TableColumnCache tables;
+  private final SessionSchema tables;
   private final Interruption interruption;
   private final Transaction transaction;
   private final Executor executor;
@@ -40,7 +40,7 @@ final class CopyExecutor {
       MessageWriter out,
       int messageBytesMax,
       Path spillDirectory,
-      TableColumnCache tables,
+      SessionSchema tables,
       Interruption interruption,
       Transaction transaction,
       Executor executor,

@@ -36,7 +36,7 @@ final class Executor {
 
   private final SessionState session;
   private final ClientReader reader;
-  private final TableColumnCache tables;
+  private final SessionSchema tables;
   private final Transaction transaction;
   private final LockingWrites locks;
   private final SessionCatalogs catalogs;
@@ -49,7 +49,7 @@ final class Executor {
   Executor(
       SessionState session,
       ClientReader reader,
-      TableColumnCache tables,
+      SessionSchema tables,
       Transaction transaction,
       LockingWrites locks,
       Variables variables,

@@ -27,26 +27,4 @@ public record ListenerConfig(
     int connectionsMax,
     Duration idleTransactionMax,
     int messageBytesMax,
-    Supplier<Dialect> dialect) {
-  /// Creates a listener whose sessions start in the `sqlite` dialect.
-  public ListenerConfig(
-      InetSocketAddress bindAddr,
-      boolean isReadOnly,
-      boolean usesTrustAuth,
-      Predicate<String> acceptsDatabase,
-      @Nullable ServerTls tls,
-      int connectionsMax,
-      Duration idleTransactionMax,
-      int messageBytesMax) {
-    this(
-        bindAddr,
-        isReadOnly,
-        usesTrustAuth,
-        acceptsDatabase,
-        tls,
-        connectionsMax,
-        idleTransactionMax,
-        messageBytesMax,
-        () -> Dialect.SQLITE);
-  }
-}
+    Supplier<Dialect> dialect) {}

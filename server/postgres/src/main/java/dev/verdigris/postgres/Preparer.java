@@ -29,7 +29,7 @@ final class Preparer {
   private static final int TEXT_CHARS_MAX = 8 * 1024;
 
   private final ClientReader reader;
-  private final TableColumnCache tables;
+  private final SessionSchema tables;
   private final UncommittedTables uncommitted;
   private final SessionCatalogs catalogs;
   private final Variables variables;
@@ -51,7 +51,7 @@ final class Preparer {
 
   Preparer(
       ClientReader reader,
-      TableColumnCache tables,
+      SessionSchema tables,
       UncommittedTables uncommitted,
       SessionCatalogs catalogs,
       Variables variables) {

@@ -72,7 +72,7 @@ final class Session implements SessionState {
             listener.dialect().get(),
             client.parameters());
     this.uncommitted = new UncommittedTables(transaction);
-    var tables = new TableColumnCache(reader.connection(), uncommitted);
+    var tables = new SessionSchema(reader.connection(), uncommitted);
     var catalogs =
         new SessionCatalogs(
             services, reader.connection(), backend, client.database(), variables, uncommitted);

@@ -51,10 +51,6 @@ final class Transaction {
   /// The savepoints created before the first write.
   private final List<String> earlySavepoints = new ArrayList<>();
 
-  Transaction(ClientSql store, Interruption interruption, SessionListener listener) {
-    this(store, interruption, listener, () -> null);
-  }
-
   Transaction(
       ClientSql store,
       Interruption interruption,

@@ -29,7 +29,7 @@ record WriterStep(
     List<Value> parameters,
     RowEncoder.Factory encoderFactory,
     @Nullable List<Column> described,
-    TableColumnCache tables,
+    SessionSchema tables,
     InsertedKeys keys,
     Consumer<InsertedKeys> onFailure,
     Instant transactionStart,

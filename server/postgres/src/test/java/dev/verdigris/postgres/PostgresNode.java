@@ -7,6 +7,7 @@ import dev.verdigris.access.User;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
+import dev.verdigris.postgres.sql.Dialect;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
@@ -95,7 +96,8 @@ final class PostgresNode implements AutoCloseable {
         null,
         CONNECTIONS_MAX,
         idleMax,
-        MESSAGE_BYTES_MAX);
+        MESSAGE_BYTES_MAX,
+        () -> Dialect.SQLITE);
   }
 
   Store store() {

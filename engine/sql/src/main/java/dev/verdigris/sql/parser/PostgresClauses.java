@@ -277,11 +277,7 @@ final class PostgresClauses {
     Name alias = selects.alias();
     if (alias != null && tokens.is(TokenKind.LEFT_PAREN)) {
       List<Name> columns = selects.names();
-      var all =
-          new Select(
-              new Select.Plain(
-                  List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(table), null));
-      return withColumnAliases(all, alias, columns, start);
+      return withColumnAliases(Select.all(table), alias, columns, start);
     }
     return new Source.Table(
         table.schema(),
@@ -321,14 +317,13 @@ final class PostgresClauses {
     Name name = alias == null ? Name.of("t") : alias;
     Span span = tokens.since(start);
     var table = new With.Table(name, columns, With.Materialized.DEFAULT, select, span);
-    var all =
-        new Select.Plain(
-            List.of(new ResultColumn.All(Span.SYNTHETIC)),
-            new From(new Source.Table(null, name, null)),
-            null);
+
     tokens.addLevel();
     return new Source.Subselect(
-        new Select(all).withWith(new With(false, List.of(table), span)), name, span);
+        Select.all(new Source.Table(null, name, null))
+            .withWith(new With(false, List.of(table), span)),
+        name,
+        span);
   }
 
   /// `name(1, 2) WITH ORDINALITY AS t (a, b int)`

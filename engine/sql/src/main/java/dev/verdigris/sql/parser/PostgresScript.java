@@ -4,7 +4,10 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.lexer.TokenKind;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a sequence of statements from a PostgreSQL client. Statements that have a SQLite
@@ -100,6 +103,15 @@ public final class PostgresScript {
   public String qualifiedName() {
     String first = name();
     return !accept(".") ? first : first.equals("public") ? name() : first + '.' + name();
+  }
+
+  /// Consumes one or more items that are separated by commas.
+  public List<String> list(Supplier<String> item) {
+    var items = new ArrayList<String>();
+    do {
+      items.add(item.get());
+    } while (accept(","));
+    return items;
   }
 
   /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`.

@@ -128,7 +128,7 @@ final class RandomQueries {
           new Expression.Binary(expression(depth - 1), BinaryOperator.EQUAL, expression(depth - 1));
       case 6 -> new Expression.Exists(select(depth - 1));
       case 7 -> new Expression.Subquery(new Select(plain(depth - 1, 1)));
-      case 8 -> new Expression.InSelect(expression(0), new Select(plain(depth - 1, 1)));
+      case 8 -> new Expression.InSelect(expression(0), false, new Select(plain(depth - 1, 1)));
       default -> new Expression.Column(null, null, any(COLUMNS));
     };
   }

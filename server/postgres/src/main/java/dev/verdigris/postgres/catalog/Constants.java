@@ -78,7 +78,7 @@ final class Constants {
     String text = literal.text();
     return switch (literal.kind()) {
       case NULL -> Value.Null.NULL;
-      case TEXT -> TextValues.text(text.substring(1, text.length() - 1).replace("''", "'"));
+      case TEXT -> TextValues.text(literal.string());
       case BLOB -> new Value.Blob(HexFormat.of().parseHex(text, 2, text.length() - 1));
       case INTEGER, REAL ->
           INTEGER.matcher(text).matches()

@@ -13,6 +13,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the columns of tables and views with their declared types. SQLite has no type for a view's
@@ -94,16 +95,8 @@ public final class TableColumns {
     return switch (type) {
       case TypeHint.Named(String name) -> name;
       case TypeHint.ArrayOf(TypeHint element) -> declaration(element, schema) + "[]";
-      case TypeHint.OfColumn(String table, String name) -> {
-        List<Column> columns = schema.columns(table);
-        yield columns == null
-            ? UNKNOWN
-            : columns.stream()
-                .filter(column -> column.name().equalsIgnoreCase(name))
-                .map(Column::type)
-                .findFirst()
-                .orElse(UNKNOWN);
-      }
+      case TypeHint.OfColumn(String table, String name) ->
+          Objects.requireNonNullElse(schema.declaration(table, name), UNKNOWN);
       case TypeHint.OfParameter _, TypeHint.Unknown _ -> UNKNOWN;
     };
   }

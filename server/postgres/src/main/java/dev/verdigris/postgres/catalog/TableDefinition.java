@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of a `CREATE TABLE` statement that SQLite's pragmas do not report: constraint names,
@@ -138,14 +139,8 @@ final class TableDefinition {
   }
 
   static Set<String> columnsIn(Expression expression) {
-    var columns = new LinkedHashSet<String>();
-    expression.walk(
-        node -> {
-          if (node instanceof Expression.Column column) {
-            columns.add(column.name().folded());
-          }
-          return true;
-        });
-    return columns;
+    return expression.findAll(Expression.Column.class).stream()
+        .map(column -> column.name().folded())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 }

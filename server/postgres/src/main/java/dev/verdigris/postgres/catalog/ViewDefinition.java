@@ -3,11 +3,10 @@ package dev.verdigris.postgres.catalog;
 import dev.verdigris.postgres.sql.PostgresSql;
 import dev.verdigris.postgres.sql.TableConstraints;
 import dev.verdigris.postgres.sql.UserTypes;
+import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Command.CreateView;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.Node;
 import dev.verdigris.sql.Source;
-import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
@@ -48,21 +47,10 @@ final class ViewDefinition {
         : null;
   }
 
-  private void findRelations(Node parsed, Predicate<String> exists) {
-    var tables = new ArrayList<Source.Table>();
-    var commonTables = new ArrayList<Name>();
-    parsed.walk(
-        node -> {
-          if (node instanceof Source.Table table) {
-            tables.add(table);
-          } else if (node instanceof With.Table table) {
-            commonTables.add(table.name());
-          }
-          return true;
-        });
-    for (Source.Table table : tables) {
+  private void findRelations(Command parsed, Predicate<String> exists) {
+    for (Source.Table table : parsed.storedTables()) {
       Name name = table.name();
-      if (exists.test(name.text()) && commonTables.stream().noneMatch(name::is)) {
+      if (exists.test(name.text())) {
         relations.add(name);
         if (table.schema() == null && !name.text().contains(".")) {
           unqualified.add(name.span().start());

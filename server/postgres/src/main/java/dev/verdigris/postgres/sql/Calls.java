@@ -93,14 +93,14 @@ final class Calls {
     return switch (name) {
       case "array_agg" ->
           types.record(
-              Casts.call(
+              Expression.call(
                   "nullif", renamed(call, "json_group_array", arguments), Literal.text("[]")),
               new TypeHint.ArrayOf(types.of(arguments.getFirst())));
       case "array_length", "array_upper" -> {
         Expression length =
-            Casts.call(
+            Expression.call(
                 "nullif",
-                Casts.call("json_array_length", arguments.getFirst()),
+                Expression.call("json_array_length", arguments.getFirst()),
                 Literal.integer(0));
         boolean fromZero = name.equals("array_upper") && types.isVector(arguments.getFirst());
         yield types.record(
@@ -113,14 +113,14 @@ final class Calls {
           types.record(Literal.integer(types.isVector(arguments.getFirst()) ? 0 : 1), Types.INT4);
       case "array_append" ->
           types.record(
-              Casts.call(
+              Expression.call(
                   "json_insert", arguments.getFirst(), Literal.text("$[#]"), arguments.getLast()),
               types.of(arguments.getFirst()));
       case "string_agg" ->
           !call.distinct() || count < 2
               ? null
               : types.record(
-                  Casts.call(
+                  Expression.call(
                       "pg_array_to_string",
                       renamed(call, "json_group_array", arguments.subList(0, 1)),
                       arguments.get(1)),
@@ -129,7 +129,7 @@ final class Calls {
         types.expect(arguments.getFirst(), Types.TEXT);
         types.expect(arguments.getLast(), Types.TEXT);
         yield types.record(
-            Casts.call("instr", arguments.getLast(), arguments.getFirst()), Types.INT4);
+            Expression.call("instr", arguments.getLast(), arguments.getFirst()), Types.INT4);
       }
       case "substring" -> {
         types.expect(arguments.getFirst(), Types.TEXT);
@@ -170,7 +170,7 @@ final class Calls {
     types.expect(zone, Types.TEXT);
     boolean fromZone = types.name(types.of(time)).equals("timestamp");
     return types.record(
-        Casts.call(fromZone ? "pg_from_zone" : "pg_to_zone", time, zone),
+        Expression.call(fromZone ? "pg_from_zone" : "pg_to_zone", time, zone),
         fromZone ? new TypeHint.Named("timestamptz") : Types.TIMESTAMP);
   }
 }

@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.sql;
 
+import static dev.verdigris.sql.Expression.call;
+
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.Name;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -182,9 +182,5 @@ final class Casts {
     }
     translator.markUsesCatalogs();
     return types.record(call(name + "out", value), Types.TEXT);
-  }
-
-  static Expression.Call call(String function, Expression... arguments) {
-    return new Expression.Call(Name.of(function), List.of(arguments));
   }
 }

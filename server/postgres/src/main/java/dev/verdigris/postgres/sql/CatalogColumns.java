@@ -17,13 +17,11 @@ final class CatalogColumns {
   private CatalogColumns() {}
 
   /// @return null if the columns are unknown
-  static @Nullable List<KnownColumn> of(@Nullable Schema schema, Source.Table table) {
+  static @Nullable List<KnownColumn> of(Schema schema, Source.Table table) {
     Name qualifier = table.schema();
     String name = table.name().folded();
     List<Schema.Column> columns =
-        schema == null
-            ? null
-            : schema.columns((qualifier == null ? "pg_catalog" : qualifier.folded()) + '.' + name);
+        schema.columns((qualifier == null ? "pg_catalog" : qualifier.folded()) + '.' + name);
     return columns == null
         ? null
         : columns.stream().map(each -> new KnownColumn(each.name(), type(name, each))).toList();

@@ -24,15 +24,13 @@ final class Coercions {
   private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
 
   final MixedTypes mixed = new MixedTypes(this);
-  private final Translator translator;
   private final Types types;
   private final TranslationContext context;
   private final Map<TypeHint, SqlType> resolved = new HashMap<>();
 
-  Coercions(Translator translator) {
-    this.translator = translator;
-    this.types = translator.types;
-    this.context = translator.context();
+  Coercions(TranslationContext context, Types types) {
+    this.context = context;
+    this.types = types;
   }
 
   // Types.
@@ -56,23 +54,13 @@ final class Coercions {
                 Objects.requireNonNullElse(
                     ColumnTypes.named(name, context.schema()), SqlType.DYNAMIC);
             case TypeHint.ArrayOf(TypeHint element) -> typeOf(element).array();
-            case TypeHint.OfColumn column -> ColumnTypes.of(declaration(column), context.schema());
+            case TypeHint.OfColumn column ->
+                ColumnTypes.of(types.declaration(column), context.schema());
             case TypeHint.OfParameter _, TypeHint.Unknown _ -> SqlType.DYNAMIC;
           };
       resolved.put(hint, type);
     }
     return type;
-  }
-
-  private String declaration(TypeHint.OfColumn hint) {
-    Schema schema = context.schema();
-    List<Schema.Column> columns = schema == null ? null : schema.columns(hint.table());
-    for (Schema.Column column : columns == null ? List.<Schema.Column>of() : columns) {
-      if (column.name().equalsIgnoreCase(hint.column())) {
-        return column.type();
-      }
-    }
-    return "";
   }
 
   TypeHint hint(SqlType type) {
@@ -146,12 +134,8 @@ final class Coercions {
   }
 
   private static boolean printsInterval(List<SqlType> arguments, SqlType result) {
-    return (scalar(result).isString() || scalar(result).isJson())
-        && arguments.stream().anyMatch(type -> scalar(type).is(Kind.INTERVAL));
-  }
-
-  private static SqlType scalar(SqlType type) {
-    return type.is(Kind.ARRAY) ? type.requireElement() : type;
+    return (result.scalar().isString() || result.scalar().isJson())
+        && arguments.stream().anyMatch(type -> type.scalar().is(Kind.INTERVAL));
   }
 
   /// Calls a resolved overload.
@@ -246,7 +230,7 @@ final class Coercions {
     if (literal.isNull()) {
       return typed(new Literal(Literal.Kind.NULL, "NULL", Span.SYNTHETIC), to);
     }
-    String text = text(literal);
+    String text = literal.string();
     if (to.isString() && !(to.is(Kind.BPCHAR) && text.endsWith(" "))
         || to.labels().contains(text)) {
       return typed(Literal.text(text), to);
@@ -261,15 +245,11 @@ final class Coercions {
                 && !(to.is(Kind.TIMESTAMPTZ) && !context.timeZone().equals("UTC"))
                 && text.matches("(?!0000)\\d{4}-[\\d:.TZ +-]*");
     if (isFoldable
-        && new Literals(translator).coerce(Literal.text(text), hint(to))
+        && new Literals(types, () -> {}).coerce(Literal.text(text), hint(to))
             instanceof Literal folded) {
       return typed(folded, to);
     }
     return converted("$cast", literal, to);
-  }
-
-  static String text(Literal literal) {
-    return literal.text().substring(1, literal.text().length() - 1).replace("''", "'");
   }
 
   private static boolean fits(long number, SqlType type) {
@@ -303,7 +283,7 @@ final class Coercions {
         converted instanceof Column column
             ? new Column(
                 null, column.table(), column.name(), column.span()) // an index can still serve it
-            : Casts.call("coalesce", converted, Literal.NULL),
+            : Expression.call("coalesce", converted, Literal.NULL),
         to);
   }
 
@@ -354,7 +334,7 @@ final class Coercions {
     return to.precision() == SqlType.NONE
         || to.isString()
             && value instanceof Literal literal
-            && text(literal).length() <= to.precision();
+            && literal.string().length() <= to.precision();
   }
 
   /// Converts a value to a type and to that type's computed form.
@@ -380,7 +360,7 @@ final class Coercions {
       return value;
     }
     if (value instanceof Literal literal) {
-      String digits = text(literal);
+      String digits = literal.string();
       return typed(
           new Literal(
               digits.contains(".") ? Literal.Kind.REAL : Literal.Kind.INTEGER,

@@ -44,10 +44,10 @@ public final class ColumnTypes {
   /// Returns the declaration under which a new column of the `postgres` dialect is stored.
   ///
   /// @throws UnsupportedSqlException if there is no such type
-  static String stored(String written, @Nullable Schema schema) {
+  static String stored(String written, Schema schema) {
     SqlType type = named(written, schema);
     if (type != null) {
-      SqlType element = type.is(Kind.ARRAY) ? type.requireElement() : type;
+      SqlType element = type.scalar();
       return element.is(Kind.ENUM) || NARROW_KINDS.contains(element.kind())
           ? stored(type)
           : written;
@@ -95,7 +95,7 @@ public final class ColumnTypes {
   /// Returns the type of a column.
   ///
   /// @param declaration the declared type as SQLite stores it; empty if there is none
-  public static SqlType of(String declaration, @Nullable Schema schema) {
+  public static SqlType of(String declaration, Schema schema) {
     SqlType named = SqlType.parse(declaration);
     if (named != null) {
       return widened(named);
@@ -129,7 +129,7 @@ public final class ColumnTypes {
   }
 
   /// Returns the type that a cast specifies, or null if there is no such type.
-  static @Nullable SqlType named(String written, @Nullable Schema schema) {
+  static @Nullable SqlType named(String written, Schema schema) {
     SqlType builtIn = SqlType.parse(written);
     if (builtIn != null) {
       return builtIn;

@@ -7,7 +7,6 @@ import dev.verdigris.sql.Name;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// Builds the statement with which `COPY FROM` inserts each row.
@@ -22,9 +21,8 @@ public final class CopyInserts {
     Name target = Name.of(table);
     var names = new ArrayList<>(columns.stream().map(Name::of).toList());
     var values = new ArrayList<>(Collections.nCopies(columns.size(), "?"));
-    Schema schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
-    CreateTable definition =
-        context.dialect() == Dialect.POSTGRES ? schema.definition(table) : null;
+    Schema schema = context.schema();
+    CreateTable definition = context.isPostgres() ? schema.definition(table) : null;
     String returning = "";
     if (definition != null) {
 

@@ -5,7 +5,6 @@ import dev.verdigris.postgres.sql.PostgresCommand.CopyOut;
 import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression.Column;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
@@ -13,12 +12,10 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.PostgresScript;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 
 /// Parses `COPY`.
@@ -36,8 +33,7 @@ final class CopyStatements {
   PostgresCommand copy() {
     script.skip(1);
     if (script.accept("(")) {
-      Run query =
-          PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), context);
+      Run query = Pipeline.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), context);
       script.expect(")");
       script.expect("TO");
       requireStandardStream("STDOUT");
@@ -45,12 +41,11 @@ final class CopyStatements {
     }
     boolean binary = script.accept("BINARY");
     script.accept("main", ".");
-    String table =
-        SearchPaths.readTable(script, Objects.requireNonNullElse(context.schema(), Schema.EMPTY));
+    String table = SearchPaths.readTable(script, context.schema());
     List<String> columns = script.is("(") ? columns() : List.of();
-    CreateTable definition = context.schema() == null ? null : context.schema().definition(table);
+    CreateTable definition = context.schema().definition(table);
     if (columns.isEmpty()
-        && context.dialect() == Dialect.POSTGRES
+        && context.isPostgres()
         && definition != null
         && HiddenKey.isIn(definition)) {
       columns = HiddenKey.insertedColumns(definition).stream().map(Name::text).toList();
@@ -66,7 +61,7 @@ final class CopyStatements {
     }
     return in
         ? new CopyIn(table, columns, options)
-        : new CopyOut(PostgresSql.run(rows(table, columns), true, context), options);
+        : new CopyOut(Pipeline.run(rows(table, columns), true, context), options);
   }
 
   private void requireStandardStream(String word) {
@@ -77,11 +72,8 @@ final class CopyStatements {
   }
 
   private List<String> columns() {
-    var columns = new ArrayList<String>();
     script.expect("(");
-    do {
-      columns.add(script.name());
-    } while (script.accept(","));
+    List<String> columns = script.list(script::name);
     script.expect(")");
     return columns;
   }
@@ -95,8 +87,7 @@ final class CopyStatements {
                     column ->
                         new ResultColumn.Single(new Column(null, null, Name.of(column)), null))
                 .toList();
-    return new Select(
-        new Select.Plain(all, new From(new Source.Table(null, Name.of(table), null)), null));
+    return Select.of(all, new Source.Table(null, Name.of(table), null));
   }
 
   // Parses options in either the parenthesized syntax or the legacy syntax of PostgreSQL 8.
@@ -150,11 +141,7 @@ final class CopyStatements {
       if (name.equals("force_null")) {
         script.expect("NULL");
       }
-      var columns = new ArrayList<String>();
-      do {
-        columns.add(script.accept("*") ? "*" : script.name());
-      } while (script.accept(","));
-      options.put(name, list(columns));
+      options.put(name, list(script.list(() -> script.accept("*") ? "*" : script.name())));
       return;
     }
     String name = script.name();

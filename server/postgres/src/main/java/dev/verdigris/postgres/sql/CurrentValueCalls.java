@@ -13,7 +13,6 @@ import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Update;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Rejects the calls of `lastval` and `currval` that, in PostgreSQL, could return a value which the
@@ -28,7 +27,7 @@ final class CurrentValueCalls {
       requireNone(insert.returning());
       check(insert, insert.table(), schema);
     } else if (command instanceof Update update) {
-      if (update.assignments().stream().anyMatch(set -> IdentityColumns.isDefault(set.value()))) {
+      if (update.assignments().stream().anyMatch(set -> set.value().isCallOf("default"))) {
         requireNone(update.returning());
       }
       check(update, update.table(), schema);
@@ -70,16 +69,9 @@ final class CurrentValueCalls {
   }
 
   private static List<Call> calls(Node tree) {
-    var calls = new ArrayList<Call>();
-    tree.walk(
-        node -> {
-          if (node instanceof Call call
-              && (call.function().is("lastval") || call.function().is("currval"))) {
-            calls.add(call);
-          }
-          return true;
-        });
-    return calls;
+    return tree.findAll(Call.class).stream()
+        .filter(call -> call.isCallOf("lastval") || call.isCallOf("currval"))
+        .toList();
   }
 
   private static boolean isGenerated(ColumnDefinition column) {
@@ -106,14 +98,14 @@ final class CurrentValueCalls {
   }
 
   private static boolean isDefaultAt(List<Expression> row, int index) {
-    return index >= row.size() || IdentityColumns.isDefault(row.get(index));
+    return index >= row.size() || row.get(index).isCallOf("default");
   }
 
   private static boolean setsDefault(List<Update.Assignment> assignments, ColumnDefinition column) {
     return assignments.stream()
         .anyMatch(
             set ->
-                IdentityColumns.isDefault(set.value())
+                set.value().isCallOf("default")
                     && IdentityColumns.indexOf(column, set.columns()) >= 0);
   }
 

@@ -8,7 +8,7 @@ import dev.verdigris.postgres.sql.PostgresCommand.Prepare;
 import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.parser.PostgresScript;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,33 +43,30 @@ final class CursorReader {
   /// Parses and translates a statement that is embedded in another.
   private Run embeddedCommand() {
     Command command = script.embeddedCommand();
-    PostgresSql.check(command, context);
-    return PostgresSql.run(command, script.usedPostgresOnlySyntax(), context);
+    Pipeline.check(command, context);
+    return Pipeline.run(command, script.usedPostgresOnlySyntax(), context);
   }
 
   private PostgresCommand prepare() {
     script.skip(1);
     String name = script.name();
-    var types = new ArrayList<String>();
+    List<String> types = List.of();
     if (script.accept("(")) {
-      do {
-        types.add(script.type());
-      } while (script.accept(","));
+      types = script.list(script::type);
       script.expect(")");
     }
     script.expect("AS");
     Command command = script.embeddedCommand();
-    PostgresSql.check(command, context);
+    Pipeline.check(command, context);
     Run statement =
-        PostgresSql.run(
-            command, script.usedPostgresOnlySyntax(), context.withParameterTypes(types));
+        Pipeline.run(command, script.usedPostgresOnlySyntax(), context.withParameterTypes(types));
     return new Prepare(name, types, statement, command.span().text());
   }
 
   private PostgresCommand execute() {
     script.skip(1);
     String name = script.name();
-    return new Execute(name, !script.is("(") ? null : PostgresSql.run(script.row(), true, context));
+    return new Execute(name, !script.is("(") ? null : Pipeline.run(script.row(), true, context));
   }
 
   private PostgresCommand declare() {

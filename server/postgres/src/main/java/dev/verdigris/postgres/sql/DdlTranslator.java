@@ -12,7 +12,6 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
-import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.RangeGuard;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -122,17 +120,9 @@ final class DdlTranslator {
             .filter(term -> term.expression() instanceof Expression.Column)
             .map(term -> ((Expression.Column) term.expression()).name())
             .toList();
-    return new CreateTable(
-        table.temporary(),
-        table.ifNotExists(),
-        table.schema(),
-        table.name(),
+    return table.withElements(
         table.columns().stream().map(column -> column(column, table.name(), keys)).toList(),
-        table.constraints().stream().map(this::constraint).toList(),
-        table.withoutRowid(),
-        table.strict(),
-        null,
-        table.span());
+        table.constraints().stream().map(this::constraint).toList());
   }
 
   private Command index(Command.CreateIndex index) {
@@ -144,20 +134,13 @@ final class DdlTranslator {
         index.name().text().isEmpty() ? freeName(index) : index.name(),
         index.table(),
         index.columns().stream()
-            .map(
-                term ->
-                    new OrderTerm(
-                        indexExpression(term.expression(), index.table()),
-                        term.descending(),
-                        term.nulls(),
-                        term.span()))
+            .map(term -> term.withExpression(indexExpression(term.expression(), index.table())))
             .toList(),
         where == null ? null : indexExpression(where, index.table()),
         index.span());
   }
 
   private Name freeName(Command.CreateIndex index) {
-    Schema schema = Objects.requireNonNullElse(translator.schema(), Schema.EMPTY);
     List<String> columns =
         index.columns().stream()
             .map(
@@ -168,39 +151,33 @@ final class DdlTranslator {
                       default -> "expr";
                     })
             .toList();
-    return Name.of(TableConstraints.freeName(index.table(), columns, "idx", schema::hasObject));
+    return Name.of(
+        TableConstraints.freeName(index.table(), columns, "idx", translator.schema()::hasObject));
   }
 
   private Command view(Command.CreateView view) {
     Select select = translator.select(new SqliteEquivalents().select(view.select()));
-    return new Command.CreateView(
-        view.temporary(),
-        view.ifNotExists(),
-        view.schema(),
-        view.name(),
-        view.columns(),
-        requirePlainSqlite(select),
-        view.span());
+    if (!isPlainSqlite(select)) {
+      throw postgresOnlySyntax();
+    }
+    return view.withQuery(view.columns(), select);
   }
 
   /// Translates an index expression without the casts that PostgreSQL adds to `varchar` columns.
   /// Queries lack those casts and would not match the index.
   private Expression indexExpression(Expression written, Name table) {
     return expression(
-        new Rewriter() {
-          @Override
-          public Expression expression(Expression node) {
-            return node instanceof Expression.Call call
-                    && call.operandOfCast() instanceof Expression.Column column
-                    && call.arguments().getLast().sql().equals("'text'")
-                    && translator
-                        .types
-                        .name(new TypeHint.OfColumn(table.text(), column.name().text()))
-                        .equals("text")
-                ? column
-                : super.expression(node);
-          }
-        }.expression(written));
+        Rewriter.replace(written, node -> isTextCast(node, table) ? node.withoutCast() : null));
+  }
+
+  private boolean isTextCast(Expression node, Name table) {
+    return node.isCallOf("::")
+        && node.castType().equals("text")
+        && node.operandOfCast() instanceof Expression.Column column
+        && translator
+            .types
+            .name(new TypeHint.OfColumn(table.text(), column.name().text()))
+            .equals("text");
   }
 
   private AlterTable.Change change(AlterTable.Change change, Name table) {
@@ -267,9 +244,7 @@ final class DdlTranslator {
   /// Returns the declared type for a column, which differs from the written one for an enum.
   private String declaration(String written) {
     SqlType type = ColumnTypes.named(written, translator.schema());
-    boolean isEnum =
-        type != null && (type.is(Kind.ARRAY) ? type.requireElement() : type).is(Kind.ENUM);
-    return type != null && isEnum ? ColumnTypes.stored(type) : written;
+    return type != null && type.scalar().is(Kind.ENUM) ? ColumnTypes.stored(type) : written;
   }
 
   private static boolean isGenerated(Constraint constraint) {
@@ -312,7 +287,7 @@ final class DdlTranslator {
           ("the cast of %s to %s is not supported in a default, CHECK constraint, generated column"
                   + " or index, which SQLite evaluates for all clients; remove the cast, or compute"
                   + " the value in the application")
-              .formatted(operand.span().text(), StoredExpressions.castType(cast)));
+              .formatted(operand.span().text(), cast.castType()));
     }
     return true;
   }
@@ -346,23 +321,10 @@ final class DdlTranslator {
     }
   }
 
-  /// @throws UnsupportedSqlException if the tree calls a function that is available only to
-  ///     PostgreSQL clients
-  private static <T extends Node> T requirePlainSqlite(T translated) {
-    if (!isPlainSqlite(translated)) {
-      throw postgresOnlySyntax();
-    }
-    return translated;
-  }
-
+  /// Returns whether a tree calls no function that is available only to PostgreSQL clients.
   private static boolean isPlainSqlite(Node translated) {
-    var found = new boolean[1];
-    translated.walk(
-        node ->
-            !(found[0] |=
-                node instanceof Expression.Call call
-                    && call.function().folded().startsWith("pg_")));
-    return !found[0];
+    return !translated.contains(
+        node -> node instanceof Expression.Call call && call.function().folded().startsWith("pg_"));
   }
 
   /// Folds a cast of a constant, or else drops it, because the column's affinity converts the value

@@ -87,8 +87,7 @@ final class DefinitionChecks {
         addJsonColumns(check, jsonColumns);
       }
     }
-    Schema schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
-    for (CreateIndex index : schema.indexes(table.name().text())) {
+    for (CreateIndex index : context.schema().indexes(table.name().text())) {
       if (reads(index, isWritten)) {
         if (index.unique() && folds(index)) {
           checks.addAll(ofUniqueIndex(index, resolvesConflicts));
@@ -109,16 +108,14 @@ final class DefinitionChecks {
     var jsonColumns = new LinkedHashSet<String>();
     addJsonColumns(added, jsonColumns);
     jsonColumns.forEach(column -> checks.add(ofJson(Name.of(column))));
-    added.walk(
-        node -> {
-          if (node instanceof Constraint.Check check) {
-            checks.addAll(ofCheck(check.expression().sql(), check));
-          } else if (node instanceof Constraint.Generated generated
-              && added instanceof ColumnDefinition column) {
-            checks.addAll(ofGenerated(column, RangeGuard.removeFrom(generated).value()));
-          }
-          return true;
-        });
+    for (Constraint constraint : added.findAll(Constraint.class)) {
+      if (constraint instanceof Constraint.Check check) {
+        checks.addAll(ofCheck(check.expression().sql(), check));
+      } else if (constraint instanceof Constraint.Generated generated
+          && added instanceof ColumnDefinition column) {
+        checks.addAll(ofGenerated(column, RangeGuard.removeFrom(generated).value()));
+      }
+    }
     var queries = new ArrayList<PostgresCommand>();
     String from = " FROM " + table.name().sql();
     if (!checks.isEmpty()) {
@@ -163,7 +160,7 @@ final class DefinitionChecks {
       SqlType stored =
           type.isInteger() ? SqlType.INT8 : type.isString() ? SqlType.TEXT : type.base();
       checks.add(
-          new Coercions(new Translator(context, Set::of))
+          new Coercions(context, new Types(context.schema()))
               .call(
                   CallSpec.SCALAR,
                   "$assign",
@@ -253,34 +250,25 @@ final class DefinitionChecks {
 
   /// Adds the `json` columns whose members a definition reads. A `jsonb` value has distinct keys.
   private void addJsonColumns(Node definition, Set<String> names) {
-    definition.walk(
-        node -> {
-          if (node instanceof Expression.Binary member
-              && (member.operator() == BinaryOperator.JSON
-                  || member.operator() == BinaryOperator.JSON_VALUE)
-              && member.left() instanceof Column read) {
-            table.columns().stream()
-                .filter(column -> column.name().is(read.name()))
-                .filter(column -> column.type().equalsIgnoreCase("json"))
-                .forEach(column -> names.add(column.name().text()));
-          }
-          return true;
-        });
+    for (Expression.Binary member : definition.findAll(Expression.Binary.class)) {
+      boolean isMember =
+          member.operator() == BinaryOperator.JSON
+              || member.operator() == BinaryOperator.JSON_VALUE;
+      ColumnDefinition column =
+          isMember && member.left() instanceof Column read ? table.column(read.name()) : null;
+      if (column != null && column.type().equalsIgnoreCase("json")) {
+        names.add(column.name().text());
+      }
+    }
   }
 
   private static boolean reads(Node definition, Predicate<Name> isWritten) {
-    return contains(
-        definition, node -> node instanceof Column column && isWritten.test(column.name()));
+    return definition.contains(
+        node -> node instanceof Column column && isWritten.test(column.name()));
   }
 
   private static boolean folds(Node definition) {
-    return contains(definition, DefinitionChecks::isFolding);
-  }
-
-  private static boolean contains(Node tree, Predicate<Node> condition) {
-    var found = new boolean[1];
-    tree.walk(node -> !(found[0] |= condition.test(node)));
-    return found[0];
+    return definition.contains(DefinitionChecks::isFolding);
   }
 
   private static boolean isFolding(Node node) {
@@ -291,28 +279,24 @@ final class DefinitionChecks {
 
   /// Returns an expression in which `lower` and `upper` change all letters.
   private static Expression folded(Expression stored) {
-    return new Rewriter() {
-      @Override
-      public Expression expression(Expression node) {
-        return node instanceof Call call && isFolding(call)
-            ? Casts.call(
-                RowChecks.FOLD,
-                Literal.text(call.function().folded()),
-                expression(call.arguments().getFirst()))
-            : super.expression(node);
-      }
-    }.expression(stored);
+    return Rewriter.replace(
+        stored,
+        node ->
+            node instanceof Call call && isFolding(call)
+                ? Expression.call(
+                    RowChecks.FOLD,
+                    Literal.text(call.function().folded()),
+                    folded(call.arguments().getFirst()))
+                : null);
   }
 
   private String qualified(Expression stored, Name qualifier) {
-    return new Rewriter() {
-      @Override
-      public Expression expression(Expression node) {
-        return node instanceof Column column
-                && table.columns().stream().anyMatch(each -> each.name().is(column.name()))
-            ? new Column(null, qualifier, column.name())
-            : super.expression(node);
-      }
-    }.expression(stored).sql();
+    return Rewriter.replace(
+            stored,
+            node ->
+                node instanceof Column column && table.column(column.name()) != null
+                    ? new Column(null, qualifier, column.name())
+                    : null)
+        .sql();
   }
 }

@@ -54,6 +54,10 @@ final class DistinctOn {
     return rest;
   }
 
+  List<Expression> terms() {
+    return terms;
+  }
+
   /// @param select the translation of [#rest]
   /// @param outputs its result columns
   /// @param translate translates a `DISTINCT ON` term
@@ -76,12 +80,7 @@ final class DistinctOn {
     List<OrderTerm> orderBy = new ArrayList<>();
     for (OrderTerm term : select.orderBy()) {
       Column column = resultColumnFor(term.expression());
-      orderBy.add(
-          new OrderTerm(
-              column != null ? column : column(term.expression()),
-              term.descending(),
-              term.nulls(),
-              term.span()));
+      orderBy.add(term.withExpression(column != null ? column : column(term.expression())));
     }
     return select
         .withCore(firstRows(plain.withColumns(computed), resultColumns, partition, orderBy))
@@ -106,21 +105,14 @@ final class DistinctOn {
             null,
             new Over.Window(null, partition, orderBy, null, Span.SYNTHETIC),
             Span.SYNTHETIC);
-    Select.Core ranked =
-        selectFrom(
-            rows,
+    Select ranked =
+        Select.of(
             List.of(new ResultColumn.All(Span.SYNTHETIC), new ResultColumn.Single(rank, RANK)),
-            null);
+            new Source.Subselect(new Select(rows), null));
     var isFirst =
         new Expression.Binary(
             new Column(null, null, RANK), BinaryOperator.EQUAL, Literal.integer(1));
-    return selectFrom(ranked, result, isFirst);
-  }
-
-  private static Select.Core selectFrom(
-      Select.Core inner, List<ResultColumn> columns, @Nullable Expression where) {
-    var source = new Source.Subselect(new Select(inner), null);
-    return new Select.Plain(columns, new From(source), where);
+    return new Select.Plain(result, new From(new Source.Subselect(ranked, null)), isFirst);
   }
 
   /// Adds an expression to the innermost query.

@@ -23,7 +23,6 @@ import dev.verdigris.sql.Update;
 import dev.verdigris.sql.With;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +127,7 @@ final class DmlTranslator {
 
   private static boolean hasDefault(Select.Values values) {
     return values.tuples().stream()
-        .anyMatch(tuple -> tuple.values().stream().anyMatch(DmlTranslator::isDefault));
+        .anyMatch(tuple -> tuple.values().stream().anyMatch(value -> value.isCallOf("default")));
   }
 
   /// Replaces the values of `rows` that are `DEFAULT` in `written`, by the index of their column.
@@ -138,7 +137,7 @@ final class DmlTranslator {
     for (int row = 0; row < rows.tuples().size(); row++) {
       var values = new ArrayList<>(rows.tuples().get(row).values());
       for (int column = 0; column < values.size(); column++) {
-        if (isDefault(written.tuples().get(row).values().get(column))) {
+        if (written.tuples().get(row).values().get(column).isCallOf("default")) {
           values.set(column, replacement.apply(column));
         }
       }
@@ -149,9 +148,7 @@ final class DmlTranslator {
 
   /// Returns NULL for a column without a default, which also requests a generated key.
   private Expression storedDefault(Source.Table table, String column) {
-    CreateTable definition =
-        Objects.requireNonNullElse(translator.schema(), Schema.EMPTY)
-            .definition(table.name().text());
+    CreateTable definition = translator.schema().definition(table.name().text());
     if (definition == null) {
       throw new UnsupportedSqlException(
           "DEFAULT is supported here only for an existing table; omit the column instead");
@@ -187,7 +184,8 @@ final class DmlTranslator {
     var kept = new ArrayList<Integer>();
     for (int i = 0; i < values.tuples().getFirst().values().size(); i++) {
       int column = i;
-      if (!values.tuples().stream().allMatch(tuple -> isDefault(tuple.values().get(column)))) {
+      if (!values.tuples().stream()
+          .allMatch(tuple -> tuple.values().get(column).isCallOf("default"))) {
         kept.add(i);
         if (i < columnNames.size()) {
           columns.add(columnNames.get(i));
@@ -218,10 +216,6 @@ final class DmlTranslator {
     }
     translator.markChanged();
     return insert.withRows(columns, rows);
-  }
-
-  private static boolean isDefault(Expression value) {
-    return value instanceof Expression.Call call && call.function().is("default");
   }
 
   /// Returns the target columns, or an empty list if they are unknown.
@@ -261,9 +255,7 @@ final class DmlTranslator {
         && target.getFirst().expression() instanceof Expression.Call call
         && call.function().is("on constraint")) {
       String constraint = ((Column) call.arguments().getFirst()).name().text();
-      Schema schema = translator.schema();
-      List<String> columns =
-          schema == null ? List.of() : schema.uniqueColumns(table.name().text(), constraint);
+      List<String> columns = translator.schema().uniqueColumns(table.name().text(), constraint);
       target =
           columns.stream()
               .map(column -> new OrderTerm(new Column(null, null, Name.of(column))))
@@ -271,13 +263,7 @@ final class DmlTranslator {
     } else {
       target =
           target.stream()
-              .map(
-                  term ->
-                      new OrderTerm(
-                          translator.indexExpression(term.expression()),
-                          term.descending(),
-                          term.nulls(),
-                          term.span()))
+              .map(term -> term.withExpression(translator.indexExpression(term.expression())))
               .toList();
     }
     Expression targetWhere =
@@ -301,7 +287,7 @@ final class DmlTranslator {
         .map(
             assignment -> {
               List<String> columns = assignment.columns().stream().map(Name::text).toList();
-              if (isDefault(assignment.value())) {
+              if (assignment.value().isCallOf("default")) {
                 translator.markChanged();
                 return assignment.withValue(storedDefault(table, columns.getFirst()));
               }

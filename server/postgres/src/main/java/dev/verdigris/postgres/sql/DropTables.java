@@ -12,7 +12,6 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,7 +39,7 @@ final class DropTables {
           default -> null;
         };
     Schema schema = context.schema();
-    return all == null || schema == null
+    return all == null
         ? null
         : new Script(
             "DROP " + all.drops().getFirst().objectType(), _ -> plan(all, schema, context));
@@ -81,8 +80,7 @@ final class DropTables {
       }
     }
     // CASCADE keeps the foreign keys among the dropped tables from being checked.
-    steps.add(
-        PostgresSql.run(new Command.DropTables(all.drops(), true, all.span()), true, context));
+    steps.add(Pipeline.run(new Command.DropTables(all.drops(), true, all.span()), true, context));
     return steps;
   }
 
@@ -111,22 +109,19 @@ final class DropTables {
 
   /// Returns whether the definition of a view refers to a column by name.
   static boolean readsColumn(String view, Name table, Name column) {
-    var aliases = new ArrayList<Name>();
-    var references = new ArrayList<Expression.Column>();
-    Sql.parse(view)
-        .walk(
-            node -> {
-              if (node instanceof Source.Table source && source.name().is(table)) {
-                aliases.add(source.exposedName());
-              } else if (node instanceof Expression.Column read && read.name().is(column)) {
-                references.add(read);
-              }
-              return true;
-            });
+    Command parsed = Sql.parse(view);
+    List<Name> aliases =
+        parsed.findAll(Source.Table.class).stream()
+            .filter(source -> source.name().is(table))
+            .map(Source.Table::exposedName)
+            .toList();
     return reads(view, table)
-        && references.stream()
-            .map(Expression.Column::table)
-            .anyMatch(qualifier -> qualifier == null || aliases.stream().anyMatch(qualifier::is));
+        && parsed.contains(
+            node ->
+                node instanceof Expression.Column read
+                    && read.name().is(column)
+                    && (read.table() == null
+                        || aliases.stream().anyMatch(alias -> alias.is(read.table()))));
   }
 
   /// Returns the notice that a dependent object is dropped.
@@ -162,18 +157,6 @@ final class DropTables {
   }
 
   private static boolean reads(String view, Name relation) {
-    var tables = new ArrayList<Name>();
-    var commonTables = new ArrayList<Name>();
-    Sql.parse(view)
-        .walk(
-            node -> {
-              if (node instanceof Source.Table table) {
-                tables.add(table.name());
-              } else if (node instanceof With.Table table) {
-                commonTables.add(table.name());
-              }
-              return true;
-            });
-    return tables.stream().anyMatch(relation::is) && commonTables.stream().noneMatch(relation::is);
+    return Sql.parse(view).storedTables().stream().anyMatch(table -> table.name().is(relation));
   }
 }

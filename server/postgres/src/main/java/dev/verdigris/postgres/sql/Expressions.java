@@ -8,7 +8,6 @@ import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Like.Matcher;
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
@@ -33,20 +32,19 @@ final class Expressions {
   /// PostgreSQL's names for the collation that SQLite calls `BINARY`.
   private static final Set<String> BYTEWISE = Set.of("c", "posix", "ucs_basic");
 
-  private final Translator translator;
+  private final UntypedTranslator translator;
   private final Types types;
   private final Casts casts;
   private final Operators operators;
-  private final Calls calls;
   private final Literals literals;
 
-  Expressions(Translator translator) {
+  Expressions(UntypedTranslator translator) {
     this.translator = translator;
     this.types = translator.types;
     this.casts = new Casts(translator);
     this.operators = new Operators(types, casts);
-    this.calls = new Calls(translator);
-    this.literals = new Literals(translator);
+
+    this.literals = new Literals(types, translator::markChanged);
   }
 
   /// Converts a value to the form that clients see in a result.
@@ -84,7 +82,7 @@ final class Expressions {
         && (!name.is("user")
             || translator.usesCatalogs()
             || translator.scope().relations().isEmpty())) {
-      return call(new Expression.Call(Name.of(name.folded()), List.of()));
+      return call(Expression.call(name.folded()));
     }
     if (name.is("tableoid") && translator.usesCatalogs()) {
       for (Scope.Relation relation : translator.scope().relations()) {
@@ -92,7 +90,8 @@ final class Expressions {
             && (column.table() == null || column.table().is(relation.name()))) {
           translator.markChanged();
           return types.record(
-              Casts.call("regclassin", Literal.text(relation.table())), new TypeHint.Named("oid"));
+              Expression.call("regclassin", Literal.text(relation.table())),
+              new TypeHint.Named("oid"));
         }
       }
     }
@@ -133,12 +132,7 @@ final class Expressions {
       translator.markChanged();
       return operators.of(name, translated.arguments());
     }
-    return calls.call(name, translated);
-  }
-
-  /// Translates a call whose arguments are already translated.
-  Expression translateCall(Expression.Call call) {
-    return calls.call(call.function().folded(), call);
+    return translator.callInSqlite(translated);
   }
 
   /// `ARRAY(SELECT a FROM b)`
@@ -160,14 +154,10 @@ final class Expressions {
       select = select.withCore(plain.withColumns(columns));
     }
     var rows = new Source.Subselect(select, null);
-    var array = Casts.call("json_group_array", new Column(null, null, name));
+    var array = Expression.call("json_group_array", new Column(null, null, name));
     translator.markChanged();
     return types.record(
-        new Expression.Subquery(
-            new Select(
-                new Select.Plain(
-                    List.of(new ResultColumn.Single(array, null)), new From(rows), null))),
-        new TypeHint.ArrayOf(type));
+        new Expression.Subquery(Select.of(array, rows)), new TypeHint.ArrayOf(type));
   }
 
   // Types.

@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.sql;
 
 import dev.verdigris.postgres.sql.Scope.Relation;
+import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Name;
@@ -32,19 +33,17 @@ final class Grouping {
   /// Returns a text that is equal for translated expressions that differ only in how they qualify
   /// and quote their columns.
   static String canonical(TypedTranslator translator, Expression value) {
-    return new Rewriter() {
-      @Override
-      public Expression expression(Expression node) {
-        Relation owner = node instanceof Column column ? translator.ownerOf(column) : null;
-        return owner == null
-            ? super.expression(node)
-            : reference(owner, ((Column) node).name().text());
-      }
-    }.expression(value).sql();
+    return Rewriter.replace(
+            value,
+            node -> {
+              Relation owner = node instanceof Column column ? translator.ownerOf(column) : null;
+              return owner == null ? null : reference(owner, ((Column) node).name());
+            })
+        .sql();
   }
 
-  private static Column reference(Relation relation, String column) {
-    return new Column(null, relation.name(), Name.of(Name.folded(column)));
+  private static Column reference(Relation relation, Name column) {
+    return new Column(null, relation.name(), Name.of(column.folded()));
   }
 
   void check(Node translated) {
@@ -72,10 +71,9 @@ final class Grouping {
   }
 
   private boolean isGroupedByPrimaryKey(Relation relation) {
-    Schema schema = translator.schema();
-    String table = relation.table();
-    List<String> key =
-        schema == null || table == null ? List.of() : TableKeys.primaryKey(schema, table);
+    CreateTable table =
+        relation.table() == null ? null : translator.schema().definition(relation.table());
+    List<Name> key = table == null ? List.of() : TableConstraints.primaryKey(table);
     return !key.isEmpty()
         && key.stream().allMatch(column -> keys.contains(reference(relation, column).sql()));
   }

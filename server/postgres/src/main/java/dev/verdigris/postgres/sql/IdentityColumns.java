@@ -4,7 +4,6 @@ import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
-import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.GeneratedDefault.Kind;
 import dev.verdigris.sql.Insert;
@@ -48,8 +47,8 @@ final class IdentityColumns {
       for (Update.Assignment assignment : assignments) {
         int index = indexOf(column, assignment.columns());
         if (index >= 0
-            && isDefault(assignment.value())
-            && column.constraints().stream().anyMatch(Constraint.Generated.class::isInstance)) {
+            && assignment.value().isCallOf("default")
+            && column.has(Constraint.Generated.class)) {
           throw new UnsupportedSqlException(
               "setting a generated column to DEFAULT is not supported; omit the column "
                   + column.name().text());
@@ -57,7 +56,7 @@ final class IdentityColumns {
         if (index < 0 || GeneratedDefault.kind(column) != Kind.IDENTITY_ALWAYS) {
           continue;
         }
-        if (!isDefault(assignment.value())) {
+        if (!assignment.value().isCallOf("default")) {
           throw new UnsupportedSqlException(
               GENERATED_ALWAYS,
               "column \"" + column.name().text() + "\" can only be updated to DEFAULT");
@@ -99,7 +98,9 @@ final class IdentityColumns {
         && (!(rows.core() instanceof Select.Values values)
             || values.tuples().stream()
                 .anyMatch(
-                    row -> index < row.values().size() && !isDefault(row.values().get(index))));
+                    row ->
+                        index < row.values().size()
+                            && !row.values().get(index).isCallOf("default")));
   }
 
   static int indexOf(ColumnDefinition column, List<Name> names) {
@@ -109,9 +110,5 @@ final class IdentityColumns {
       }
     }
     return -1;
-  }
-
-  static boolean isDefault(Expression value) {
-    return value instanceof Expression.Call call && call.function().is("default");
   }
 }

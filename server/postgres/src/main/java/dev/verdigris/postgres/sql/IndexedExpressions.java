@@ -64,10 +64,13 @@ final class IndexedExpressions {
 
   /// Considers the indexes of a source for the conditions that follow.
   void add(Relation relation) {
-    Schema schema = translator.schema();
+
     String table = relation.table();
-    if (schema != null && table != null) {
-      schema.indexedExpressions(table).forEach(key -> keys.add(new Key(relation, table, key)));
+    if (table != null) {
+      translator
+          .schema()
+          .indexedExpressions(table)
+          .forEach(key -> keys.add(new Key(relation, table, key)));
     }
   }
 
@@ -129,7 +132,7 @@ final class IndexedExpressions {
       return null;
     }
     if (isSame(key, key.expression)) {
-      return new Expression.InList(ofRelation(key), false, values, Span.SYNTHETIC);
+      return new Expression.InList(ofRelation(key), false, values);
     }
     return values.size() > VALUES_MAX
         ? null
@@ -172,16 +175,12 @@ final class IndexedExpressions {
     Literal name = Literal.text(function);
     Column element = SetReturningFunctions.column(null, 0);
     Source listed =
-        new Source.Function(
-            null,
-            Name.of(SetReturningFunctions.FUNCTION),
-            List.of(coercions.internal("$index_keys", SqlType.TEXT.array(), values, name)),
-            null,
-            Span.SYNTHETIC);
+        SetReturningFunctions.rows(
+            List.of(coercions.internal("$index_keys", SqlType.TEXT.array(), values, name)), null);
     var arms = new ArrayList<Select.Arm>();
     if (function.equals("json")) { // SQLite returns numbers and booleans as numbers
       Expression scalar = new Binary(element, BinaryOperator.JSON_VALUE, Literal.text("$"));
-      arms.add(unionAll(select(scalar, listed, Casts.call("json_valid", element))));
+      arms.add(unionAll(select(scalar, listed, Expression.call("json_valid", element))));
     }
     Expression from = coercions.internal("$index_from", SqlType.TEXT, values, name);
     Expression to = coercions.internal("$index_to", SqlType.TEXT, values, name);
@@ -194,8 +193,8 @@ final class IndexedExpressions {
                 Expression.and(
                     new Binary(from, BinaryOperator.IS_NOT, Literal.NULL),
                     new Expression.Between(indexed, false, from, to, Span.SYNTHETIC)))));
-    Select all = new Select(select(element, listed, null)).withArms(arms);
-    return new Expression.InSelect(ofRelation(key), false, all, Span.SYNTHETIC);
+    Select all = Select.of(element, listed).withArms(arms);
+    return new Expression.InSelect(ofRelation(key), false, all);
   }
 
   private static Select.Plain select(Expression value, Source source, @Nullable Expression where) {
@@ -211,22 +210,14 @@ final class IndexedExpressions {
   }
 
   private static Expression qualified(Expression key, @Nullable Name table) {
-    return new Rewriter() {
-      @Override
-      public Expression expression(Expression node) {
-        return node instanceof Column column
-            ? new Column(null, table, column.name())
-            : super.expression(node);
-      }
-    }.expression(key);
+    return Rewriter.replace(
+        key, node -> node instanceof Column column ? new Column(null, table, column.name()) : null);
   }
 
   /// Returns whether evaluating an expression once more is cheap and gives the same value.
   private static boolean isRepeatable(Expression written) {
-    var isRepeatable = new boolean[] {true};
-    written.walk(
-        node -> isRepeatable[0] &= !(node instanceof Select || node instanceof Expression.Collate));
-    return isRepeatable[0] && !TypedCalls.isVolatile(written);
+    return !written.contains(node -> node instanceof Select || node instanceof Expression.Collate)
+        && !TypedCalls.isVolatile(written);
   }
 
   // Comparison of expressions.
@@ -238,7 +229,7 @@ final class IndexedExpressions {
   private boolean matches(Key key, Expression stored, Expression written) {
     Expression operand = written.operandOfCast();
     if (operand != null) { // frameworks cast varchar columns and constants to text
-      return Types.name(StoredExpressions.castType(written)).equals("text")
+      return Types.name(written.castType()).equals("text")
           && (stored instanceof Column && isText(typeOf(key, stored))
               || stored instanceof Literal text && text.kind() == Literal.Kind.TEXT)
           && matches(key, stored, operand);

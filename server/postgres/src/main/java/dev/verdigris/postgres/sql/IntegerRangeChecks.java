@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.sql;
 
+import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
@@ -84,7 +85,7 @@ final class IntegerRangeChecks {
   }
 
   private static Expression hasType(Expression value, String type) {
-    return new Binary(Casts.call("typeof", value), BinaryOperator.EQUAL, Literal.text(type));
+    return new Binary(Expression.call("typeof", value), BinaryOperator.EQUAL, Literal.text(type));
   }
 
   private int bits(Expression value) {
@@ -96,19 +97,19 @@ final class IntegerRangeChecks {
           bits(signed.operand());
       case Expression.Unary signed when signed.operator() == Expression.UnaryOperator.PLUS ->
           Math.max(Long.SIZE, bits(signed.operand()));
-      case Expression.Cast cast when ColumnTypes.of(cast.type(), null).isInteger() -> Long.SIZE;
+      case Expression.Cast cast when ColumnTypes.of(cast.type(), Schema.EMPTY).isInteger() ->
+          Long.SIZE;
       case Binary operation
           when mayOverflow(operation)
               || operation.operator() == BinaryOperator.DIVIDE
               || operation.operator() == BinaryOperator.REMAINDER ->
           Math.max(bits(operation.left()), bits(operation.right()));
-      case Column read ->
-          table.columns().stream()
-              .filter(column -> column.name().is(read.name()))
-              .map(column -> ColumnTypes.of(ColumnTypes.declaration(column), null))
-              .mapToInt(IntegerRangeChecks::bits)
-              .findFirst()
-              .orElse(UNLIMITED);
+      case Column read -> {
+        ColumnDefinition column = table.column(read.name());
+        yield column == null
+            ? UNLIMITED
+            : bits(ColumnTypes.of(ColumnTypes.declaration(column), Schema.EMPTY));
+      }
       default -> UNLIMITED;
     };
   }

@@ -25,10 +25,13 @@ final class Literals {
   private static final Pattern UUID =
       Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
-  private final Translator translator;
+  private final Types types;
+  private final Runnable onChange;
 
-  Literals(Translator translator) {
-    this.translator = translator;
+  /// @param onChange is called for each literal that is converted
+  Literals(Types types, Runnable onChange) {
+    this.types = types;
+    this.onChange = onChange;
   }
 
   /// Converts a string literal to the form stored in a column of this type. Other expressions are
@@ -38,7 +41,7 @@ final class Literals {
       return value;
     }
     String text = literal.text().substring(1, literal.text().length() - 1);
-    String name = translator.types.name(type);
+    String name = types.name(type);
     boolean isColumn = type instanceof TypeHint.OfColumn;
     Expression coerced =
         switch (name) {
@@ -54,20 +57,18 @@ final class Literals {
           case "uuid" -> UUID.matcher(text).matches() ? literal : cast(literal, name);
           case "json", "jsonb" -> isColumn ? cast(literal, name) : literal;
           case "[]" ->
-              isColumn && text.startsWith("{")
-                  ? cast(literal, translator.types.arrayName(type))
-                  : literal;
+              isColumn && text.startsWith("{") ? cast(literal, types.arrayName(type)) : literal;
           default -> literal;
         };
     if (coerced != literal) {
-      translator.markChanged();
-      translator.types.record(coerced, type);
+      onChange.run();
+      types.record(coerced, type);
     }
     return coerced;
   }
 
   private static Expression cast(Literal literal, String type) {
-    return Casts.call("pg_cast", literal, Literal.text(type));
+    return Expression.call("pg_cast", literal, Literal.text(type));
   }
 
   private static Expression booleanValue(Literal literal, String word) {

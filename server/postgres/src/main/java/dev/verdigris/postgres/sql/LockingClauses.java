@@ -68,9 +68,7 @@ final class LockingClauses extends StatementRewriter {
 
   /// Returns whether a statement has a locking clause.
   static boolean occurIn(Command command) {
-    var found = new boolean[1];
-    command.walk(node -> !(found[0] |= isClause(node)));
-    return found[0];
+    return command.contains(LockingClauses::isClause);
   }
 
   private static boolean isClause(Node node) {
@@ -143,7 +141,7 @@ final class LockingClauses extends StatementRewriter {
       columns.add(new ResultColumn.Single(key, null));
       filtered =
           filtered.andWhere(
-              Casts.call(Locking.FILTER_FUNCTION, Literal.integer(target.slot()), key));
+              Expression.call(Locking.FILTER_FUNCTION, Literal.integer(target.slot()), key));
     }
     if (!targets.isEmpty()) {
       Select keys =
@@ -151,7 +149,7 @@ final class LockingClauses extends StatementRewriter {
               .withWith(visible.isEmpty() ? null : new With(true, visible, Span.SYNTHETIC))
               .withCore(filtered.withColumns(columns))
               .withLimit(includingOffset(select.limit()));
-      queries.add(new Locking.Query(PostgresSql.run(keys, true, context).sql(), targets));
+      queries.add(new Locking.Query(Pipeline.run(keys, true, context).sql(), targets));
     }
     return select.withCore(filtered);
   }
@@ -246,7 +244,7 @@ final class LockingClauses extends StatementRewriter {
   /// Returns null for a source that PostgreSQL does not lock either, or that clients cannot change.
   private Source.@Nullable Table lockable(Source source) {
     Schema schema = context.schema();
-    if (source instanceof Source.Function || schema == null) {
+    if (source instanceof Source.Function) {
       return null;
     }
     if (source instanceof Source.Table table) {
@@ -263,8 +261,8 @@ final class LockingClauses extends StatementRewriter {
             + " reads the table itself, or list the tables with FOR UPDATE OF");
   }
 
-  private static Expression key(Source.Table table, @Nullable Schema schema) {
-    CreateTable definition = schema == null ? null : schema.definition(table.name().text());
+  private static Expression key(Source.Table table, Schema schema) {
+    CreateTable definition = schema.definition(table.name().text());
     List<Name> key = definition == null ? List.of() : TableConstraints.primaryKey(definition);
     return new Call(
         Name.of(Locking.KEY_FUNCTION),
@@ -333,7 +331,7 @@ final class LockingClauses extends StatementRewriter {
           var key = new ResultColumn.Single(key(table, context.schema()), null);
           Select keys = new Select(new Select.Plain(List.of(key), from, where)).withWith(with);
           return new Locking.Query(
-              PostgresSql.run(keys, true, context).sql(),
+              Pipeline.run(keys, true, context).sql(),
               List.of(new Target(0, name, strength, Policy.WAIT)));
         });
   }

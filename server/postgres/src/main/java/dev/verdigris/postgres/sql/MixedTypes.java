@@ -62,7 +62,7 @@ final class MixedTypes {
     return coercions.typed(
         value instanceof Column column
             ? new Column(column.schema(), column.table(), column.name(), column.span())
-            : Casts.call("coalesce", value, Literal.NULL),
+            : Expression.call("coalesce", value, Literal.NULL),
         type);
   }
 

@@ -42,11 +42,7 @@ final class ObjectStatements {
   private final PostgresScript script;
   private final Schema schema;
 
-  ObjectStatements(PostgresScript script, TranslationContext context) {
-    this(script, context.schema() == null ? Schema.EMPTY : context.schema());
-  }
-
-  private ObjectStatements(PostgresScript script, Schema schema) {
+  ObjectStatements(PostgresScript script, Schema schema) {
     this.script = script;
     this.schema = schema;
   }
@@ -171,7 +167,7 @@ final class ObjectStatements {
     if (table == null) {
       throw schema.hasObject(name)
           ? new UnsupportedSqlException("42809", '"' + name + "\" is not a table")
-          : new UnsupportedSqlException("42P01", "relation \"" + name + "\" does not exist");
+          : UnsupportedSqlException.noRelation(name);
     }
     return table;
   }

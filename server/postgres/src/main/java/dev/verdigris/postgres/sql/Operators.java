@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.sql;
 
-import static dev.verdigris.postgres.sql.Casts.call;
+import static dev.verdigris.sql.Expression.call;
 
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.sql.Expression;
@@ -8,11 +8,6 @@ import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Like.Matcher;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Expression.UnaryOperator;
-import dev.verdigris.sql.From;
-import dev.verdigris.sql.Name;
-import dev.verdigris.sql.ResultColumn;
-import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +40,7 @@ final class Operators {
     Expression left = arguments.getFirst();
     Expression right = arguments.getLast();
     return switch (operator) {
-      case "::" -> casts.cast(left, text(right));
+      case "::" -> casts.cast(left, ((Literal) right).string());
       case "^" -> types.record(call("power", left, right), Types.FLOAT8);
       case "[]" -> element(left, right);
       case "." -> new Expression.Binary(left, BinaryOperator.JSON_VALUE, right);
@@ -64,11 +59,6 @@ final class Operators {
       case "#>>" -> types.record(call("pg_path_text", left, right), Types.TEXT);
       default -> quantified(operator, left, right);
     };
-  }
-
-  private static String text(Expression literal) {
-    String text = ((Literal) literal).text();
-    return text.substring(1, text.length() - 1).replace("''", "'");
   }
 
   private Expression bool(Expression expression) {
@@ -166,20 +156,9 @@ final class Operators {
       return bool(call(any ? "pg_any" : "pg_all", left, Literal.text(comparison), array));
     }
     if (array instanceof Expression.Call call && call.function().is("json_array")) {
-      return bool(new Expression.InList(left, !in, call.arguments(), Span.SYNTHETIC));
+      return bool(new Expression.InList(left, !in, call.arguments()));
     }
-    return bool(new Expression.InSelect(left, !in, elements(array), Span.SYNTHETIC));
-  }
-
-  private static Select elements(Expression array) {
-    var rows =
-        new Source.Function(
-            null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), null, Span.SYNTHETIC);
-    return new Select(
-        new Select.Plain(
-            List.of(new ResultColumn.Single(SetReturningFunctions.column(null, 0), null)),
-            new From(rows),
-            null));
+    return bool(new Expression.InSelect(left, !in, SetReturningFunctions.elements(array)));
   }
 
   // SQLite operators with additional meanings in PostgreSQL.

@@ -30,20 +30,9 @@ public sealed interface PostgresCommand {
       outputs = List.copyOf(outputs);
     }
 
-    /// Creates a statement that ignores row locks.
-    public Run(
-        String tag,
-        String sql,
-        List<TypeHint> parameters,
-        List<Output> outputs,
-        boolean usesCatalogs,
-        Offsets offsets) {
-      this(tag, sql, parameters, outputs, usesCatalogs, offsets, Locking.NONE);
-    }
-
     /// Creates a statement that is already in SQLite's dialect and has no parameters.
     public static Run of(String tag, String sql) {
-      return new Run(tag, sql, List.of(), List.of(), false, _ -> -1);
+      return new Run(tag, sql, List.of(), List.of(), false, _ -> -1, Locking.NONE);
     }
 
     Run with(Locking changed) {
@@ -74,7 +63,7 @@ public sealed interface PostgresCommand {
       try {
         return steps(evaluator);
       } catch (UnsupportedSqlException e) {
-        return List.of(new Unsupported(String.valueOf(e.getMessage()), e.sqlState()));
+        return List.of(e.toCommand());
       }
     }
   }

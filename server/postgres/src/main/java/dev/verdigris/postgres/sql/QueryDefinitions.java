@@ -9,10 +9,8 @@ import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
@@ -22,7 +20,6 @@ import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -54,20 +51,13 @@ final class QueryDefinitions {
 
   private static Run view(
       Command.CreateView written, boolean postgresOnly, TranslationContext context) {
-    Run rows = PostgresSql.run(written.select(), postgresOnly, context);
+    Run rows = Pipeline.run(written.select(), postgresOnly, context);
     requireNoTimeConstants(rows);
     List<Name> names = names(rows.outputs());
-    var view =
-        new Command.CreateView(
-            written.temporary(),
-            written.ifNotExists(),
-            written.schema(),
-            written.name(),
-            written.columns(),
-            ViewStars.expand(written.select(), names, context),
-            written.span());
+    Command.CreateView view =
+        written.withQuery(written.columns(), ViewStars.expand(written.select(), names, context));
     Select translated =
-        ((Command.CreateView) Sql.parse(PostgresSql.run(view, true, context).sql())).select();
+        ((Command.CreateView) Sql.parse(Pipeline.run(view, true, context).sql())).select();
     String original = view.select().span().text();
     boolean isShared = !postgresOnly && translated.sql().equals(view.select().sql());
     String body = isShared ? original : translated.sql();
@@ -76,16 +66,7 @@ final class QueryDefinitions {
             ? ""
             : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
     List<Name> columns = view.columns().isEmpty() ? names : view.columns();
-    var head =
-        new Command.CreateView(
-            view.temporary(),
-            view.ifNotExists(),
-            view.schema(),
-            view.name(),
-            columns,
-            translated,
-            Span.SYNTHETIC);
-    String sql = DdlTranslator.withoutSchema(head).sql();
+    String sql = DdlTranslator.withoutSchema(view.withQuery(columns, translated)).sql();
     return Run.of(
         Tags.of(view),
         sql.substring(0, sql.length() - translated.sql().length())
@@ -97,22 +78,18 @@ final class QueryDefinitions {
 
   /// PostgreSQL evaluates a constant such as `'now'` once, when the view is created.
   private static void requireNoTimeConstants(Run rows) {
-    Sql.parse(rows.sql())
-        .walk(
-            node -> {
-              if (node instanceof Expression.Call call
-                  && call.function().is(CallSpec.SCALAR)
-                  && call.arguments().getFirst() instanceof Literal spec
-                  && call.arguments().getLast() instanceof Literal constant
-                  && TIME_CONSTANT.matcher(constant.text()).matches()
-                  && CallSpec.parse(Coercions.text(spec)).result().isDateTime()) {
-                throw new UnsupportedSqlException(
-                    constant.text()
-                        + " is not supported as a time in a view; use a date such as '2024-01-02',"
-                        + " or current_date");
-              }
-              return true;
-            });
+    for (Expression.Call call : Sql.parse(rows.sql()).findAll(Expression.Call.class)) {
+      if (call.function().is(CallSpec.SCALAR)
+          && call.arguments().getFirst() instanceof Literal spec
+          && call.arguments().getLast() instanceof Literal constant
+          && TIME_CONSTANT.matcher(constant.text()).matches()
+          && CallSpec.parse(spec.string()).result().isDateTime()) {
+        throw new UnsupportedSqlException(
+            constant.text()
+                + " is not supported as a time in a view; use a date such as '2024-01-02',"
+                + " or current_date");
+      }
+    }
   }
 
   /// Returns PostgreSQL's names for the columns, or none if they are unknown or ambiguous. A view
@@ -152,12 +129,8 @@ final class QueryDefinitions {
     Name name = Name.of("pg_view");
     var named =
         new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
-    var all =
-        new Select.Plain(
-            List.of(new ResultColumn.All(Span.SYNTHETIC)),
-            new From(new Source.Table(null, name, null)),
-            null);
-    return new Select(all).withWith(new With(false, List.of(named), Span.SYNTHETIC));
+    return Select.all(new Source.Table(null, name, null))
+        .withWith(new With(false, List.of(named), Span.SYNTHETIC));
   }
 
   /// Like [#query], but without applying the view's column list.
@@ -190,9 +163,9 @@ final class QueryDefinitions {
 
   /// Creates a table with the types of the query's columns, and inserts its rows.
   private static List<PostgresCommand> table(CreateTable table, TranslationContext context) {
-    Schema schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
+    Schema schema = context.schema();
     Select query = Objects.requireNonNull(table.select());
-    Run rows = PostgresSql.run(query, true, context);
+    Run rows = Pipeline.run(query, true, context);
     if (!rows.parameters().isEmpty()
         || rows.usesCatalogs()
         || !(rows.locking() instanceof Locking.None)) {
@@ -200,30 +173,19 @@ final class QueryDefinitions {
           "CREATE TABLE AS is not supported with parameters, catalogs, locks or sequences; create"
               + " the table first and use INSERT");
     }
-    var coercions = new Coercions(new Translator(context, Set::of));
+    var coercions = new Coercions(context, new Types(schema));
     var columns = new ArrayList<ColumnDefinition>();
     for (Output output : rows.outputs()) {
       if (output.name() == null) { // SQLite knows the columns, or reports the missing table
-        return List.of(PostgresSql.run(table, false, context));
+        return List.of(Pipeline.run(table, false, context));
       }
       SqlType type = coercions.typeOf(output.type());
       String declaration = type.is(Kind.DYNAMIC) ? "" : ColumnTypes.stored(type);
       columns.add(
           new ColumnDefinition(Name.of(output.name()), declaration, List.of(), Span.SYNTHETIC));
     }
-    var declared =
-        new CreateTable(
-            false,
-            table.ifNotExists(),
-            table.schema(),
-            table.name(),
-            columns,
-            List.of(),
-            false,
-            false,
-            null,
-            table.span());
-    Run create = PostgresSql.run(TypedDefinitions.withKey(declared, schema), true, context);
+    CreateTable declared = table.withElements(columns, List.of());
+    Run create = Pipeline.run(TypedDefinitions.withKey(declared, schema), true, context);
     if (schema.hasObject(table.name().text())) {
       return List.of(create);
     }
@@ -243,7 +205,7 @@ final class QueryDefinitions {
             .toList();
     return List.of(
         create,
-        PostgresSql.run(
+        Pipeline.run(
             insert, true, context.withSchema(new SchemaOverlay(schema, table.name(), created))));
   }
 }

@@ -11,14 +11,12 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 
 /// Names the result columns of queries, converts them for clients, and records their types.
 final class QueryResults {
   private final TypedTranslator translator;
   private final Coercions coercions;
-  private final IdentityHashMap<Select, List<Output>> outputs = new IdentityHashMap<>();
 
   /// Who receives the rows of a query, which determines the names and forms of its columns.
   enum Use {
@@ -34,21 +32,13 @@ final class QueryResults {
     this.coercions = coercions;
   }
 
-  List<Output> outputs(Select select) {
-    return outputs.getOrDefault(select, List.of());
-  }
-
-  void record(Select select, List<Output> columns) {
-    outputs.put(select, columns);
-  }
-
   Operand unexpanded(Select select, QueryCore core) {
-    outputs.put(select, core.unexpandedOutputs);
+    translator.recordOutputs(select, core.unexpandedOutputs);
     return new Operand(select, List.of(), false);
   }
 
   Operand described(Select select, List<Output> columns, boolean hasOneRowAtMost) {
-    outputs.put(select, columns);
+    translator.recordOutputs(select, columns);
     var references = new ArrayList<Expression>();
     for (Output column : columns) {
       int index = references.size();

@@ -12,8 +12,6 @@ import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
-import dev.verdigris.sql.Span;
 import dev.verdigris.sql.Update;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,13 +50,8 @@ public final class RowChecks {
     };
   }
 
-  private static @Nullable CreateTable definition(Source.Table table, TranslationContext context) {
-    Schema schema = context.schema();
-    return schema == null ? null : schema.definition(table.name().text());
-  }
-
   private static Insert insert(Insert insert, TranslationContext context) {
-    CreateTable table = definition(insert.table(), context);
+    CreateTable table = context.schema().definition(insert.table().name().text());
     if (table == null) {
       return insert;
     }
@@ -119,7 +112,7 @@ public final class RowChecks {
         .filter(name -> insert.columns().stream().noneMatch(name::is))
         .<Expression>map(
             name ->
-                Casts.call(
+                Expression.call(
                     Sequences.RECORD_FUNCTION,
                     Literal.text(Sequences.nameOf(table.name().text(), name.text())),
                     new Column(null, null, name),
@@ -128,7 +121,7 @@ public final class RowChecks {
   }
 
   private static Update update(Update update, TranslationContext context) {
-    CreateTable table = definition(update.table(), context);
+    CreateTable table = context.schema().definition(update.table().name().text());
     if (table == null) {
       return update;
     }
@@ -157,14 +150,10 @@ public final class RowChecks {
   }
 
   static Expression when(Expression condition, Expression result) {
-    return new Expression.Case(
-        null,
-        List.of(new Expression.When(condition, result, Span.SYNTHETIC)),
-        null,
-        Span.SYNTHETIC);
+    return Expression.when(condition, result, null);
   }
 
   static Expression fail(String sqlState, String message) {
-    return Casts.call(FAIL, Literal.text(sqlState), Literal.text(message));
+    return Expression.call(FAIL, Literal.text(sqlState), Literal.text(message));
   }
 }

@@ -5,6 +5,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.OrderTerm;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The schema information that the translator needs to infer the types of columns and parameters.
@@ -67,6 +68,16 @@ public interface Schema {
   /// Returns whether a table, view or index has this case-insensitive name.
   default boolean hasObject(String name) {
     return columns(name) != null;
+  }
+
+  /// Returns a column's declared type, or null if there is no such column.
+  default @Nullable String declaration(String table, String column) {
+    for (Column each : Objects.requireNonNullElse(columns(table), List.<Column>of())) {
+      if (each.name().equalsIgnoreCase(column)) {
+        return each.type();
+      }
+    }
+    return null;
   }
 
   /// Returns the columns of a table or view in order, or null if it does not exist.

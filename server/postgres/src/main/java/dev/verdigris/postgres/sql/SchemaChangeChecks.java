@@ -16,7 +16,6 @@ import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.PostgresScript;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,7 +33,7 @@ final class SchemaChangeChecks {
 
   private SchemaChangeChecks(TranslationContext context) {
     this.context = context;
-    this.schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
+    this.schema = context.schema();
   }
 
   /// Adds the checks to the script of a statement that defines a table or an index.
@@ -141,7 +140,7 @@ final class SchemaChangeChecks {
         || !script.is(name + (script.is(name + 1, ".") ? 3 : 1), "VALIDATE", "CONSTRAINT")) {
       return null;
     }
-    Schema schema = Objects.requireNonNullElse(context.schema(), Schema.EMPTY);
+    Schema schema = context.schema();
     script.skip(name);
     String table = SearchPaths.readTable(script, schema);
     script.skip(2);
@@ -151,7 +150,7 @@ final class SchemaChangeChecks {
         _ -> {
           CreateTable definition = schema.definition(table);
           if (definition == null) {
-            throw new UnsupportedSqlException("42P01", "relation \"" + table + "\" does not exist");
+            throw UnsupportedSqlException.noRelation(table);
           }
           for (TableConstraints.Entry entry : TableConstraints.of(definition)) {
             if (entry.name().equalsIgnoreCase(constraint)) {
@@ -168,19 +167,17 @@ final class SchemaChangeChecks {
   }
 
   private void requireSupported(Command written) {
-    written.walk(
-        node -> {
-          if (node instanceof Constraint.Default value && GeneratedDefault.is(value)) {
-            requireNoIncrement(value);
-          } else if (node instanceof Constraint.ForeignKey key
-              && key.columns().size() > 1
-              && MATCH_FULL.matcher(key.span().text()).find()) {
-            throw new UnsupportedSqlException(
-                "MATCH FULL is not supported; add a CHECK constraint that the columns are all NULL"
-                    + " or all set");
-          }
-          return true;
-        });
+    for (Constraint node : written.findAll(Constraint.class)) {
+      if (node instanceof Constraint.Default value && GeneratedDefault.is(value)) {
+        requireNoIncrement(value);
+      } else if (node instanceof Constraint.ForeignKey key
+          && key.columns().size() > 1
+          && MATCH_FULL.matcher(key.span().text()).find()) {
+        throw new UnsupportedSqlException(
+            "MATCH FULL is not supported; add a CHECK constraint that the columns are all NULL"
+                + " or all set");
+      }
+    }
     switch (written) {
       case CreateTable table -> {
         for (TableConstraints.Entry entry : TableConstraints.of(table)) {
@@ -205,8 +202,8 @@ final class SchemaChangeChecks {
   }
 
   private void requireRelation(Name name) {
-    if (context.schema() != null && !schema.hasObject(name.text())) {
-      throw new UnsupportedSqlException("42P01", "relation \"" + name.text() + "\" does not exist");
+    if (!schema.hasObject(name.text())) {
+      throw UnsupportedSqlException.noRelation(name.text());
     }
   }
 
@@ -220,14 +217,13 @@ final class SchemaChangeChecks {
       case AlterTable.AddColumn add
           when add.column().constraints().stream().anyMatch(SchemaChangeChecks::isKey) ->
           requireNoInterval(add.column());
-      case AlterTable.SetType set ->
-          table.columns().stream()
-              .filter(column -> column.name().is(set.column()))
-              .forEach(
-                  column -> {
-                    requireNoDependents(column.name(), alter, table);
-                    requireAssignableDefault(column, set, alter);
-                  });
+      case AlterTable.SetType set -> {
+        ColumnDefinition column = table.column(set.column());
+        if (column != null) {
+          requireNoDependents(column.name(), alter, table);
+          requireAssignableDefault(column, set, alter);
+        }
+      }
       default -> {}
     }
   }
@@ -251,11 +247,10 @@ final class SchemaChangeChecks {
   }
 
   private static List<Name> columnsIn(List<? extends Node> trees) {
-    var names = new ArrayList<Name>();
-    for (Node tree : trees) {
-      tree.walk(node -> !(node instanceof Expression.Column column) || names.add(column.name()));
-    }
-    return names;
+    return trees.stream()
+        .flatMap(tree -> tree.findAll(Expression.Column.class).stream())
+        .map(Expression.Column::name)
+        .toList();
   }
 
   private void requireNoIntervals(@Nullable CreateTable table, List<Name> key) {
@@ -344,7 +339,7 @@ final class SchemaChangeChecks {
         if (change instanceof AlterTable.AddConstraint) {
           steps.addAll(checks.ofExistingRows(change));
         } else if (change instanceof AlterTable.AddColumn add
-            && table.columns().stream().noneMatch(old -> old.name().is(add.column().name()))) {
+            && table.column(add.column().name()) == null) {
           steps.addAll(localTimes(table.name(), add.column()));
           steps.addAll(checks.ofExistingRows(add.column()));
         }

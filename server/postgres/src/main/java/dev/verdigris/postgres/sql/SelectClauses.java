@@ -84,9 +84,7 @@ final class SelectClauses {
               + " them to FROM");
     }
     if (distinctOn != null) {
-      var terms =
-          (Expression.Call) ((ResultColumn.Single) original.columns().getFirst()).expression();
-      terms.arguments().forEach(term -> core.distinctOn.add(term(term, core, "DISTINCT ON")));
+      distinctOn.terms().forEach(term -> core.distinctOn.add(term(term, core, "DISTINCT ON")));
     }
     List<Select.NamedWindow> windows =
         written.windows().stream()
@@ -228,6 +226,6 @@ final class SelectClauses {
                 && (test.operator() == BinaryOperator.IS
                     || test.operator() == BinaryOperator.IS_NOT
                     || test.operator() == BinaryOperator.AND);
-    return mayBeConstant ? Casts.call("coalesce", inner, Literal.NULL) : key;
+    return mayBeConstant ? Expression.call("coalesce", inner, Literal.NULL) : key;
   }
 }

@@ -32,7 +32,7 @@ record Sequence(
   static Sequence require(String name, Schema schema) {
     Sequence sequence = find(name, schema);
     if (sequence == null) {
-      throw new UnsupportedSqlException("42P01", "relation \"" + name + "\" does not exist");
+      throw UnsupportedSqlException.noRelation(name);
     }
     return sequence;
   }
@@ -61,12 +61,11 @@ record Sequence(
   static Sequence ofColumn(String table, String column, Schema schema) {
     CreateTable definition = schema.definition(table);
     if (definition == null) {
-      throw new UnsupportedSqlException("42P01", "relation \"" + table + "\" does not exist");
+      throw UnsupportedSqlException.noRelation(table);
     }
-    for (ColumnDefinition each : definition.columns()) {
-      if (each.name().is(column)) {
-        return of(definition.name().text(), each);
-      }
+    ColumnDefinition found = definition.column(Name.of(column));
+    if (found != null) {
+      return of(definition.name().text(), found);
     }
     throw new UnsupportedSqlException(
         "42703", "column \"" + column + "\" of relation \"" + table + "\" does not exist");

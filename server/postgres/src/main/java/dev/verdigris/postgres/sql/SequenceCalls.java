@@ -41,13 +41,11 @@ final class SequenceCalls extends StatementRewriter {
           case Select _, Insert _, Update _, Delete _ -> true;
           default -> false;
         };
-    if (!isQueryOrDml || context.schema() == null) {
+    if (!isQueryOrDml) {
       return new Rewritten(command, false);
     }
     var calls = new SequenceCalls(context.schema(), context.dialect());
-    if (context.dialect() == Dialect.POSTGRES) {
-      CurrentValueCalls.check(command, context.schema());
-    }
+
     command.walk(calls::inspect);
     return new Rewritten(
         calls.readsState || calls.generatesValues || calls.castsName
@@ -121,7 +119,7 @@ final class SequenceCalls extends StatementRewriter {
   public Expression expression(Expression expression) {
     Expression name = uncastNameOfCurrval(expression);
     if (name != null) {
-      return Casts.call("currval", expression(name));
+      return Expression.call("currval", expression(name));
     }
     if (!(expression instanceof Call call) || !isNextval(call) && !isSetval(call)) {
       return super.expression(expression);
@@ -142,10 +140,10 @@ final class SequenceCalls extends StatementRewriter {
     }
     Expression value =
         new Expression.Binary(
-            Casts.call(GeneratedDefault.FUNCTION, Literal.text(sequence.table())),
+            Expression.call(GeneratedDefault.FUNCTION, Literal.text(sequence.table())),
             Expression.BinaryOperator.TIMES,
             Literal.integer(sequence.increment()));
-    return Casts.call(
+    return Expression.call(
         Sequences.RECORD_FUNCTION, Literal.text(sequence.name()), value, Literal.integer(1));
   }
 
@@ -158,15 +156,14 @@ final class SequenceCalls extends StatementRewriter {
     // `currval` changes only if the value counts as called.
     Expression name = Literal.text(sequence.name());
     if (arguments.size() > 2) {
-      var called = new Expression.When(cast(arguments.get(2), "bool"), name, Span.SYNTHETIC);
-      name = new Expression.Case(null, List.of(called), null, Span.SYNTHETIC);
+      name = Expression.when(cast(arguments.get(2), "bool"), name, null);
     }
-    return Casts.call(
+    return Expression.call(
         Sequences.RECORD_FUNCTION,
         name,
         cast(arguments.get(1), "int8"),
         Literal.integer(0),
-        Casts.call(GeneratedDefault.FUNCTION, Literal.text(sequence.table()), key));
+        Expression.call(GeneratedDefault.FUNCTION, Literal.text(sequence.table()), key));
   }
 
   private Expression cast(Expression value, String type) {
@@ -175,7 +172,7 @@ final class SequenceCalls extends StatementRewriter {
 
   /// Returns null if `pg_get_serial_sequence` would, because the column is not generated.
   static @Nullable Sequence sequence(Expression argument, Schema schema) {
-    Expression name = Objects.requireNonNullElse(argument.operandOfCast(), argument);
+    Expression name = argument.withoutCast();
     if (!(name instanceof Call call && call.function().is("pg_get_serial_sequence"))
         || call.arguments().size() != 2) {
       return Sequence.require(new PostgresScript(constant(name)).qualifiedName(), schema);
@@ -189,13 +186,12 @@ final class SequenceCalls extends StatementRewriter {
   }
 
   private static String constant(Expression argument) {
-    if (!(Objects.requireNonNullElse(argument.operandOfCast(), argument) instanceof Literal literal)
+    if (!(argument.withoutCast() instanceof Literal literal)
         || literal.kind() != Literal.Kind.TEXT) {
       throw new UnsupportedSqlException(
           "a computed sequence name is not supported here; write the name as a constant");
     }
-    String quoted = literal.text();
-    return quoted.substring(1, quoted.length() - 1).replace("''", "'");
+    return literal.string();
   }
 
   @Override

@@ -31,7 +31,7 @@ final class SequenceStatements {
 
   /// @return null, without consuming any token, if the next statement is of another kind
   static @Nullable PostgresCommand command(PostgresScript script, TranslationContext context) {
-    if (context.dialect() != Dialect.POSTGRES || context.schema() == null) {
+    if (!context.isPostgres()) {
       return null;
     }
     var statements = new SequenceStatements(script, context.schema());
@@ -189,10 +189,7 @@ final class SequenceStatements {
 
   private PostgresCommand drop() {
     boolean ifExists = script.accept("IF", "EXISTS");
-    var names = new ArrayList<String>();
-    do {
-      names.add(script.qualifiedName());
-    } while (script.accept(","));
+    List<String> names = script.list(script::qualifiedName);
     boolean cascade = !script.accept("RESTRICT") && script.accept("CASCADE");
     return new Script(
         "DROP SEQUENCE", _ -> names.stream().map(name -> drop(name, ifExists, cascade)).toList());

@@ -13,7 +13,6 @@ import dev.verdigris.sql.parser.PostgresScript;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the commands for transactions and session settings.
@@ -177,15 +176,12 @@ final class SessionReader {
       return null;
     }
     boolean interval = script.accept("INTERVAL");
-    var value = new StringJoiner(", ");
-    do {
-      value.add(script.value());
-    } while (script.accept(","));
+    String value = String.join(", ", script.list(script::value));
     if (interval) {
       script.rest(); // HOUR TO MINUTE
-      return withPosixSign(value.toString());
+      return withPosixSign(value);
     }
-    return value.toString();
+    return value;
   }
 
   /// An interval is an offset east of Greenwich, but the name `+02:00` is one west of it.

@@ -6,9 +6,7 @@ import dev.verdigris.postgres.sql.QueryResults.Use;
 import dev.verdigris.postgres.sql.TypedQueries.Operand;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Column;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
@@ -51,12 +49,7 @@ final class SetOperations {
       }
       Select.Arm previous = arms.removeLast();
       var nested = new Source.Subselect(new Select(previous.core()).withArms(List.of(arm)), null);
-      arms.add(
-          new Select.Arm(
-              previous.operator(),
-              new Select.Plain(
-                  List.of(new ResultColumn.All(Span.SYNTHETIC)), new From(nested), null),
-              previous.span()));
+      arms.add(previous.withCore(Select.all(nested).core()));
     }
     return select.withArms(arms);
   }
@@ -97,12 +90,7 @@ final class SetOperations {
                       : coercions.computed(value, types.get(index))));
     }
     var arms = new ArrayList<Select.Arm>();
-    written
-        .arms()
-        .forEach(
-            arm ->
-                arms.add(
-                    new Select.Arm(arm.operator(), converted.get(arms.size() + 1), arm.span())));
+    written.arms().forEach(arm -> arms.add(arm.withCore(converted.get(arms.size() + 1))));
     List<Output> columns = describe(first, types);
     Select select = new Select(converted.getFirst()).withArms(arms);
     Operand inner = results.described(select, columns, false);
@@ -127,12 +115,10 @@ final class SetOperations {
         use == Use.CLIENT
             ? inner.columns().stream().map(results::forClient).toList()
             : inner.columns();
-    var outer =
-        new Select.Plain(
-            QueryResults.aliased(values, first.names, use),
-            new From(new Source.Subselect(select, null)),
-            null);
-    return results.described(new Select(outer).withOrderBy(orderBy), columns, false);
+    Select outer =
+        Select.of(
+            QueryResults.aliased(values, first.names, use), new Source.Subselect(select, null));
+    return results.described(outer.withOrderBy(orderBy), columns, false);
   }
 
   /// Returns the columns that an operand has by itself.

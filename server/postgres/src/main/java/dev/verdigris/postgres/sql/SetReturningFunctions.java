@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.sql;
 
-import static dev.verdigris.postgres.sql.Casts.call;
+import static dev.verdigris.sql.Expression.call;
 
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.sql.Expression;
@@ -9,6 +9,7 @@ import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import java.util.ArrayList;
@@ -93,9 +94,19 @@ final class SetReturningFunctions {
     return new Column(null, table, Name.of("pg_" + index));
   }
 
+  /// Returns the source that expands arrays side by side.
+  static Source rows(List<Expression> arrays, @Nullable Name alias) {
+    return new Source.Function(null, Name.of(FUNCTION), arrays, alias, Span.SYNTHETIC);
+  }
+
+  /// Returns the query for the elements of an array.
+  static Select elements(Expression array) {
+    return Select.of(column(null, 0), rows(List.of(array), null));
+  }
+
   /// Returns the `FROM` clause joined with the rows of all added arrays.
   From joined(@Nullable From from) {
-    Source rows = new Source.Function(null, Name.of(FUNCTION), arrays, ALIAS, Span.SYNTHETIC);
+    Source rows = rows(arrays, ALIAS);
     if (from == null) {
       return new From(rows);
     }

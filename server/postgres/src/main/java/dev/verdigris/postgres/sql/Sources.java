@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.sql;
 
-import static dev.verdigris.postgres.sql.Casts.call;
+import static dev.verdigris.sql.Expression.call;
 
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.postgres.sql.Scope.KnownColumn;
@@ -9,7 +9,6 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
@@ -90,75 +89,36 @@ final class Sources {
 
   // Functions.
 
-  /// A function call in `FROM` with its trailing clauses: `WITH ORDINALITY AS t (a, b int)`.
-  private record FunctionCall(
-      String name,
-      List<Expression> arguments,
-      boolean ordinality,
-      List<Name> columns,
-      List<TypeHint> types) {
-    static FunctionCall of(Source.Function function) {
-      var arguments = new ArrayList<Expression>();
-      var columns = new ArrayList<Name>();
-      var types = new ArrayList<TypeHint>();
-      boolean ordinality = false;
-      for (Expression argument : function.arguments()) {
-        String name = argument instanceof Expression.Call call ? call.function().folded() : "";
-        switch (name) {
-          case "with ordinality" -> ordinality = true;
-          case "as" ->
-              ((Expression.Call) argument)
-                  .arguments()
-                  .forEach(
-                      column -> {
-                        Expression named =
-                            column instanceof Expression.Cast cast ? cast.operand() : column;
-                        columns.add(((Column) named).name());
-                        types.add(
-                            column instanceof Expression.Cast cast
-                                ? Types.named(cast.type())
-                                : TypeHint.UNKNOWN);
-                      });
-          default -> arguments.add(argument);
-        }
-      }
-      return new FunctionCall(function.name().folded(), arguments, ordinality, columns, types);
-    }
-
-    boolean isPlain() {
-      return !ordinality && columns.isEmpty();
-    }
-  }
-
   private Source function(Source.Function function) {
     FunctionCall invocation = FunctionCall.of(function);
     Scope scope = translator.scope();
     int usesBefore = scope.uses();
-    if (invocation.name.equals("lateral")) {
+    if (invocation.name().equals("lateral")) {
       return lateral(function, invocation);
     }
-    List<Expression> arguments = invocation.arguments.stream().map(translator::expression).toList();
+    List<Expression> arguments =
+        invocation.arguments().stream().map(translator::expression).toList();
     boolean correlated = scope.uses() != usesBefore;
-    if (RECORD_FUNCTIONS.contains(invocation.name)
-        && invocation.types.size() == invocation.columns.size()) {
+    if (RECORD_FUNCTIONS.contains(invocation.name())
+        && invocation.types().size() == invocation.columns().size()) {
       return records(function, invocation, arguments.getFirst(), correlated);
     }
-    if (JSON_EACH_FUNCTIONS.contains(invocation.name)) {
+    if (JSON_EACH_FUNCTIONS.contains(invocation.name())) {
       return pairs(function, invocation, arguments, correlated);
     }
-    boolean series = invocation.name.equals("generate_series");
-    if (series && !correlated && !invocation.ordinality && areIntegers(arguments)) {
+    boolean series = invocation.name().equals("generate_series");
+    if (series && !correlated && !invocation.ordinality() && areIntegers(arguments)) {
       return invocation.isPlain() && translator.referencesColumn("value")
           ? nativeFunction(function, arguments)
           : series(function.alias(), invocation, arguments);
     }
-    List<Expression> arrays = arrays(invocation.name, arguments);
+    List<Expression> arrays = arrays(invocation.name(), arguments);
     if (arrays != null) {
       translator.markChanged();
       return rows(function.alias(), invocation, arrays, correlated);
     }
-    KnownFunction known = KnownFunction.of(invocation.name);
-    if (known == null || CATALOG_TABLE_FUNCTIONS.contains(invocation.name)) {
+    KnownFunction known = KnownFunction.of(invocation.name());
+    if (known == null || CATALOG_TABLE_FUNCTIONS.contains(invocation.name())) {
       if (known != null) {
         translator.markUsesCatalogs();
       }
@@ -187,14 +147,16 @@ final class Sources {
   private Source series(@Nullable Name alias, FunctionCall invocation, List<Expression> arguments) {
     translator.markChanged();
     Name name =
-        !invocation.columns.isEmpty() ? invocation.columns.getFirst() : aliasOf(alias, invocation);
+        !invocation.columns().isEmpty()
+            ? invocation.columns().getFirst()
+            : aliasOf(alias, invocation);
     TypeHint type = types.unify(arguments);
     Expression value =
         types.record(
             new Column(null, null, Name.of("value")), type == TypeHint.UNKNOWN ? Types.INT8 : type);
     return subselect(
         List.of(new ResultColumn.Single(value, name)),
-        new Source.Function(null, Name.of(invocation.name), arguments, null, Span.SYNTHETIC),
+        new Source.Function(null, Name.of(invocation.name()), arguments, null, Span.SYNTHETIC),
         aliasOf(alias, invocation));
   }
 
@@ -211,8 +173,8 @@ final class Sources {
       Source.Function function, FunctionCall invocation, List<Expression> arguments) {
     Expression value = translator.translateCall(new Expression.Call(function.name(), arguments));
     Name name =
-        !invocation.columns.isEmpty()
-            ? invocation.columns.getFirst()
+        !invocation.columns().isEmpty()
+            ? invocation.columns().getFirst()
             : function.alias() == null ? function.name() : function.alias();
     return subselect(
         List.of(new ResultColumn.Single(value, name)),
@@ -220,19 +182,9 @@ final class Sources {
         function.alias() == null ? name : function.alias());
   }
 
-  private Source.Subselect subselect(
-      List<ResultColumn> columns, @Nullable Source from, Name alias) {
-    var known = new ArrayList<KnownColumn>();
-    for (ResultColumn column : columns) {
-      var single = (ResultColumn.Single) column;
-      known.add(
-          new KnownColumn(
-              String.valueOf(single.alias() == null ? null : single.alias().text()),
-              types.of(single.expression())));
-    }
-    translator.scope().add(new Relation(alias, null, known));
-    return new Source.Subselect(
-        new Select(new Select.Plain(columns, from == null ? null : new From(from), null)), alias);
+  private Source subselect(List<ResultColumn> columns, @Nullable Source from, Name alias) {
+    addRelation(alias, columns, false);
+    return new Source.Subselect(Select.of(columns, from), alias);
   }
 
   private Source rows(
@@ -241,22 +193,22 @@ final class Sources {
     var columns = new ArrayList<ResultColumn>();
     for (int i = 0; i < arrays.size(); i++) {
       Name name =
-          i < invocation.columns.size()
-              ? invocation.columns.get(i)
+          i < invocation.columns().size()
+              ? invocation.columns().get(i)
               : numbered
                   ? Name.of("value" + i)
-                  : invocation.name.contains("_array_elements")
+                  : invocation.name().contains("_array_elements")
                       ? Name.of("value")
-                      : alias != null && arrays.size() == 1 ? alias : Name.of(invocation.name);
+                      : alias != null && arrays.size() == 1 ? alias : Name.of(invocation.name());
       TypeHint type = CatalogColumns.element(arrays.get(i), types);
       Expression value =
           SetReturningFunctions.column(correlated ? aliasOf(alias, invocation) : null, i);
       columns.add(new ResultColumn.Single(types.record(value, type), name));
     }
-    if (invocation.ordinality) {
+    if (invocation.ordinality()) {
       Name name =
-          columns.size() < invocation.columns.size()
-              ? invocation.columns.get(columns.size())
+          columns.size() < invocation.columns().size()
+              ? invocation.columns().get(columns.size())
               : Name.of("ordinality");
       columns.add(
           new ResultColumn.Single(
@@ -266,15 +218,8 @@ final class Sources {
               name));
     }
     Source source =
-        new Source.Function(
-            null,
-            Name.of(SetReturningFunctions.FUNCTION),
-            arrays,
-            correlated ? aliasOf(alias, invocation) : null,
-            Span.SYNTHETIC);
-    return correlated
-        ? addCorrelatedSource(aliasOf(alias, invocation), columns, source)
-        : subselect(columns, source, aliasOf(alias, invocation));
+        SetReturningFunctions.rows(arrays, correlated ? aliasOf(alias, invocation) : null);
+    return add(aliasOf(alias, invocation), columns, source, correlated);
   }
 
   /// `jsonb_each(x) AS t (key, value)`
@@ -288,11 +233,11 @@ final class Sources {
     var columns = new ArrayList<ResultColumn>();
     for (Name column : List.of(Name.of("key"), Name.of("value"))) {
       Name name =
-          columns.size() < invocation.columns.size()
-              ? invocation.columns.get(columns.size())
+          columns.size() < invocation.columns().size()
+              ? invocation.columns().get(columns.size())
               : column;
       TypeHint type =
-          columns.isEmpty() || invocation.name.endsWith("text") ? Types.TEXT : Types.JSONB;
+          columns.isEmpty() || invocation.name().endsWith("text") ? Types.TEXT : Types.JSONB;
       columns.add(
           new ResultColumn.Single(
               types.record(new Column(null, correlated ? alias : null, column), type), name));
@@ -300,9 +245,7 @@ final class Sources {
     Source source =
         new Source.Function(
             null, Name.of("json_each"), arguments, correlated ? alias : null, Span.SYNTHETIC);
-    return correlated
-        ? addCorrelatedSource(alias, columns, source)
-        : subselect(columns, source, alias);
+    return add(alias, columns, source, correlated);
   }
 
   /// `json_to_recordset(x) AS t (a int, b text)`
@@ -310,47 +253,44 @@ final class Sources {
       Source.Function function, FunctionCall invocation, Expression document, boolean correlated) {
     translator.markChanged();
     Expression array =
-        invocation.name.endsWith("set") ? document : call("json_array", call("json", document));
+        invocation.name().endsWith("set") ? document : call("json_array", call("json", document));
     Name alias = aliasOf(function.alias(), invocation);
     Column record = SetReturningFunctions.column(correlated ? alias : null, 0);
     var columns = new ArrayList<ResultColumn>();
-    for (Name column : invocation.columns) {
+    for (Name column : invocation.columns()) {
       Expression member =
           new Expression.Binary(record, BinaryOperator.JSON_VALUE, Literal.text(column.text()));
       columns.add(
           new ResultColumn.Single(
-              types.record(member, invocation.types.get(columns.size())), column));
+              types.record(member, invocation.types().get(columns.size())), column));
     }
-    Source source =
-        new Source.Function(
-            null,
-            Name.of(SetReturningFunctions.FUNCTION),
-            List.of(array),
-            correlated ? alias : null,
-            Span.SYNTHETIC);
-    return correlated
-        ? addCorrelatedSource(alias, columns, source)
-        : subselect(columns, source, alias);
+    Source source = SetReturningFunctions.rows(List.of(array), correlated ? alias : null);
+    return add(alias, columns, source, correlated);
   }
 
   private static Name aliasOf(@Nullable Name alias, FunctionCall invocation) {
-    return alias == null ? Name.of(invocation.name) : alias;
+    return alias == null ? Name.of(invocation.name()) : alias;
   }
 
-  /// Adds a correlated source to the scope, so that references to its columns are replaced by
-  /// expressions.
-  private Source addCorrelatedSource(Name alias, List<ResultColumn> columns, Source source) {
+  /// Adds a source to the scope. If it is correlated, references to its columns are replaced by
+  /// expressions; otherwise, a subquery computes them.
+  private Source add(Name alias, List<ResultColumn> columns, Source source, boolean correlated) {
+    if (!correlated) {
+      return subselect(columns, source, alias);
+    }
+    addRelation(alias, columns, true);
+    return source;
+  }
+
+  private void addRelation(Name alias, List<ResultColumn> columns, boolean isReplaced) {
     var known = new ArrayList<KnownColumn>();
     for (ResultColumn column : columns) {
       var single = (ResultColumn.Single) column;
+      Expression value = single.expression();
       known.add(
-          new KnownColumn(
-              String.valueOf(single.alias() == null ? null : single.alias().text()),
-              types.of(single.expression()),
-              single.expression()));
+          new KnownColumn(ResultNames.of(single), types.of(value), isReplaced ? value : null));
     }
     translator.scope().add(new Relation(alias, null, known));
-    return source;
   }
 
   // LATERAL.
@@ -358,10 +298,10 @@ final class Sources {
   private Source lateral(Source.Function function, FunctionCall invocation) {
     Scope scope = translator.scope();
     int usesBefore = scope.uses();
-    var written = (Expression.Subquery) invocation.arguments.getFirst();
+    var written = (Expression.Subquery) invocation.arguments().getFirst();
     Select select = translator.select(written.select());
     Name alias = function.alias() == null ? Name.of("pg_lateral") : function.alias();
-    List<KnownColumn> columns = Scope.columns(translator.outputs(select), invocation.columns);
+    List<KnownColumn> columns = Scope.columns(translator.outputs(select), invocation.columns());
     translator.markChanged();
     if (scope.uses() == usesBefore) {
       scope.add(new Relation(alias, null, columns));
@@ -373,11 +313,7 @@ final class Sources {
     }
     var results = new ArrayList<ResultColumn>();
     for (KnownColumn column : columns) {
-      if (translator instanceof TypedTranslator
-          && new Coercions(translator).typeOf(column.type()).is(SqlType.Kind.BYTEA)) {
-        throw new UnsupportedSqlException(
-            "a LATERAL subquery cannot return bytea; return encode(value, 'hex') instead");
-      }
+      translator.checkLateralColumn(column.type());
       results.add(
           new ResultColumn.Single(
               types.record(
@@ -388,15 +324,11 @@ final class Sources {
                   column.type()),
               Name.of(column.name())));
     }
-    return addCorrelatedSource(
+    return add(
         alias,
         results,
-        new Source.Function(
-            null,
-            Name.of(SetReturningFunctions.FUNCTION),
-            List.of(asArray(select, columns.size())),
-            alias,
-            Span.SYNTHETIC));
+        SetReturningFunctions.rows(List.of(asArray(select, columns.size())), alias),
+        true);
   }
 
   /// Aggregates a query into one array that contains an array per row.
@@ -412,11 +344,7 @@ final class Sources {
     var table = new With.Table(name, names, With.Materialized.DEFAULT, select, Span.SYNTHETIC);
     var rows = call("json_group_array", call("json_array", values));
     return new Expression.Subquery(
-        new Select(
-                new Select.Plain(
-                    List.of(new ResultColumn.Single(rows, null)),
-                    new From(new Source.Table(null, name, null)),
-                    null))
+        Select.of(rows, new Source.Table(null, name, null))
             .withWith(new With(false, List.of(table), Span.SYNTHETIC)));
   }
 

@@ -186,6 +186,11 @@ public record SqlType(
     return element;
   }
 
+  /// Returns the element type of an array, and any other type itself.
+  public SqlType scalar() {
+    return element == null ? this : element;
+  }
+
   public boolean is(Kind other) {
     return kind == other;
   }

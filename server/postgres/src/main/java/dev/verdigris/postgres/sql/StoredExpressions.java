@@ -89,7 +89,7 @@ final class StoredExpressions extends Rewriter {
     if (operand != null && !StoredValues.isConstant(operand)) {
       requireExactCast(typeOf(operand), typeOf(node));
       if (node instanceof Call && isWidening(typeOf(operand), typeOf(node))) {
-        return new Expression.Cast(expression(operand), castType(node), Span.SYNTHETIC);
+        return new Expression.Cast(expression(operand), node.castType(), Span.SYNTHETIC);
       }
     }
     return switch (node) {
@@ -110,12 +110,12 @@ final class StoredExpressions extends Rewriter {
           glob(like.left(), like.not(), like.pattern(), like.escape());
       case Call call
           when call.function().text().matches("!?~~")
-              && withoutCast(call.arguments().getLast()) instanceof Literal pattern
+              && call.arguments().getLast().withoutCast() instanceof Literal pattern
               && pattern.kind() == Literal.Kind.TEXT -> // LIKE in a dump
           glob(call.arguments().getFirst(), call.function().is("!~~"), pattern, null);
       case Call call
           when (call.function().is("= any") || call.function().is("<> all"))
-              && withoutCast(call.arguments().getLast()) instanceof Call array
+              && call.arguments().getLast().withoutCast() instanceof Call array
               && array.function().is("array[]") ->
           in(call.arguments().getFirst(), call.function().is("<> all"), array.arguments());
       case Call call when operand == null -> call(call);
@@ -156,7 +156,7 @@ final class StoredExpressions extends Rewriter {
 
   private Expression call(Call call) {
     String name = call.function().folded();
-    if (name.endsWith("~~*") && !hasOnlyAsciiCase(withoutCast(call.arguments().get(1)))) {
+    if (name.endsWith("~~*") && !hasOnlyAsciiCase(call.arguments().get(1).withoutCast())) {
       throw unsupported("ILIKE with a computed pattern or with non-ASCII letters");
     }
     for (Expression argument : call.arguments()) {
@@ -205,7 +205,7 @@ final class StoredExpressions extends Rewriter {
   }
 
   private boolean isJsonMember(Binary member) {
-    return typeOf(member.left()).isJson() && !withoutCast(member.right()).sql().startsWith("'$");
+    return typeOf(member.left()).isJson() && !member.right().withoutCast().sql().startsWith("'$");
   }
 
   /// SQLite's `->>` returns a number for JSON numbers and booleans, so they are taken from `->`.
@@ -218,15 +218,10 @@ final class StoredExpressions extends Rewriter {
             Span.SYNTHETIC);
     var isStringOrNull =
         new Expression.InList(
-            Casts.call("substr", json, Literal.integer(1), Literal.integer(1)),
+            Expression.call("substr", json, Literal.integer(1), Literal.integer(1)),
             false,
-            List.of(Literal.text("\""), Literal.text("n")),
-            Span.SYNTHETIC);
-    return new Expression.Case(
-        null,
-        List.of(new Expression.When(isStringOrNull, value, Span.SYNTHETIC)),
-        json,
-        Span.SYNTHETIC);
+            List.of(Literal.text("\""), Literal.text("n")));
+    return Expression.when(isStringOrNull, value, json);
   }
 
   /// Translates a value that is tested for equality with constants. `->>` is kept as written if
@@ -235,7 +230,7 @@ final class StoredExpressions extends Rewriter {
     boolean isExact =
         isJsonText(value)
             && constants.stream()
-                .map(StoredExpressions::withoutCast)
+                .map(Expression::withoutCast)
                 .allMatch(
                     other ->
                         other instanceof Literal literal
@@ -243,16 +238,9 @@ final class StoredExpressions extends Rewriter {
     return isExact ? super.expression(value) : expression(value);
   }
 
-  private static Expression withoutCast(Expression value) {
-    return Objects.requireNonNullElse(value.operandOfCast(), value);
-  }
-
   private Expression in(Expression left, boolean not, List<Expression> items) {
     return new Expression.InList(
-        tested(left, items),
-        not,
-        items.stream().map(item -> compared(item, left)).toList(),
-        Span.SYNTHETIC);
+        tested(left, items), not, items.stream().map(item -> compared(item, left)).toList());
   }
 
   private Expression binary(Binary binary) {
@@ -291,7 +279,7 @@ final class StoredExpressions extends Rewriter {
     SqlType own = typeOf(side);
     SqlType type = typeOf(other);
     boolean isString =
-        withoutCast(side) instanceof Literal literal && literal.kind() == Literal.Kind.TEXT;
+        side.withoutCast() instanceof Literal literal && literal.kind() == Literal.Kind.TEXT;
     if (own.isDateTime()
         && type.isDateTime()
         && own.is(Kind.DATE) != type.is(Kind.DATE)
@@ -348,28 +336,28 @@ final class StoredExpressions extends Rewriter {
   }
 
   private static boolean mayBeZero(Expression divisor) {
-    return switch (withoutCast(divisor)) {
+    return switch (divisor.withoutCast()) {
       case Literal number -> !number.text().matches(".*[1-9].*");
       case Expression.Unary signed -> mayBeZero(signed.operand());
       case Call call when call.function().is("nullif") ->
-          !withoutCast(call.arguments().getLast()).sql().matches("0(\\.0*)?");
+          !call.arguments().getLast().withoutCast().sql().matches("0(\\.0*)?");
       default -> true;
     };
   }
 
   private static Expression round(Expression value, int scale) {
-    return Casts.call("round", value, Literal.integer(scale));
+    return Expression.call("round", value, Literal.integer(scale));
   }
 
   /// SQLite's `LIKE` ignores case, but `GLOB` does not.
   private Expression glob(
       Expression text, boolean not, Expression pattern, @Nullable Expression escape) {
-    if (!(withoutCast(pattern) instanceof Literal literal)
+    if (!(pattern.withoutCast() instanceof Literal literal)
         || literal.kind() != Literal.Kind.TEXT
         || escape != null) {
       throw unsupported("LIKE with ESCAPE or a computed pattern");
     }
-    String glob = LikePatterns.toGlob(Coercions.text(literal), "\\");
+    String glob = LikePatterns.toGlob(literal.string(), "\\");
     if (glob == null) {
       throw new UnsupportedSqlException("22025", "LIKE pattern must not end with escape character");
     }
@@ -390,19 +378,10 @@ final class StoredExpressions extends Rewriter {
             position -> position instanceof Literal number && number.text().matches("[1-9]\\d*"));
   }
 
-  /// Returns the type that a cast specifies, as written.
-  static String castType(Expression cast) {
-    if (cast instanceof Call call) {
-      String quoted = call.arguments().getLast().sql();
-      return quoted.substring(1, quoted.length() - 1);
-    }
-    return ((Expression.Cast) cast).type();
-  }
-
   private SqlType typeOf(Expression value) {
     if (value.operandOfCast() != null) {
       return Objects.requireNonNullElse(
-          ColumnTypes.named(castType(value), schema), SqlType.DYNAMIC);
+          ColumnTypes.named(value.castType(), schema), SqlType.DYNAMIC);
     }
     return switch (value) {
       case Expression.Column column ->

@@ -14,10 +14,8 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Update;
 import dev.verdigris.sql.parser.Sql;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -61,10 +59,9 @@ final class StoredValues {
     var all = new ArrayList<>(columns);
     all.add(new Schema.Column(TARGET.text(), declaration));
     Update update = Update.of(table, TARGET, written, null);
-    Schema schema =
-        new SchemaOverlay(context.schema() == null ? Schema.EMPTY : context.schema(), table, all);
+    Schema schema = new SchemaOverlay(context.schema(), table, all);
     TranslationContext changed = context.withSchema(schema).withParameterTypes(List.of());
-    return ((Update) Sql.parse(PostgresSql.run(update, true, changed).sql()))
+    return ((Update) Sql.parse(Pipeline.run(update, true, changed).sql()))
         .assignments()
         .getFirst()
         .value();
@@ -79,32 +76,24 @@ final class StoredValues {
   /// Evaluates a translated expression of one column, for one value of that column.
   Expression evaluate(Expression translated, Expression value) {
     Expression constant =
-        new Rewriter() {
-          @Override
-          public Expression expression(Expression node) {
-            return node instanceof Expression.Column && !isBoolean(node)
-                ? value
-                : super.expression(node);
-          }
-        }.expression(translated);
+        Rewriter.replace(
+            translated,
+            node -> node instanceof Expression.Column && !isBoolean(node) ? value : null);
     return Sql.parseExpression(evaluator.apply(constant.sql()));
   }
 
   /// Returns whether an expression has the same value for every row and at any time.
   static boolean isConstant(Expression value) {
-    var varies = new boolean[1];
-    value.walk(
-        node -> {
-          varies[0] |=
-              node instanceof Select
-                  || node instanceof Expression.Parameter
-                  || node instanceof Expression.Column && !isBoolean(node)
-                  || node instanceof Call call
-                      && (NOW.contains(call.function().folded())
-                          || VOLATILE.contains(call.function().folded()));
-          return true;
-        });
-    return !varies[0] && NonDeterministicTerm.in(value).isEmpty();
+    boolean varies =
+        value.contains(
+            node ->
+                node instanceof Select
+                    || node instanceof Expression.Parameter
+                    || node instanceof Expression.Column && !isBoolean(node)
+                    || node instanceof Call call
+                        && (NOW.contains(call.function().folded())
+                            || VOLATILE.contains(call.function().folded())));
+    return !varies && NonDeterministicTerm.in(value).isEmpty();
   }
 
   private static boolean isBoolean(Node node) {
@@ -152,14 +141,8 @@ final class StoredValues {
 
   /// Returns the argument for SQLite's date functions that tells which current time a default means.
   private static String currentTime(Expression written) {
-    var functions = new HashSet<String>();
-    written.walk(
-        node -> {
-          if (node instanceof Call call) {
-            functions.add(call.function().folded());
-          }
-          return true;
-        });
+    List<String> functions =
+        written.findAll(Call.class).stream().map(call -> call.function().folded()).toList();
     return functions.contains("timezone")
         ? "'now'"
         : functions.contains("clock_timestamp") || functions.contains("statement_timestamp")
@@ -173,7 +156,7 @@ final class StoredValues {
   private static boolean isCurrentTime(Expression value, List<String> modifiers) {
     Expression operand = value.operandOfCast();
     if (operand != null) {
-      SqlType type = SqlType.parse(StoredExpressions.castType(value));
+      SqlType type = SqlType.parse(value.castType());
       boolean isTime =
           type != null
               && (type.isDateTime() || type.is(Kind.TIME))
@@ -191,13 +174,13 @@ final class StoredValues {
         yield true;
       }
       case Call call when call.function().is("timezone") && call.arguments().size() == 2 ->
-          withoutCast(call.arguments().getFirst()).sql().equalsIgnoreCase("'utc'")
+          call.arguments().getFirst().withoutCast().sql().equalsIgnoreCase("'utc'")
               && isCurrentTime(call.arguments().getLast(), modifiers);
       case Call call ->
           NOW.contains(call.function().folded()) || call.function().is("current_timestamp");
       case Binary sum
           when sum.operator() == BinaryOperator.PLUS || sum.operator() == BinaryOperator.MINUS -> {
-        Matcher offset = OFFSET.matcher(withoutCast(sum.right()).sql());
+        Matcher offset = OFFSET.matcher(sum.right().withoutCast().sql());
         yield offset.matches()
             && isCurrentTime(sum.left(), modifiers)
             && modifiers.add(
@@ -211,46 +194,33 @@ final class StoredValues {
     };
   }
 
-  private static Expression withoutCast(Expression value) {
-    return Objects.requireNonNullElse(value.operandOfCast(), value);
-  }
-
   /// Rejects arithmetic on the current time, which SQLite would perform on its text.
   private static void requireNoIntervals(Expression written) {
-    written.walk(
-        node -> {
-          if (node instanceof Binary sum
-              && (sum.operator() == BinaryOperator.PLUS || sum.operator() == BinaryOperator.MINUS)
-              && isCurrentTime(sum.left(), new ArrayList<>())) {
-            throw new UnsupportedSqlException(
-                "a default can add only one interval of seconds, minutes, hours or days to the"
-                    + " current time, as in now() + interval '30 days'");
-          }
-          return true;
-        });
+    for (Binary sum : written.findAll(Binary.class)) {
+      if ((sum.operator() == BinaryOperator.PLUS || sum.operator() == BinaryOperator.MINUS)
+          && isCurrentTime(sum.left(), new ArrayList<>())) {
+        throw new UnsupportedSqlException(
+            "a default can add only one interval of seconds, minutes, hours or days to the"
+                + " current time, as in now() + interval '30 days'");
+      }
+    }
   }
 
   /// Rejects PostgreSQL's use of `random()`, which in SQLite returns a 64-bit integer.
   private static void requireNoRandomFraction(Expression written, SqlType type) {
-    written.walk(
-        node -> {
-          boolean isFraction =
-              type.isNumber() && !type.isInteger() && isRandom(node)
-                  || node instanceof Binary operation
-                      && (operation.operator() == BinaryOperator.TIMES
-                          || operation.operator().precedence == BinaryOperator.LESS.precedence)
-                      && (isRandom(operation.left()) || isRandom(operation.right()));
-          if (isFraction) {
-            throw new UnsupportedSqlException(
-                "random() is not supported as a fraction in a default; pass the value in the"
-                    + " INSERT");
-          }
-          return true;
-        });
-  }
-
-  private static boolean isRandom(Node node) {
-    return node instanceof Call call && call.function().is("random");
+    for (Expression node : written.findAll(Expression.class)) {
+      boolean isFraction =
+          type.isNumber() && !type.isInteger() && node.isCallOf("random")
+              || node instanceof Binary operation
+                  && (operation.operator() == BinaryOperator.TIMES
+                      || operation.operator().precedence == BinaryOperator.LESS.precedence)
+                  && (operation.left().isCallOf("random") || operation.right().isCallOf("random"));
+      if (isFraction) {
+        throw new UnsupportedSqlException(
+            "random() is not supported as a fraction in a default; pass the value in the"
+                + " INSERT");
+      }
+    }
   }
 
   /// Returns whether a default is `''` or the zero date, with which schemas for SQLite mean "no value".

@@ -8,8 +8,8 @@ import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Name;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 
@@ -83,18 +83,12 @@ public final class TableConstraints {
   }
 
   private static List<Name> columnsIn(CreateTable table, Constraint constraint) {
-    var columns = new LinkedHashSet<Name>();
-    constraint.walk(
-        node -> {
-          if (node instanceof Expression.Column reference) {
-            table.columns().stream()
-                .map(ColumnDefinition::name)
-                .filter(reference.name()::is)
-                .forEach(columns::add);
-          }
-          return true;
-        });
-    return List.copyOf(columns);
+    return constraint.findAll(Expression.Column.class).stream()
+        .map(reference -> table.column(reference.name()))
+        .filter(Objects::nonNull)
+        .map(ColumnDefinition::name)
+        .distinct()
+        .toList();
   }
 
   /// Returns PostgreSQL's name for an unnamed constraint or index, such as `guest_email_key1`.

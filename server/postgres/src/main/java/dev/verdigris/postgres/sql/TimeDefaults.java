@@ -52,22 +52,13 @@ final class TimeDefaults {
 
   /// Returns the PostgreSQL expression for a column's default, or null if it is not a current time.
   static @Nullable Expression valueOf(ColumnDefinition column) {
-    var found = new ArrayList<Expression>();
-    for (Constraint constraint : column.constraints()) {
-      if (constraint instanceof Constraint.Default stored) {
-        stored
-            .value()
-            .walk(
-                node -> {
-                  Expression value = node instanceof Call call ? value(call) : null;
-                  if (value != null) {
-                    found.add(value);
-                  }
-                  return true;
-                });
-      }
-    }
-    return found.isEmpty() ? null : found.getLast();
+    return column.constraints().stream()
+        .filter(Constraint.Default.class::isInstance)
+        .flatMap(stored -> stored.findAll(Call.class).stream())
+        .map(TimeDefaults::value)
+        .filter(Objects::nonNull)
+        .reduce((_, later) -> later)
+        .orElse(null);
   }
 
   /// Returns the PostgreSQL expression for a call of a date function in a default, or null.
@@ -75,9 +66,9 @@ final class TimeDefaults {
     Expression value = null;
     for (Expression argument : call.arguments()) {
       if (argument instanceof Literal literal && literal.text().equals(SESSION_TIME)) {
-        value = Casts.call("now");
+        value = Expression.call("now");
       } else if (argument instanceof Literal literal && literal.text().equals(CLOCK_TIME)) {
-        value = Casts.call("clock_timestamp");
+        value = Expression.call("clock_timestamp");
       } else if (value != null && argument instanceof Literal modifier) {
         value =
             modifier.text().equals("'start of day'")
@@ -126,10 +117,10 @@ final class TimeDefaults {
           && column.constraints().stream().anyMatch(GeneratedDefault::is)) {
         String name = table.name().text();
         Expression value =
-            Casts.call(
+            Expression.call(
                 Sequences.RECORD_FUNCTION,
                 Literal.text(Sequences.nameOf(name, column.name().text())),
-                Casts.call(GeneratedDefault.FUNCTION, Literal.text(name)),
+                Expression.call(GeneratedDefault.FUNCTION, Literal.text(name)),
                 Literal.integer(1));
         values.put(column.name().folded(), new Expression.Cast(value, "int8", Span.SYNTHETIC));
       }
@@ -141,10 +132,7 @@ final class TimeDefaults {
         !insert.columns().isEmpty() || insert.rows() == null
             ? insert.columns()
             : table.columns().stream()
-                .filter(
-                    column ->
-                        column.constraints().stream()
-                            .noneMatch(Constraint.Generated.class::isInstance))
+                .filter(column -> !column.has(Constraint.Generated.class))
                 .map(ColumnDefinition::name)
                 .toList();
     List<Name> omitted =
@@ -164,12 +152,7 @@ final class TimeDefaults {
                 .withCore(extended(written.core(), listed, added))
                 .withArms(
                     written.arms().stream()
-                        .map(
-                            arm ->
-                                new Select.Arm(
-                                    arm.operator(),
-                                    extended(arm.core(), listed, added),
-                                    arm.span()))
+                        .map(arm -> arm.withCore(extended(arm.core(), listed, added)))
                         .toList());
     return insert
         .withRows(Stream.concat(insert.columns().stream(), omitted.stream()).toList(), rows)
@@ -209,8 +192,6 @@ final class TimeDefaults {
   }
 
   private Expression orDefault(Expression written, Name column) {
-    return written instanceof Call call && call.function().is("default")
-        ? values.getOrDefault(column.folded(), written)
-        : written;
+    return written.isCallOf("default") ? values.getOrDefault(column.folded(), written) : written;
   }
 }

@@ -68,13 +68,9 @@ final class TypedCalls {
 
   /// Returns whether an untranslated tree calls a function whose result changes with each call.
   static boolean isVolatile(Node written) {
-    var found = new boolean[1];
-    written.walk(
+    return written.contains(
         node ->
-            !(found[0] |=
-                node instanceof Expression.Call call
-                    && VOLATILE.contains(call.function().folded())));
-    return found[0];
+            node instanceof Expression.Call call && VOLATILE.contains(call.function().folded()));
   }
 
   Expression call(Expression.Call written) {
@@ -220,7 +216,7 @@ final class TypedCalls {
     int count = arguments.size();
     if (count == 0) {
       return name.equals("random")
-          ? coercions.internal("$fraction", SqlType.FLOAT8, Casts.call("random"))
+          ? coercions.internal("$fraction", SqlType.FLOAT8, Expression.call("random"))
           : null;
     }
     Expression first = arguments.getFirst();
@@ -299,14 +295,12 @@ final class TypedCalls {
     }
     if (result.name().equals(compared.name()) || result.isNumber()) {
       return coercions.typed(
-          Casts.call(
+          Expression.call(
               "nullif", coercions.coerce(value, compared), coercions.coerce(other, compared)),
           result);
     }
-    var when =
-        new Expression.When(
-            comparisons.compare(value, BinaryOperator.EQUAL, other), Literal.NULL, Span.SYNTHETIC);
-    return coercions.typed(new Expression.Case(null, List.of(when), value, Span.SYNTHETIC), result);
+    Expression isEqual = comparisons.compare(value, BinaryOperator.EQUAL, other);
+    return coercions.typed(Expression.when(isEqual, Literal.NULL, value), result);
   }
 
   // Aggregates and window functions.
@@ -314,7 +308,7 @@ final class TypedCalls {
   private @Nullable Expression specialAggregate(
       String name, Expression.Call written, List<Expression> arguments) {
     if (name.equals("count") && written.star()) {
-      return coercions.typed(withClauses(Casts.call(name), written, false), SqlType.INT8);
+      return coercions.typed(withClauses(Expression.call(name), written, false), SqlType.INT8);
     }
     if (arguments.size() != 1
         || !name.equals("count") && !name.equals("min") && !name.equals("max")) {
@@ -329,8 +323,8 @@ final class TypedCalls {
     if (name.equals("count")) {
       Expression count =
           isNative
-              ? withClauses(Casts.call(name, key), written, written.distinct())
-              : Casts.call(
+              ? withClauses(Expression.call(name, key), written, written.distinct())
+              : Expression.call(
                   "coalesce",
                   aggregate(match("$count", arguments), written, arguments),
                   Literal.integer(0));
@@ -345,7 +339,7 @@ final class TypedCalls {
         type.is(Kind.NUMERIC)
             ? translator.types.of(value)
             : coercions.hint(type.is(Kind.VARCHAR) ? SqlType.TEXT : type);
-    return translator.types.record(withClauses(Casts.call(name, key), written, false), result);
+    return translator.types.record(withClauses(Expression.call(name, key), written, false), result);
   }
 
   private Expression aggregate(

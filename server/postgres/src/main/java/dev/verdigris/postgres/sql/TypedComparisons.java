@@ -6,11 +6,8 @@ import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.Expression.UnaryOperator;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
-import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -87,7 +84,7 @@ final class TypedComparisons {
             "$compare", SqlType.INT4, coercions.coerce(one, type), coercions.coerce(other, type));
     if (isNullSafe) {
       Expression equal =
-          Casts.call(
+          Expression.call(
               "coalesce",
               new Expression.Binary(order, BinaryOperator.EQUAL, Literal.integer(0)),
               Expression.and(isNull(one), isNull(other)));
@@ -157,7 +154,7 @@ final class TypedComparisons {
     if (!(value instanceof Literal literal) || literal.isNull()) {
       return value.isNull() || coercions.isStoredColumn(value) ? value : null;
     }
-    BigDecimal number = new BigDecimal(Coercions.text(literal)).stripTrailingZeros();
+    BigDecimal number = new BigDecimal(literal.string()).stripTrailingZeros();
     boolean isExact =
         number.precision() <= EXACT_DIGITS_MAX && Math.abs(number.scale()) < 4 * EXACT_DIGITS_MAX;
     return isExact ? coercions.internal("$nearest", SqlType.DYNAMIC, value) : null;
@@ -243,7 +240,7 @@ final class TypedComparisons {
 
   Expression in(Expression value, boolean not, List<Expression> items) {
     if (items.isEmpty()) {
-      return bool(new Expression.InList(value, not, items, Span.SYNTHETIC));
+      return bool(new Expression.InList(value, not, items));
     }
     // PostgreSQL compares a real with each column separately, which is in double precision.
     if (items.size() > 1
@@ -272,13 +269,11 @@ final class TypedComparisons {
     }
     SqlType type = comparedType(value, "=", common);
     List<Expression> keys = items.stream().map(item -> coercions.computed(item, type)).toList();
-    return bool(new Expression.InList(innerKey(value, type), not, keys, Span.SYNTHETIC));
+    return bool(new Expression.InList(innerKey(value, type), not, keys));
   }
 
   private static boolean hasColumn(Expression value) {
-    var found = new boolean[1];
-    value.walk(node -> !(found[0] |= node instanceof Column));
-    return found[0];
+    return value.contains(Column.class::isInstance);
   }
 
   /// Builds a balanced disjunction, because SQLite limits the depth of expressions.
@@ -315,10 +310,7 @@ final class TypedComparisons {
     Select keys = right.equals(columns) ? query : TypedQueries.over(query, right);
     return bool(
         new Expression.InSelect(
-            left.size() == 1 ? left.getFirst() : new Expression.Row(left),
-            not,
-            keys,
-            Span.SYNTHETIC));
+            left.size() == 1 ? left.getFirst() : new Expression.Row(left), not, keys));
   }
 
   /// Translates `value operator ANY (array)` or `ALL`.
@@ -343,23 +335,10 @@ final class TypedComparisons {
         && !TypeRules.needsCollation(type)
         && !type.is(Kind.BYTEA)
         && !type.isFloat()) {
-      Expression nullAsUnknown = Casts.call("coalesce", elements, Literal.text("[null]"));
-      var rows =
-          new Source.Function(
-              null,
-              Name.of(SetReturningFunctions.FUNCTION),
-              List.of(nullAsUnknown),
-              null,
-              Span.SYNTHETIC);
-      var select =
-          new Select(
-              new Select.Plain(
-                  List.of(new ResultColumn.Single(SetReturningFunctions.column(null, 0), null)),
-                  new From(rows),
-                  null));
+      Expression nullAsUnknown = Expression.call("coalesce", elements, Literal.text("[null]"));
+      Select select = SetReturningFunctions.elements(nullAsUnknown);
       return bool(
-          new Expression.InSelect(
-              bytewise(coercions.coerce(value, type), type), !isAny, select, Span.SYNTHETIC));
+          new Expression.InSelect(bytewise(coercions.coerce(value, type), type), !isAny, select));
     }
     if (!operator.matches("[<>]=?|=|<>|!?~~?\\*?")
         || type.is(Kind.DYNAMIC)

@@ -47,7 +47,7 @@ final class TypedDefinitions {
 
   private TypedDefinitions(TranslationContext context, UnaryOperator<String> evaluator) {
     this.context = context;
-    this.schema = context.schema() == null ? Schema.EMPTY : context.schema();
+    this.schema = context.schema();
     this.values = new StoredValues(context, evaluator);
     this.expressions = new StoredExpressions(declarations, values, schema);
   }
@@ -79,7 +79,7 @@ final class TypedDefinitions {
           default -> command;
         };
     var steps = new ArrayList<>(before);
-    steps.add(PostgresSql.run(typed, postgresOnly || !typed.equals(command), context));
+    steps.add(Pipeline.run(typed, postgresOnly || !typed.equals(command), context));
     steps.addAll(after);
     return steps;
   }
@@ -100,22 +100,14 @@ final class TypedDefinitions {
     isStrict = table.strict();
     table.columns().forEach(this::declare);
     List<Name> key = TableConstraints.primaryKey(table);
-    return new CreateTable(
-        table.temporary(),
-        table.ifNotExists(),
-        table.schema(),
-        table.name(),
+    return table.withElements(
         table.columns().stream()
             .map(
                 column ->
                     column(
                         table.name(), column, key.size() == 1 && key.getFirst().is(column.name())))
             .toList(),
-        table.constraints().stream().map(constraint -> constraint(constraint, "")).toList(),
-        table.withoutRowid(),
-        table.strict(),
-        null,
-        table.span());
+        table.constraints().stream().map(constraint -> constraint(constraint, "")).toList());
   }
 
   /// Lets a table without a primary key replicate. A dump adds the keys after the rows, so its
@@ -233,8 +225,7 @@ final class TypedDefinitions {
       switch (change) {
         case AlterTable.AddColumn add -> {
           declare(add.column());
-          boolean isKey =
-              add.column().constraints().stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
+          boolean isKey = add.column().has(Constraint.PrimaryKey.class);
           changes.add(
               new AlterTable.AddColumn(
                   add.ifNotExists(), column(alter.table(), add.column(), isKey), add.span()));
@@ -278,13 +269,10 @@ final class TypedDefinitions {
   }
 
   private static boolean isIdentity(CreateTable table, Name name) {
-    return table.columns().stream()
-        .filter(column -> column.name().is(name))
-        .map(GeneratedDefault::kind)
-        .anyMatch(
-            kind ->
-                kind == GeneratedDefault.Kind.IDENTITY_ALWAYS
-                    || kind == GeneratedDefault.Kind.IDENTITY_BY_DEFAULT);
+    ColumnDefinition column = table.column(name);
+    GeneratedDefault.Kind kind = column == null ? null : GeneratedDefault.kind(column);
+    return kind == GeneratedDefault.Kind.IDENTITY_ALWAYS
+        || kind == GeneratedDefault.Kind.IDENTITY_BY_DEFAULT;
   }
 
   /// @param written `DEFAULT nextval(…)` or `GENERATED … AS IDENTITY`, as the client wrote it
@@ -314,11 +302,8 @@ final class TypedDefinitions {
     if (previous == null || columns == null || definition == null) {
       return; // the executor reports the missing table or column
     }
-    List<Constraint> constraints =
-        definition.columns().stream()
-            .filter(column -> column.name().is(set.column()))
-            .flatMap(column -> column.constraints().stream())
-            .toList();
+    ColumnDefinition old = definition.column(set.column());
+    List<Constraint> constraints = old == null ? List.of() : old.constraints();
     if (constraints.stream().anyMatch(Constraint.Generated.class::isInstance)) {
       return;
     }

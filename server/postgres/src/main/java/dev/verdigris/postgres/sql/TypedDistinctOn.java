@@ -59,13 +59,7 @@ final class TypedDistinctOn {
     List<Expression> partition = keys.stream().map(comparisons::groupKey).map(compute).toList();
     List<OrderTerm> order =
         orderBy.stream()
-            .map(
-                term ->
-                    new OrderTerm(
-                        compute.apply(term.expression()),
-                        term.descending(),
-                        term.nulls(),
-                        term.span()))
+            .map(term -> term.withExpression(compute.apply(term.expression())))
             .toList();
     return new Select(DistinctOn.firstRows(clauses.withColumns(computed), result, partition, order))
         .withOrderBy(order);

@@ -212,7 +212,7 @@ final class TypedExpressions {
         return coercions.cast(now(), name.is("localtime") ? SqlType.TIME : SqlType.TIMESTAMP);
       }
       if (BARE_FUNCTIONS.contains(name.folded())) {
-        return calls.call(new Expression.Call(Name.of(name.folded()), List.of()));
+        return calls.call(Expression.call(name.folded()));
       }
     }
     if (isSystemColumn(name)
@@ -344,7 +344,7 @@ final class TypedExpressions {
     String name = call.function().folded();
     List<Expression> written = call.arguments();
     if (name.equals("::")) {
-      return cast(written.getFirst(), Coercions.text((Literal) written.getLast()));
+      return cast(written.getFirst(), call.castType());
     }
     if (name.equals("array()")) {
       return translator.queries.array(((Expression.Subquery) written.getFirst()).select());
@@ -397,7 +397,7 @@ final class TypedExpressions {
   }
 
   private static boolean isArray(Expression written) {
-    return written instanceof Expression.Call call && call.function().is("array[]");
+    return written.isCallOf("array[]");
   }
 
   private Expression array(List<Expression> elements, SqlType type) {
@@ -461,8 +461,8 @@ final class TypedExpressions {
                 && escape instanceof Literal other
                 && !one.isNull()
                 && !other.isNull()
-                && Coercions.text(other).length() < 2
-            ? LikePatterns.toGlob(Coercions.text(one), Coercions.text(other))
+                && other.string().length() < 2
+            ? LikePatterns.toGlob(one.string(), other.string())
             : null;
     Expression glob =
         constant != null
@@ -480,8 +480,7 @@ final class TypedExpressions {
     Expression value = translate(in.left());
     TypedQueries.Operand query = translator.queries.operand(in.select());
     return query.columns().isEmpty()
-        ? coercions.typed(
-            new Expression.InSelect(value, in.not(), query.select(), Span.SYNTHETIC), SqlType.BOOL)
+        ? coercions.typed(new Expression.InSelect(value, in.not(), query.select()), SqlType.BOOL)
         : comparisons.in(value, in.not(), query.select(), query.columns());
   }
 

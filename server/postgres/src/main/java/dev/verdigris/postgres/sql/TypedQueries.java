@@ -8,13 +8,11 @@ import dev.verdigris.postgres.sql.SqlType.Kind;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.Expression.Literal;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
-import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,7 +159,7 @@ final class TypedQueries {
             CallSpec.AGGREGATE, "array_agg", 0, query.columns, List.of(element), element.array());
     return coercions.typed(
         new Expression.Subquery(
-            over(query.select, List.of(Casts.call("coalesce", elements, Literal.text("[]"))))),
+            over(query.select, List.of(Expression.call("coalesce", elements, Literal.text("[]"))))),
         element.array());
   }
 
@@ -169,7 +167,7 @@ final class TypedQueries {
   static Select over(Select query, List<Expression> values) {
     List<ResultColumn> columns =
         values.stream().<ResultColumn>map(value -> new ResultColumn.Single(value, null)).toList();
-    return new Select(new Select.Plain(columns, new From(new Source.Subselect(query, null)), null));
+    return Select.of(columns, new Source.Subselect(query, null));
   }
 
   With with(With with) {
@@ -188,7 +186,7 @@ final class TypedQueries {
                     }
                   })
               .select();
-      List<KnownColumn> columns = Scope.columns(results.outputs(select), table.columns());
+      List<KnownColumn> columns = Scope.columns(translator.outputs(select), table.columns());
       scope.addCte(table.name(), columns);
       List<Name> names =
           columns == null || table.columns().isEmpty() || table.columns().size() > columns.size()
@@ -255,14 +253,10 @@ final class TypedQueries {
         && cores.getLast().clauses != null) {
       // An offset keeps SQLite from evaluating a column once for each reference to it.
       limit =
-          new Select.Limit(
-              limit == null ? Literal.integer(-1) : limit.count(),
-              Literal.integer(0),
-              false,
-              Span.SYNTHETIC);
+          new Select.Limit(limit == null ? Literal.integer(-1) : limit.count(), Literal.integer(0));
     }
     Select select = query.select.withWith(with).withLimit(limit);
-    results.record(select, results.outputs(query.select));
+    translator.recordOutputs(select, translator.outputs(query.select));
     translator.enter(outerScope);
     current = outerCore;
     boolean hasLimitOne =

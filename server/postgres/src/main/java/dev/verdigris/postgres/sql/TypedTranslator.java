@@ -1,11 +1,12 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Output;
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.postgres.sql.Scope.KnownColumn;
 import dev.verdigris.postgres.sql.Scope.Relation;
 import dev.verdigris.postgres.sql.SqlType.Kind;
-import dev.verdigris.sql.Command;
+import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.Constraint;
+import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
@@ -14,6 +15,7 @@ import dev.verdigris.sql.From;
 import dev.verdigris.sql.HiddenKey;
 import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Rewriter;
@@ -23,12 +25,10 @@ import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -76,44 +76,14 @@ final class TypedTranslator extends Translator {
   /// A result column before its conversion.
   record NamedValue(String name, Expression value) {}
 
-  TypedTranslator(TranslationContext context, Supplier<Set<String>> columnNameFinder) {
-    super(context, columnNameFinder);
-    this.coercions = new Coercions(this);
+  TypedTranslator(TranslationContext context, Node statement) {
+    super(context, statement);
+    this.coercions = new Coercions(context, types);
     var comparisons = new TypedComparisons(coercions);
     this.calls = new TypedCalls(this, coercions, comparisons);
     this.expressions = new TypedExpressions(this, coercions, comparisons, calls);
     this.queries = new TypedQueries(this, coercions, comparisons, calls);
     this.indexes = new IndexedExpressions(this, coercions);
-  }
-
-  /// Returns whether a statement reads catalog tables and no others. Tools depend on many types and
-  /// functions there that have no typed rules, so [Translator] translates such a statement.
-  static boolean readsOnlyCatalogs(Command command, @Nullable Schema schema) {
-    var tables = new ArrayList<Source.Table>();
-    var ctes = new HashSet<String>();
-    command.walk(
-        node -> {
-          if (node instanceof Source.Table table) {
-            tables.add(table);
-          } else if (node instanceof With.Table cte) {
-            ctes.add(cte.name().folded());
-          }
-          return true;
-        });
-    boolean readsCatalog = false;
-    for (Source.Table table : tables) {
-      Name qualifier = table.schema();
-      String name = table.name().folded();
-      if (qualifier != null && (qualifier.is("pg_catalog") || qualifier.is("information_schema"))) {
-        readsCatalog = true;
-      } else if (!ctes.contains(name)) {
-        if (schema != null && schema.columns(name) != null) {
-          return false;
-        }
-        readsCatalog |= name.startsWith("pg_");
-      }
-    }
-    return readsCatalog;
   }
 
   // The entry points of the statement's clauses.
@@ -126,11 +96,6 @@ final class TypedTranslator extends Translator {
   @Override
   Select result(Select select) {
     return queries.result(select);
-  }
-
-  @Override
-  List<Output> outputs(Select select) {
-    return queries.results.outputs(select);
   }
 
   @Override
@@ -178,15 +143,9 @@ final class TypedTranslator extends Translator {
 
   @Override
   Expression indexExpression(Expression written) {
-    var untyped = new Translator(context(), Set::of);
+    var untyped = new UntypedTranslator(context(), written);
     untyped.enter(scope());
-    written.walk(
-        node -> {
-          if (node instanceof Expression.Parameter) {
-            expression((Expression) node);
-          }
-          return true;
-        });
+    written.findAll(Expression.Parameter.class).forEach(this::expression);
     return untyped.expression(written);
   }
 
@@ -221,29 +180,23 @@ final class TypedTranslator extends Translator {
     }
     Expression value = queries.results.forClient(expression(single.expression()));
     Relation target = scope().relations().getFirst();
+    // SQLite accepts only the table's name here.
     Expression withoutAlias =
-        new Rewriter() { // SQLite accepts only the table's name here
-          @Override
-          public Expression expression(Expression node) {
-            return node instanceof Column reference
-                    && reference.table() != null
-                    && target.equals(ownerOf(reference))
-                    && target.table() != null
-                ? new Column(null, Name.of(target.table()), reference.name())
-                : super.expression(node);
-          }
-        }.expression(value);
+        Rewriter.replace(
+            value,
+            node ->
+                node instanceof Column reference
+                        && reference.table() != null
+                        && target.equals(ownerOf(reference))
+                        && target.table() != null
+                    ? new Column(null, Name.of(target.table()), reference.name())
+                    : null);
     return new ResultColumn.Single(types.record(withoutAlias, types.of(value)), null);
   }
 
   @Override
   Expression translateCall(Expression.Call call) {
     return calls.call(call.function().folded(), call, call.arguments());
-  }
-
-  /// Translates a call by SQLite's rules. Its arguments are already translated.
-  Expression callInSqlite(Expression.Call call) {
-    return super.translateCall(call);
   }
 
   // Names.
@@ -319,11 +272,13 @@ final class TypedTranslator extends Translator {
       return false;
     }
     Relation owner = ownerOf(column);
-    Schema schema = schema();
-    return owner != null
-        && owner.table() != null
-        && schema != null
-        && TableKeys.isNotNull(schema, stored.table(), stored.column());
+    CreateTable table =
+        owner == null || owner.table() == null ? null : schema().definition(stored.table());
+    ColumnDefinition declared = table == null ? null : table.column(Name.of(stored.column()));
+    return table != null
+        && declared != null
+        && (declared.has(Constraint.NotNull.class)
+            || TableConstraints.primaryKey(table).contains(declared.name()));
   }
 
   /// Translates the name of a relation to its row as JSON. Returns null for other expressions.
@@ -353,13 +308,7 @@ final class TypedTranslator extends Translator {
             coercions.internal("$row", SqlType.JSON, members.toArray(Expression[]::new));
         return !nullable.contains(relation) || allNull == null
             ? row
-            : coercions.typed(
-                new Expression.Case(
-                    null,
-                    List.of(new Expression.When(allNull, Literal.NULL, Span.SYNTHETIC)),
-                    row,
-                    Span.SYNTHETIC),
-                SqlType.JSON);
+            : coercions.typed(Expression.when(allNull, Literal.NULL, row), SqlType.JSON);
       }
     }
     return null;
@@ -422,7 +371,7 @@ final class TypedTranslator extends Translator {
       return column;
     }
     return coercions.typed(
-        type.requireElement().is(Kind.BYTEA) ? Casts.call("unhex", column) : column,
+        type.requireElement().is(Kind.BYTEA) ? Expression.call("unhex", column) : column,
         type.requireElement());
   }
 
@@ -506,21 +455,18 @@ final class TypedTranslator extends Translator {
         List.of(
             new ResultColumn.All(Span.SYNTHETIC),
             new ResultColumn.Single(Literal.integer(1), marker));
-    return new Source.Subselect(
-        new Select(new Select.Plain(columns, new From(source), null)), name);
+    return new Source.Subselect(Select.of(columns, source), name);
   }
 
   /// Translates a source in `FROM`, and replaces a view of this dialect with its query.
   private Source joinedSource(Source written) {
-    Schema schema = schema();
-    if (schema == null
-        || !(written instanceof Source.Table table)
+    if (!(written instanceof Source.Table table)
         || (table.schema() == null
             ? scope().findCte(table.name()) != null
             : !table.schema().is("public"))) {
       return source(written);
     }
-    String definition = schema.view(table.name().text());
+    String definition = schema().view(table.name().text());
     Select query = definition == null ? null : QueryDefinitions.query(definition);
     if (query == null) {
       return source(written);
@@ -531,20 +477,16 @@ final class TypedTranslator extends Translator {
           "the statement reads more than " + VIEWS_MAX + " views, or a view that reads itself");
     }
     Scope outer = enter(new Scope(null));
-    query.walk(
-        node -> {
-          if (node instanceof Source.Table read
-              && !read.name().is("pg_view")
-              && outer.findCte(read.name()) != null) {
-            throw new UnsupportedSqlException(
-                "the WITH query \""
-                    + read.name().text()
-                    + "\" has the name of a table that the view \""
-                    + table.name().text()
-                    + "\" reads; rename the WITH query");
-          }
-          return true;
-        });
+    for (Source.Table read : query.findAll(Source.Table.class)) {
+      if (!read.name().is("pg_view") && outer.findCte(read.name()) != null) {
+        throw new UnsupportedSqlException(
+            "the WITH query \""
+                + read.name().text()
+                + "\" has the name of a table that the view \""
+                + table.name().text()
+                + "\" reads; rename the WITH query");
+      }
+    }
     Select translated = select(query);
     enter(outer);
     var relation =
@@ -590,7 +532,7 @@ final class TypedTranslator extends Translator {
           switch (join.kind()) {
             case RIGHT -> other;
             case FULL ->
-                new NamedValue(one.name, calls.call("coalesce", Casts.call("coalesce"), both));
+                new NamedValue(one.name, calls.call("coalesce", Expression.call("coalesce"), both));
             case INNER, CROSS, LEFT -> one;
           });
     }
@@ -636,6 +578,14 @@ final class TypedTranslator extends Translator {
     return source;
   }
 
+  @Override
+  void checkLateralColumn(TypeHint type) {
+    if (coercions.typeOf(type).is(Kind.BYTEA)) {
+      throw new UnsupportedSqlException(
+          "a LATERAL subquery cannot return bytea; return encode(value, 'hex') instead");
+    }
+  }
+
   /// Translates a typed set-returning function. Returns null for other functions.
   private @Nullable Source setSource(Source.Function function) {
     String name = function.name().folded();
@@ -650,26 +600,11 @@ final class TypedTranslator extends Translator {
     if (!each.matches() && !calls.returnsSet(name)) {
       return null;
     }
-    var arguments = new ArrayList<Expression>();
-    var aliases = new ArrayList<String>();
-    boolean hasOrdinality = false;
+    FunctionCall written = FunctionCall.of(function);
+    List<Name> aliases = written.columns();
+    boolean hasOrdinality = written.ordinality();
     int usesBefore = scope().uses();
-    for (Expression argument : function.arguments()) {
-      if (argument instanceof Expression.Call call && call.function().is("as")) {
-        call.arguments()
-            .forEach(
-                alias ->
-                    aliases.add(
-                        ((Column) Objects.requireNonNullElse(alias.operandOfCast(), alias))
-                            .name()
-                            .text()));
-      } else if (argument instanceof Expression.Call call
-          && call.function().is("with ordinality")) {
-        hasOrdinality = true;
-      } else {
-        arguments.add(expression(argument));
-      }
-    }
+    List<Expression> arguments = written.arguments().stream().map(this::expression).toList();
     List<SqlType> given = coercions.typesOf(arguments);
     boolean isUntyped = given.stream().noneMatch(type -> type.isJson() || type.is(Kind.ARRAY));
     boolean isInSqlite =
@@ -727,13 +662,14 @@ final class TypedTranslator extends Translator {
               : coercions.typed(new Column(null, alias, Name.of("pg_n")), SqlType.INT8);
       columns.add(
           new KnownColumn(
-              i < aliases.size() ? aliases.get(i) : i < names.size() ? names.get(i) : "ordinality",
+              i < aliases.size()
+                  ? aliases.get(i).text()
+                  : i < names.size() ? names.get(i) : "ordinality",
               types.of(value),
               value));
     }
     scope().add(new Relation(alias, null, columns));
-    return new Source.Function(
-        null, Name.of(SetReturningFunctions.FUNCTION), arrays, alias, Span.SYNTHETIC);
+    return SetReturningFunctions.rows(arrays, alias);
   }
 
   /// Translates `json_to_recordset(x) AS t (a int, b text)` and its variants.
@@ -773,13 +709,13 @@ final class TypedTranslator extends Translator {
       Expression value =
           type.isJson()
               ? coercions.typed(
-                  Casts.call("nullif", calls.resolved("->", member), Literal.text("null")), json)
-              : type.is(Kind.ARRAY) ? Casts.call("coalesce", text, Literal.NULL) : text;
+                  Expression.call("nullif", calls.resolved("->", member), Literal.text("null")),
+                  json)
+              : type.is(Kind.ARRAY) ? Expression.call("coalesce", text, Literal.NULL) : text;
       value = coercions.cast(value, type);
       columns.add(new KnownColumn(TableConstraints.text(name), types.of(value), value));
     }
     scope().add(new Relation(alias, null, columns));
-    return new Source.Function(
-        null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), alias, Span.SYNTHETIC);
+    return SetReturningFunctions.rows(List.of(array), alias);
   }
 }

@@ -8,7 +8,6 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.Literal;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Insert;
-import dev.verdigris.sql.Join;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
@@ -16,7 +15,6 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Update;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Rewrites the writes of the `postgres` dialect whose plain translation would have another effect.
@@ -107,7 +105,7 @@ final class TypedWrites {
         name.quotes() == Name.Quotes.NONE
             && name.folded().matches("true|false|localtime(stamp)?|(\\w+_)?user|current_\\w+");
     return !isKeyword
-        && Stream.concat(Stream.of(from.first()), from.joins().stream().map(Join::source))
+        && from.sources().stream()
             .map(
                 source ->
                     source instanceof Source.Table table
@@ -122,23 +120,15 @@ final class TypedWrites {
     if (update.from() != null || !mayRead(update.assignments(), update.table(), schema)) {
       return update;
     }
-    var oneRow =
-        new Select.Plain(
-            List.of(new ResultColumn.Single(Literal.integer(1), Name.of("pg_one"))), null, null);
-    return update.withFrom(new From(new Source.Subselect(new Select(oneRow), null)));
+    Select oneRow =
+        Select.of(List.of(new ResultColumn.Single(Literal.integer(1), Name.of("pg_one"))), null);
+    return update.withFrom(new From(new Source.Subselect(oneRow, null)));
   }
 
   private static boolean mayRead(List<? extends Node> clause, Source.Table table, Schema schema) {
-    var reads = new boolean[1];
-    for (Node part : clause) {
-      part.walk(
-          node ->
-              !(reads[0] |=
-                  node instanceof Source.Table read
-                      && (read.name().is(table.name())
-                          || schema.view(read.name().text()) != null)));
-    }
-    return reads[0];
+    return clause.stream()
+        .flatMap(part -> part.findAll(Source.Table.class).stream())
+        .anyMatch(read -> read.name().is(table.name()) || schema.view(read.name().text()) != null);
   }
 
   /// Lists the first columns if the rows have values only for these, which SQLite does not allow.
@@ -158,11 +148,7 @@ final class TypedWrites {
     }
     int count = Translator.values(rows.core()).size();
     long generated =
-        table.columns().stream()
-            .filter(
-                column ->
-                    column.constraints().stream().anyMatch(Constraint.Generated.class::isInstance))
-            .count();
+        table.columns().stream().filter(column -> column.has(Constraint.Generated.class)).count();
     if (count >= columns.size() - generated) {
       return insert;
     }

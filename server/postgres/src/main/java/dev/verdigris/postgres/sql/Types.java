@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -63,11 +64,11 @@ final class Types {
           Map.entry("time without time zone", "time"),
           Map.entry("time with time zone", "timetz"));
 
-  private final @Nullable Schema schema;
+  private final Schema schema;
   private final IdentityHashMap<Expression, TypeHint> known = new IdentityHashMap<>();
   private final List<TypeHint> parameters = new ArrayList<>();
 
-  Types(@Nullable Schema schema) {
+  Types(Schema schema) {
     this.schema = schema;
   }
 
@@ -165,7 +166,7 @@ final class Types {
   String name(TypeHint type) {
     return switch (type) {
       case TypeHint.Named named -> named.type();
-      case TypeHint.OfColumn columnType -> declared(columnType);
+      case TypeHint.OfColumn columnType -> ofDeclared(declaration(columnType));
       case TypeHint.ArrayOf _ -> "[]";
       case TypeHint.OfParameter(int number) -> name(parameters.get(number - 1));
       case TypeHint.Unknown _ -> "";
@@ -179,21 +180,9 @@ final class Types {
         : name(element(type)) + "[]";
   }
 
-  private String declared(TypeHint.OfColumn columnType) {
-    return ofDeclared(declaration(columnType));
-  }
-
   /// Returns a column's declared type as written, or an empty string if it is unknown.
-  private String declaration(TypeHint.OfColumn columnType) {
-    List<Schema.Column> columns = schema == null ? null : schema.columns(columnType.table());
-    if (columns != null) {
-      for (Schema.Column column : columns) {
-        if (column.name().equalsIgnoreCase(columnType.column())) {
-          return column.type();
-        }
-      }
-    }
-    return "";
+  String declaration(TypeHint.OfColumn column) {
+    return Objects.requireNonNullElse(schema.declaration(column.table(), column.column()), "");
   }
 
   /// Maps a declared type to a PostgreSQL type, using SQLite's affinity rules where there is no

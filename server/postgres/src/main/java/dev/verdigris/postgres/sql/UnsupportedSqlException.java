@@ -20,7 +20,12 @@ final class UnsupportedSqlException extends RuntimeException {
     this.sqlState = sqlState;
   }
 
-  String sqlState() {
-    return sqlState;
+  static UnsupportedSqlException noRelation(String name) {
+    return new UnsupportedSqlException("42P01", "relation \"" + name + "\" does not exist");
+  }
+
+  /// Returns the command that reports this error when it is executed.
+  PostgresCommand.Unsupported toCommand() {
+    return new PostgresCommand.Unsupported(String.valueOf(getMessage()), sqlState);
   }
 }

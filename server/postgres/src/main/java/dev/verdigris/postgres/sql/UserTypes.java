@@ -109,8 +109,8 @@ public final class UserTypes {
   }
 
   /// Returns the enum of this name, or null if there is none.
-  static @Nullable SqlType find(String name, @Nullable Schema schema) {
-    CreateTable table = schema == null ? null : schema.definition(enumTable(name));
+  static @Nullable SqlType find(String name, Schema schema) {
+    CreateTable table = schema.definition(enumTable(name));
     return table == null
         ? null
         : SqlType.enumeration(

@@ -63,7 +63,7 @@ final class ViewStars {
     String qualifier = star instanceof ResultColumn.AllOf all ? all.table().sql() + '.' : "";
     var seen = new HashSet<String>();
     var list = new StringJoiner(", ");
-    for (Output output : PostgresSql.run(alone, true, context).outputs()) {
+    for (Output output : Pipeline.run(alone, true, context).outputs()) {
       String name = output.name();
       if (name == null || !seen.add(Name.folded(name))) {
         return null;

@@ -7,6 +7,7 @@ import dev.verdigris.postgres.sql.PostgresCommand.Output;
 import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.postgres.sql.PostgresSql;
+import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;
@@ -67,7 +68,7 @@ final class SqlRunner implements AutoCloseable {
   /// `1|NULL`.
   List<String> rows(String text) {
     var rows = new ArrayList<String>();
-    for (PostgresCommand command : PostgresSql.read(text, null)) {
+    for (PostgresCommand command : PostgresSql.read(text, Schema.EMPTY)) {
       var run = (Run) command;
       rows.clear();
       try (Statement row = connection.prepare(run.sql())) {

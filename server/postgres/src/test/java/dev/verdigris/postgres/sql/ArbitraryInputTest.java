@@ -196,7 +196,7 @@ class ArbitraryInputTest {
 
   private static boolean isMalformed(String sql) {
     try {
-      PostgresSql.read(sql, null);
+      PostgresSql.read(sql, Schema.EMPTY);
       return false;
     } catch (MalformedSqlException e) {
       return true;

@@ -61,7 +61,7 @@ class CursorReaderTest {
 
   @Test
   void continuesAfterUnsupportedStatement() {
-    List<PostgresCommand> read = PostgresSql.read("FETCH PRIOR FROM c; CLOSE c", null);
+    List<PostgresCommand> read = PostgresSql.read("FETCH PRIOR FROM c; CLOSE c", Schema.EMPTY);
     assertThat(read.getLast()).isEqualTo(new CloseCursor("c"));
   }
 

@@ -15,11 +15,13 @@ class PostgresSqlTest {
   }
 
   private static List<String> sql(String text) {
-    return PostgresSql.read(text, null).stream().map(command -> ((Run) command).sql()).toList();
+    return PostgresSql.read(text, Schema.EMPTY).stream()
+        .map(command -> ((Run) command).sql())
+        .toList();
   }
 
   private static String unsupportedMessage(String text) {
-    return ((Unsupported) PostgresSql.read(text, null).getFirst()).message();
+    return ((Unsupported) PostgresSql.read(text, Schema.EMPTY).getFirst()).message();
   }
 
   @Test
@@ -65,7 +67,7 @@ class PostgresSqlTest {
             "ALTER SEQUENCE public.t_id_seq OWNED BY public.t.id",
             "DROP SEQUENCE IF EXISTS public.t_id_seq",
             "COMMENT ON TABLE t IS 'a; b'")) {
-      assertThat(PostgresSql.read(statement, null))
+      assertThat(PostgresSql.read(statement, Schema.EMPTY))
           .singleElement()
           .isInstanceOfSatisfying(
               PostgresCommand.NoOp.class, command -> assertThat(command.remark()).isNotNull());
@@ -102,17 +104,17 @@ class PostgresSqlTest {
     var failure =
         catchThrowableOfType(
             MalformedSqlException.class,
-            () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
+            () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", Schema.EMPTY));
     assertThat(failure.message()).isEqualTo("near \"t\": syntax error");
     assertThat(failure.offset()).isEqualTo(28);
 
     String plain = "SELECT 1; SELECT nope FROM t";
-    Run untouched = (Run) PostgresSql.read(plain, null).getLast();
+    Run untouched = (Run) PostgresSql.read(plain, Schema.EMPTY).getLast();
     assertThat(untouched.offsets().original(untouched.sql().indexOf("nope")))
         .isEqualTo(plain.indexOf("nope"));
 
     String postgresOnly = "SELECT 1; SELECT a::text, nope FROM t";
-    Run translated = (Run) PostgresSql.read(postgresOnly, null).getLast();
+    Run translated = (Run) PostgresSql.read(postgresOnly, Schema.EMPTY).getLast();
     assertThat(translated.offsets().original(translated.sql().indexOf("nope")))
         .isEqualTo(postgresOnly.indexOf("nope"));
     assertThat(translated.offsets().original(translated.sql().indexOf("CAST"))).isEqualTo(-1);

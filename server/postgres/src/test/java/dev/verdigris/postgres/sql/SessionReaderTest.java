@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionReaderTest {
   private static void assertParses(String sql, PostgresCommand... commands) {
-    assertThat(PostgresSql.read(sql, null)).as(sql).containsExactly(commands);
+    assertThat(PostgresSql.read(sql, Schema.EMPTY)).as(sql).containsExactly(commands);
   }
 
   @Test

@@ -54,7 +54,7 @@ class SqlitePassThroughTest {
   @MethodSource("statements")
   void sqliteStatementsPassThroughUnchanged(String sql) {
     String plain = sql.replace("$1", "?1").replace("$2", "?2").replaceFirst(" -- .*", "");
-    for (Schema schema : new Schema[] {null, SCHEMA}) {
+    for (Schema schema : new Schema[] {Schema.EMPTY, SCHEMA}) {
       if (PostgresSql.read(sql, schema).getFirst() instanceof Run run) {
         assertThat(run.sql()).isEqualTo(plain);
       }

@@ -2,33 +2,43 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.TableColumns;
+import dev.verdigris.postgres.sql.ColumnTypes;
 import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.postgres.sql.Schema;
 import dev.verdigris.postgres.sql.TableConstraints;
 import dev.verdigris.postgres.types.PgType;
+import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.GeneratedDefault;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.SqlNames;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the columns of the tables that a session has referenced, until the schema changes.
+/// The schema as one session sees it, cached until it changes.
 ///
-/// Columns are loaded on the session's thread. Cached entries may be read from any thread.
-final class TableColumnCache implements Schema {
+/// Confined to the session's thread, except that any thread may call [#type].
+final class SessionSchema implements Schema {
   private final Connection committed;
   private final UncommittedTables uncommitted;
   private final Map<String, List<Column>> tables = new ConcurrentHashMap<>();
-  private final StoredDefinitions definitions = new StoredDefinitions(this::connection);
+  private final Map<String, Optional<CreateTable>> definitions = new HashMap<>();
+  private final Map<String, List<Command.CreateIndex>> indexes = new HashMap<>();
+  private final Map<String, List<String>> views = new HashMap<>();
   private String searchPath = Schema.EMPTY.searchPath();
 
-  TableColumnCache(Connection committed, UncommittedTables uncommitted) {
+  SessionSchema(Connection committed, UncommittedTables uncommitted) {
     this.committed = committed;
     this.uncommitted = uncommitted;
   }
@@ -42,21 +52,60 @@ final class TableColumnCache implements Schema {
   void clear() {
     tables.clear();
     definitions.clear();
+    indexes.clear();
+    views.clear();
   }
 
   @Override
   public @Nullable CreateTable definition(String table) {
-    return definitions.definition(table);
+    return definitions
+        .computeIfAbsent(
+            Name.folded(table),
+            _ ->
+                query("sql", "type = 'table' AND name = ?1 COLLATE NOCASE", table).stream()
+                    .map(Sql::parse)
+                    .filter(CreateTable.class::isInstance)
+                    .map(CreateTable.class::cast)
+                    .findFirst())
+        .orElse(null);
   }
 
   @Override
   public List<Command.CreateIndex> indexes(String table) {
-    return definitions.indexes(table);
+    return indexes.computeIfAbsent(
+        Name.folded(table),
+        _ ->
+            query("sql", "type = 'index' AND sql NOTNULL AND tbl_name = ?1 COLLATE NOCASE", table)
+                .stream()
+                .map(sql -> (Command.CreateIndex) Sql.parse(sql))
+                .toList());
   }
 
   @Override
   public @Nullable String view(String name) {
-    return definitions.view(name);
+    List<String> found =
+        views.computeIfAbsent(
+            Name.folded(name),
+            _ -> query("sql", "type = 'view' AND name = ?1 COLLATE NOCASE", name));
+    return found.isEmpty() ? null : found.getFirst();
+  }
+
+  @Override
+  public List<String> views() {
+    return query("name", "type = ?1", "view").stream()
+        .filter(name -> !SqlNames.isInternal(name))
+        .toList();
+  }
+
+  @Override
+  public List<String> tables() {
+    return query(
+        "name", "type = 'table' AND name NOT GLOB 'sqlite_*' AND name NOT GLOB ?1", "*__vg_*");
+  }
+
+  @Override
+  public boolean hasObject(String name) {
+    return !query("name", "type <> 'trigger' AND name = ?1 COLLATE NOCASE", name).isEmpty();
   }
 
   @Override
@@ -66,21 +115,6 @@ final class TableColumnCache implements Schema {
 
   void setSearchPath(String setting) {
     searchPath = setting;
-  }
-
-  @Override
-  public List<String> views() {
-    return definitions.views();
-  }
-
-  @Override
-  public List<String> tables() {
-    return definitions.tables();
-  }
-
-  @Override
-  public boolean hasObject(String name) {
-    return definitions.hasObject(name);
   }
 
   @Override
@@ -94,7 +128,7 @@ final class TableColumnCache implements Schema {
     if (columns == null) {
       List<Column> resolved = TableColumns.of(connection(), table, this);
       columns = resolved.isEmpty() ? read(table, "hidden <> 1") : resolved;
-      columns = definitions.withKeyType(table, columns);
+      columns = withKeyType(table, columns);
       tables.put(folded(table), columns);
     }
     return columns.isEmpty() ? null : columns;
@@ -123,23 +157,41 @@ final class TableColumnCache implements Schema {
 
   /// Returns the writable columns of a table, or an empty list if the table does not exist.
   List<Column> writable(String table) {
-    return definitions.withKeyType(table, read(table, "hidden = 0"));
+    return withKeyType(table, read(table, "hidden = 0"));
+  }
+
+  /// Returns a table's columns with the exact type of a generated key, which SQLite reports as
+  /// `INTEGER`.
+  private List<Column> withKeyType(String table, List<Column> columns) {
+    CreateTable definition =
+        columns.stream().anyMatch(column -> column.type().equals("INTEGER"))
+            ? definition(table)
+            : null;
+    if (definition == null) {
+      return columns;
+    }
+    var typed = new ArrayList<>(columns);
+    for (ColumnDefinition key : definition.columns()) {
+      if (GeneratedDefault.isInt4Key(key)) {
+        typed.replaceAll(
+            column ->
+                key.name().is(column.name())
+                    ? new Column(column.name(), ColumnTypes.declaration(key))
+                    : column);
+      }
+    }
+    return List.copyOf(typed);
   }
 
   @Override
   public List<String> uniqueColumns(String table, String constraint) {
-    var columns = new ArrayList<String>();
-    try (Statement rows =
-        connection()
-            .cached(
-                "SELECT c.name FROM pragma_index_list(?1) i, pragma_index_info(i.name) c WHERE"
-                    + " i.\"unique\" AND (i.name = ?2 COLLATE NOCASE OR i.origin = 'pk' AND ?2 = ?1"
-                    + " || '_pkey' COLLATE NOCASE) ORDER BY c.seqno")) {
-      rows.bindText(1, table).bindText(2, constraint);
-      while (rows.step()) {
-        columns.add(Objects.requireNonNull(rows.columnText(0)));
-      }
-    }
+    List<String> columns =
+        strings(
+            "SELECT c.name FROM pragma_index_list(?1) i, pragma_index_info(i.name) c WHERE"
+                + " i.\"unique\" AND (i.name = ?2 COLLATE NOCASE OR i.origin = 'pk' AND ?2 = ?1"
+                + " || '_pkey' COLLATE NOCASE) ORDER BY c.seqno",
+            table,
+            constraint);
     if (columns.isEmpty() && constraint.equalsIgnoreCase(table + "_pkey")) {
       CreateTable definition = definition(table);
       if (definition != null) {
@@ -174,5 +226,25 @@ final class TableColumnCache implements Schema {
 
   private static String folded(String table) {
     return table.toLowerCase(Locale.ROOT);
+  }
+
+  private List<String> query(String column, String condition, String argument) {
+    return strings(
+        "SELECT " + column + " FROM main.sqlite_schema WHERE " + condition + " ORDER BY name",
+        argument);
+  }
+
+  /// Returns the first column of a query's rows.
+  private List<String> strings(String sql, String... arguments) {
+    var values = new ArrayList<String>();
+    try (Statement rows = connection().cached(sql)) {
+      for (int i = 0; i < arguments.length; i++) {
+        rows.bindText(i + 1, arguments[i]);
+      }
+      while (rows.step()) {
+        values.add(Objects.requireNonNull(rows.columnText(0)));
+      }
+    }
+    return values;
   }
 }
