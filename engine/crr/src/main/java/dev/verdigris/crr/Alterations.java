@@ -6,12 +6,12 @@ import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.AlterationSql;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyNormalization;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
@@ -246,7 +246,7 @@ public final class Alterations {
     List<UniqueKey> before = UniqueKeys.of(sql, table);
     sql.connection().prepare(statement).close(); // any later error is caused by the rows
     if (UniqueKeys.createsExtendedKey(Sql.parse(statement))) {
-      Layout.flagExtendedMetadata(sql);
+      DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
     }
     try {
       exec(statement);

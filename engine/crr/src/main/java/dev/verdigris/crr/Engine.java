@@ -21,6 +21,7 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
 import dev.verdigris.crr.references.References;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
@@ -159,7 +160,7 @@ public final class Engine implements AutoCloseable {
   ///     unsupported format
   public static Engine open(Connection connection, @Nullable ActorId actorIfNew) {
     if (Layout.isPresent(connection)) {
-      Layout.check(connection);
+      DatabaseFormat.check(connection);
       if (Layout.isUnowned(connection)) {
         if (actorIfNew == null) {
           throw new IncompatibleDatabaseException(
@@ -176,7 +177,7 @@ public final class Engine implements AutoCloseable {
     var engine = new Engine(connection);
     engine.epochs.create();
     engine.tables.refresh();
-    if (Layout.hasLegacyTriggers(connection)) {
+    if (DatabaseFormat.hasLegacyTriggers(connection)) {
       engine.recreateTriggers();
     }
     engine.recheckRows(DerivedValuesUpgrade.run(engine.sql, engine.tables, engine.uniqueness));
@@ -187,7 +188,7 @@ public final class Engine implements AutoCloseable {
   /// Recreates the capture triggers, regardless of their current state.
   public void recreateTriggers() {
     objects.recreateTriggers();
-    Layout.markTriggersUpgraded(sql);
+    DatabaseFormat.markTriggersUpgraded(sql);
     reconcileTriggers();
   }
 

@@ -6,10 +6,10 @@ import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.Keys;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowExpressions;
@@ -105,7 +105,7 @@ final class ShadowValueRestorer {
     if (table.isAltered(column) || !table.storages().get(column).equals(next)) {
       sql.connection().exec(new AlterationSql(table).saveOriginals(column, next));
       if (next.isRequired() && sql.connection().changes() > 0) {
-        Layout.flagShadowNulls(sql);
+        DatabaseFormat.Feature.SHADOW_NULLS.markUsed(sql);
       }
       dropOriginals(table, Alterations.REBUILT, column, next);
     }

@@ -1,7 +1,7 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.tables.Layout;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.sql.CreateTable;
@@ -91,7 +91,7 @@ final class TableMaterializer {
     }
     var definition = (CreateTable) Sql.parse(desired.statements().getFirst());
     if (!HiddenKey.declaredKey(definition).isEmpty()) {
-      Layout.flagExtendedMetadata(engine.sql());
+      DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(engine.sql());
     }
     List<String> columns =
         definition.columns().stream().map(column -> column.name().text()).toList();

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Sites;
@@ -67,7 +68,7 @@ public final class Checker {
         throw new IllegalStateException("the file is not a Verdigris database");
       }
       sql.withoutChecks(this::checkFile); // merged rows may violate them
-      Layout.check(sql.connection());
+      DatabaseFormat.check(sql.connection());
       if (!new StartupCheck(sql, findings).check()) {
         return new CheckReport(findings.shown(), findings.notShown(), 0, 0, 0, 0, 0);
       }

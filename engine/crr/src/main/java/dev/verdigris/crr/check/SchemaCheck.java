@@ -1,7 +1,7 @@
 package dev.verdigris.crr.check;
 
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableColumns;
@@ -94,7 +94,7 @@ final class SchemaCheck {
 
   private void checkTriggers(ReplicatedTable table) {
     List<String> names = Names.triggersOf(table.name());
-    if (Layout.hasLegacyTriggers(sql.connection())) {
+    if (DatabaseFormat.hasLegacyTriggers(sql.connection())) {
       return; // the node recreates them at startup
     }
     List<String> expected = new TriggerSql(table).createTriggers();

@@ -2,8 +2,8 @@ package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.conflicts.CheckedRows.Violation;
 import dev.verdigris.crr.conflicts.Conflict.Kind;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
@@ -87,7 +87,7 @@ public final class CheckViolations implements MergedConstraint {
               violations.stream()
                   .map(violation -> violation.check().label())
                   .collect(Collectors.joining("; "));
-          Layout.flagExtendedMetadata(sql);
+          DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
           conflicts.put(
               Conflict.withinRow(Kind.CHECK, row, columns, labels),
               first.values(),

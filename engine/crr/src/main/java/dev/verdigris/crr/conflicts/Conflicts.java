@@ -1,9 +1,9 @@
 package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.conflicts.Conflict.Kind;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
@@ -58,7 +58,7 @@ public final class Conflicts {
             "CREATE INDEX __vg_conflicts_other ON "
                 + Names.CONFLICTS
                 + "(kind, other_table, other_pk)");
-    Layout.flagCrossRowConstraints(sql);
+    DatabaseFormat.Feature.CROSS_ROW_CONSTRAINTS.markUsed(sql);
     tables.load();
   }
 

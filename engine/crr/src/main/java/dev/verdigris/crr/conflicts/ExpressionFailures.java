@@ -2,6 +2,7 @@ package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.tables.ClockRow;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.HiddenRows;
@@ -9,7 +10,6 @@ import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.InputPlaceholders;
 import dev.verdigris.crr.tables.InputPlaceholders.Input;
 import dev.verdigris.crr.tables.KeyBinder;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -95,7 +95,7 @@ public final class ExpressionFailures implements MergedConstraint {
 
   /// Lists a row that was written with placeholders, until [#afterMerge] examines it.
   public static void addProvisional(EngineSql sql, RowKey row) {
-    Layout.flagExtendedMetadata(sql);
+    DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
     Conflicts.addProvisional(sql, Kind.EXPRESSION, row, "");
   }
 

@@ -1,9 +1,9 @@
 package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.conflicts.Conflict.Kind;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.HiddenRows;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
@@ -109,7 +109,7 @@ final class HiddenContenders {
       contenders.forEach(index::add);
     }
     if (hidesDuplicate(contenders, decision)) {
-      Layout.flagUniqueKeyDependents(sql);
+      DatabaseFormat.Feature.UNIQUE_KEY_DEPENDENTS.markUsed(sql);
     }
     return changed;
   }

@@ -4,13 +4,13 @@ import dev.verdigris.crdt.RowMerge;
 import dev.verdigris.crr.conflicts.ConflictTable;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.references.Deletions;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForcedWrite;
 import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.InputPlaceholders;
 import dev.verdigris.crr.tables.KeyBinder;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -474,11 +474,11 @@ final class MergedRowWriter {
   private SqlValue visibleValue(int column, SqlValue value) {
     Storage storage = storages[column];
     if (value instanceof SqlValue.Null && storage.isRequired()) {
-      Layout.flagShadowNulls(sql);
+      DatabaseFormat.Feature.SHADOW_NULLS.markUsed(sql);
       return implicitDefault(column);
     }
     if (storage.isStrict() && storage.alters(value)) {
-      Layout.flagExtendedMetadata(sql);
+      DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
       return storage.accepted(
           sql,
           value,

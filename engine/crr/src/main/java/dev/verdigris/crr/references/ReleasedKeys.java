@@ -2,9 +2,9 @@ package dev.verdigris.crr.references;
 
 import static dev.verdigris.crr.tables.Names.quoted;
 
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -51,7 +51,7 @@ final class ReleasedKeys {
         .forEach(name -> sql.connection().exec("DROP TRIGGER temp." + quoted(name)));
     references.toDeclaredKeys().forEach(this::createTriggers);
     if (!references.toDeclaredKeys().isEmpty()) {
-      Layout.flagUniqueKeyDependents(sql);
+      DatabaseFormat.Feature.UNIQUE_KEY_DEPENDENTS.markUsed(sql);
     } else if (existing.contains(TABLE)) {
       sql.run(DELETE_ALL); // the keys of a dropped parent
     }

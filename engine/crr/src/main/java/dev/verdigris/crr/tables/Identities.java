@@ -122,7 +122,7 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
 
   private static void store(EngineSql sql, boolean isColumn, String table, NameMap names) {
     sql.connection().exec(CREATE);
-    Layout.flagExtendedMetadata(sql);
+    DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
     sql.get("DELETE FROM " + TABLE + " WHERE is_column = ?1 AND tbl = ?2")
         .bindLong(1, isColumn ? 1 : 0)
         .bindText(2, table)

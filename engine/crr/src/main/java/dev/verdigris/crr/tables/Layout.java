@@ -7,42 +7,10 @@ import dev.verdigris.sqlite.Statement;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The engine's internal tables that do not depend on the schema, and the file format number.
+/// The engine's internal tables that do not depend on the schema.
 public final class Layout {
-  /// The base format number, which is raised when an older program could not read the file
-  /// correctly. The stored number is this value plus each of the following flags that applies.
-  private static final long FORMAT = 5;
-
-  /// Flags a file with altered columns (see [ReplicatedTable]). An older program would mistake the
-  /// visible value for the written one.
-  private static final long WITH_ALTERED_COLUMNS = 1;
-
-  /// Flags a file whose tombstones may have been garbage-collected. An older program would reinsert
-  /// such keys with a causal length that other nodes have already passed.
-  private static final long WITH_TOMBSTONE_GC = 2;
-
-  /// Flags a file with `UNIQUE` or foreign key constraints. An older program would park the
-  /// versions that violate them.
-  private static final long WITH_CROSS_ROW_CONSTRAINTS = 4;
-
-  /// Flags a file that has NULLs for `NOT NULL` columns in shadow storage. An older program would
-  /// mistake the visible value for the written one.
-  private static final long WITH_SHADOW_NULLS = 8;
-
-  /// Flags a file with replication metadata that version 0.1.0 would misread.
-  private static final long WITH_EXTENDED_METADATA = 16;
-
-  /// Flags a file with a foreign key to a declared key, or with a row that is hidden because of a
-  /// `UNIQUE` conflict. An older program would look for the parent by its hidden key, and would not
-  /// reveal the row when the conflict ends.
-  private static final long WITH_UNIQUE_KEY_DEPENDENTS = 32;
-
   /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
   static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
-
-  /// The lower of the two legacy formats (without and with altered columns), whose triggers call
-  /// the capture functions by other names.
-  private static final long LEGACY_TRIGGER_FORMAT = 3;
 
   /// The key in `__vg_state` that marks a database that no actor owns.
   private static final String UNOWNED_KEY = "nobodys";
@@ -144,9 +112,7 @@ public final class Layout {
     connection.exec(CREATE);
     connection.exec(CREATE_VIEWS);
     insertOwner(connection, owner);
-    try (Statement format = connection.prepare("INSERT INTO __vg_state VALUES ('format', ?1)")) {
-      format.bindLong(1, FORMAT).run();
-    }
+    DatabaseFormat.create(connection);
     ChangesView.create(connection, List.of());
   }
 
@@ -176,110 +142,12 @@ public final class Layout {
     }
   }
 
-  static void flagAlteredColumns(EngineSql sql) {
-    setFormatFlag(sql, WITH_ALTERED_COLUMNS);
-  }
-
-  /// Must be called when the first table with a `UNIQUE` or foreign key constraint is created.
-  public static void flagCrossRowConstraints(EngineSql sql) {
-    setFormatFlag(sql, WITH_CROSS_ROW_CONSTRAINTS);
-  }
-
-  /// Must be called whenever a NULL for a `NOT NULL` column is put in shadow storage.
-  public static void flagShadowNulls(EngineSql sql) {
-    setFormatFlag(sql, WITH_SHADOW_NULLS);
-  }
-
-  /// Must be called in the transaction that first stores metadata that version 0.1.0 would misread.
-  public static void flagExtendedMetadata(EngineSql sql) {
-    setFormatFlag(sql, WITH_EXTENDED_METADATA);
-  }
-
-  /// Must be called in the transaction that stores a foreign key to a declared key, or that hides a
-  /// row because of a `UNIQUE` conflict.
-  public static void flagUniqueKeyDependents(EngineSql sql) {
-    setFormatFlag(sql, WITH_UNIQUE_KEY_DEPENDENTS);
-  }
-
-  private static void setFormatFlag(EngineSql sql, long flag) {
-    sql.run(
-        "UPDATE __vg_state SET value = value + "
-            + flag
-            + " WHERE key = 'format' "
-            + "AND (value - "
-            + FORMAT
-            + " & "
-            + flag
-            + ") = 0");
-  }
-
   /// Stores the causal length for rows that have no clock yet. The caller must then recreate the
   /// triggers.
   public static void saveInitialCausalLength(EngineSql sql, long causalLength) {
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + INITIAL_CAUSAL_LENGTH_KEY + "', ?1)")
         .bindLong(1, causalLength)
         .run();
-    setFormatFlag(sql, WITH_TOMBSTONE_GC);
-  }
-
-  /// Verifies the file format.
-  ///
-  /// @throws IncompatibleDatabaseException if this program does not support it
-  public static void check(Connection connection) {
-    long format = format(connection);
-    long newest =
-        FORMAT
-            + WITH_ALTERED_COLUMNS
-            + WITH_TOMBSTONE_GC
-            + WITH_CROSS_ROW_CONSTRAINTS
-            + WITH_SHADOW_NULLS
-            + WITH_EXTENDED_METADATA
-            + WITH_UNIQUE_KEY_DEPENDENTS;
-    if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
-      throw new IncompatibleDatabaseException(
-          "the database has format "
-              + format
-              + ", but this program supports formats "
-              + LEGACY_TRIGGER_FORMAT
-              + " to "
-              + newest
-              + (format > newest
-                  ? "; it was created by a newer version of Verdigris, so run that version"
-                  : "; it was created by an older version of Verdigris. Move the file away, and the"
-                      + " node will start empty and sync from its peers"));
-    }
-  }
-
-  /// Returns whether the capture triggers must be recreated before anything is written.
-  public static boolean hasLegacyTriggers(Connection connection) {
-    return format(connection) < FORMAT || hasLegacyColumnComparison(connection);
-  }
-
-  /// Returns whether the triggers use the older test for changed columns, which is correct but
-  /// slower.
-  private static boolean hasLegacyColumnComparison(Connection connection) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT 1 FROM sqlite_schema WHERE type = 'trigger'"
-                + " AND instr(name, '"
-                + Names.TABLE_PREFIX
-                + "') AND instr(sql, '((OLD.')")) {
-      return row.step();
-    }
-  }
-
-  /// Must be called in the transaction that recreates the triggers.
-  public static void markTriggersUpgraded(EngineSql sql) {
-    sql.run(
-        "UPDATE __vg_state SET value = value + "
-            + (FORMAT - LEGACY_TRIGGER_FORMAT)
-            + " WHERE key = 'format' AND value < "
-            + FORMAT);
-  }
-
-  private static long format(Connection connection) {
-    try (Statement row = connection.prepare("SELECT value FROM __vg_state WHERE key = 'format'")) {
-      return row.step() ? row.columnLong(0) : 0;
-    }
+    DatabaseFormat.Feature.TOMBSTONE_GC.markUsed(sql);
   }
 }

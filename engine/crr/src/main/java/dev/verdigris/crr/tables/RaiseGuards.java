@@ -47,7 +47,7 @@ public final class RaiseGuards {
       }
     }
     if (!recreations.isEmpty()) {
-      Layout.flagExtendedMetadata(sql);
+      DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
       recreations.forEach(sql.connection()::exec);
     }
   }

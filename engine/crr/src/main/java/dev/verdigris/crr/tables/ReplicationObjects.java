@@ -106,7 +106,7 @@ public final class ReplicationObjects {
         .bindLong(1, table)
         .bindLong(2, column)
         .run();
-    Layout.flagAlteredColumns(sql);
+    DatabaseFormat.Feature.ALTERED_COLUMNS.markUsed(sql);
   }
 
   /// Marks as altered exactly those columns of a table that have values in shadow storage or are
@@ -140,7 +140,7 @@ public final class ReplicationObjects {
     boolean any = row.columnLong(0) != 0;
     row.reset();
     if (any) {
-      Layout.flagAlteredColumns(sql);
+      DatabaseFormat.Feature.ALTERED_COLUMNS.markUsed(sql);
     }
     return any;
   }

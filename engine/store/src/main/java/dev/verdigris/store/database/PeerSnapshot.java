@@ -1,7 +1,7 @@
 package dev.verdigris.store.database;
 
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -57,7 +57,7 @@ public final class PeerSnapshot {
     return DatabaseFiles.peek(
         database,
         connection -> {
-          Layout.check(connection);
+          DatabaseFormat.check(connection);
           try (var sql = new EngineSql(connection)) {
             var tables = new Tables(sql);
             tables.refresh();
@@ -85,7 +85,7 @@ public final class PeerSnapshot {
         connection -> {
           connection.stopWhen(shouldStop);
           requireIntegrity(connection);
-          Layout.check(connection);
+          DatabaseFormat.check(connection);
           return true;
         });
     DatabaseFiles.rewrite(

@@ -1,6 +1,7 @@
 package dev.verdigris.store.database;
 
 import dev.verdigris.crr.conflicts.PendingUniqueValues;
+import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Layout;
@@ -73,7 +74,7 @@ public final class SnapshotFile {
           if (!Layout.isPresent(connection)) {
             throw new IncompatibleDatabaseException("the file is not a Verdigris database");
           }
-          Layout.check(connection);
+          DatabaseFormat.check(connection);
           try (var sql = new EngineSql(connection)) {
             return Layout.isUnowned(connection) ? null : new Sites(sql).actor(Sites.OWN);
           }
