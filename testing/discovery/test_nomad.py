@@ -84,6 +84,10 @@ def test_job_is_placed_registered_and_deployed(cluster: Cluster, tmp_path: Path)
     def tasks() -> set[str]:
         return {each["ClientStatus"] for each in nomad("job/web/allocations")}
 
+    def collect_garbage() -> bool:
+        request(port, "PUT", "/v1/client/gc")
+        return not any(tmp_path.glob("data/alloc/*/web"))
+
     command: Command = [tools.conda("nomad"), "agent", "-config", file]
     with Backend("web") as backend, Process(command, tmp_path / "log") as process:
         backend.health = 500
@@ -102,6 +106,7 @@ def test_job_is_placed_registered_and_deployed(cluster: Cluster, tmp_path: Path)
         finally:
             nomad("job/web", "DELETE")  # A task would outlive the agent.
             await_true("the task to stop", lambda: "running" not in tasks())
+            await_true("Nomad to unmount the task's directories", collect_garbage)
         await_equal(lambda: cluster.second.instances("web"), [])
         complaints = ("[WARN]", "[ERROR]")
         lines = process.log.read_text().splitlines()
