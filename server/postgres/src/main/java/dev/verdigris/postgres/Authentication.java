@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Authenticates a client by trust, client certificate or SCRAM password.
 final class Authentication {
-  static final String INVALID_AUTHORIZATION = "28000";
   private static final String WRONG_PASSWORD = "28P01";
 
   private static final int OK = 0;
@@ -51,14 +50,14 @@ final class Authentication {
     ServerTls tls = listener.tls();
     if (tls != null && tls.requiresClientCertificate() && !client.isEncrypted()) {
       throw PgException.fatal(
-          INVALID_AUTHORIZATION,
+          SqlStates.INVALID_AUTHORIZATION,
           "this server requires TLS with a client certificate; connect with sslmode=verify-full,"
               + " sslcert and sslkey");
     }
     String user = client.user();
     if (user.isEmpty()) {
       throw PgException.fatal(
-          INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
+          SqlStates.INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
     }
     Login login = listener.usesTrustAuth() ? identities.trust(user) : byCertificate(user);
     if (login == null) {
@@ -119,7 +118,7 @@ final class Authentication {
       InetAddress address = client.wire().socket().getInetAddress();
       if (!identities.guard().admitPassword(address, user)) {
         throw PgException.fatal(
-            INVALID_AUTHORIZATION,
+            SqlStates.INVALID_AUTHORIZATION,
             "too many failed logins for user \"" + user + "\" from this address; retry later");
       }
       ScramServer.Accepted accepted = scram.finish(text(in));

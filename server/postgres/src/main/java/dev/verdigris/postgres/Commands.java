@@ -78,7 +78,7 @@ final class Commands {
     return found != null
         && found.execution() == null
         && found.command() instanceof Run run
-        && Executor.writes(run)
+        && run.writes()
         && !executor.locks().mayWait(run);
   }
 

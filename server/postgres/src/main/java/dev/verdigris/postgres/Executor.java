@@ -24,11 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs statements in SQLite. Queries run on the session's own read connection until the
 /// transaction has written. All other statements run on the writer thread.
 final class Executor {
-  /// The command tags of read-only statements.
-  private static final Set<String> READS = Set.of("SELECT", "EXPLAIN", "PRAGMA", "VALUES");
 
-  /// The command tags of statements that change rows. All remaining statements change the schema.
-  private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE");
 
   /// The command tags of statements that can drop sequences.
   private static final Set<String> DROPS_SEQUENCES =
@@ -83,7 +79,7 @@ final class Executor {
   Execution start(
       Run run, Portal portal, boolean isOnlyStatement, RowEncoder.Factory encoderFactory) {
     TransactionTime.set(transactionStart());
-    boolean reads = READS.contains(run.tag());
+    boolean reads = !run.writes();
     boolean needsSnapshot = variables.needsSnapshot() && (transaction.isOpen() || !isOnlyStatement);
     if (run.locking() instanceof Locking.Acquires) {
       requirePermission("UPDATE");
@@ -184,15 +180,7 @@ final class Executor {
     catalogs.locks().releaseAll();
   }
 
-  /// Returns whether a statement writes.
-  static boolean writes(Run run) {
-    return !READS.contains(run.tag());
-  }
 
-  /// Returns whether a statement changes tables, views, indexes or triggers.
-  static boolean changesSchema(Run run) {
-    return writes(run) && !WRITES.contains(run.tag());
-  }
 
   private Execution read(Run run, Portal portal, RowEncoder.Factory encoderFactory) {
     long startNanos = System.nanoTime();
@@ -278,7 +266,7 @@ final class Executor {
       throw failure;
     }
     catalogs.setKeys(DROPS_SEQUENCES.contains(run.tag()) ? InsertedKeys.NONE : result.keys());
-    if (changesSchema(run)) {
+    if (run.changesSchema()) {
       transaction.recordSchemaChange();
     }
     if (result.notice() != null) {
@@ -314,7 +302,7 @@ final class Executor {
               + " in a read-only"
               + " transaction: attempt to write a readonly database");
     }
-    Role needed = WRITES.contains(tag) ? Role.WRITE : Role.ADMIN;
+    Role needed = Run.changesRows(tag) ? Role.WRITE : Role.ADMIN;
     if (!session.hasRole(needed)) {
       throw new PgException(
           SqlStates.NO_PERMISSION,

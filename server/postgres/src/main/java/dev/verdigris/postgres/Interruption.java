@@ -19,7 +19,7 @@ final class Interruption {
         PgException.fatal(SqlStates.SHUTDOWN, "terminating connection: the node is shutting down")),
     REVOKED(
         PgException.fatal(
-            Authentication.INVALID_AUTHORIZATION,
+            SqlStates.INVALID_AUTHORIZATION,
             "terminating connection: the credential used to authenticate is no longer valid"));
 
     private final PgException reason;

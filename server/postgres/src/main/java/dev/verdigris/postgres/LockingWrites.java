@@ -1,5 +1,7 @@
 package dev.verdigris.postgres;
 
+import java.util.function.Supplier;
+import java.time.Duration;
 import dev.verdigris.postgres.sql.Locking;
 import dev.verdigris.postgres.sql.PostgresCommand.Run;
 import java.util.ArrayList;
@@ -12,15 +14,15 @@ final class LockingWrites {
 
   private final RowLocks.Holder holder;
   private final Transaction transaction;
-  private final Variables variables;
+  private final Supplier<Duration> lockTimeout;
   private final Interruption interruption;
   private final List<Savepoint> savepoints = new ArrayList<>();
 
   LockingWrites(
-      RowLocks locks, Transaction transaction, Variables variables, Interruption interruption) {
+      RowLocks locks, Transaction transaction, Supplier<Duration> lockTimeout, Interruption interruption) {
     this.holder = locks.newHolder();
     this.transaction = transaction;
-    this.variables = variables;
+    this.lockTimeout = lockTimeout;
     this.interruption = interruption;
   }
 
@@ -44,7 +46,7 @@ final class LockingWrites {
       try {
         return transaction.write(locking, isOnlyStatement);
       } catch (LockingStep.BlockedException blocked) {
-        holder.await(blocked.lock(), variables.lockTimeout(), interruption);
+        holder.await(blocked.lock(), lockTimeout.get(), interruption);
       }
     }
     return transaction.write(step, isOnlyStatement);

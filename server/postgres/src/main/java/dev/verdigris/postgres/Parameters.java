@@ -33,7 +33,7 @@ final class Parameters {
 
   /// Reads the parameter values of a Bind message.
   static List<Value> read(
-      MessageReader in, Formats formats, List<PgType> types, Variables settings) {
+      MessageReader in, Formats formats, List<PgType> types, Dialect dialect, String timeZone) {
     int count = in.int16() & 0xffff;
     if (count != types.size() || !formats.isValidFor(count)) {
       throw new PgException(
@@ -48,7 +48,7 @@ final class Parameters {
       int length = in.int32();
       int at = in.position();
       in.skip(Math.max(0, length));
-      boolean isTyped = settings.dialect() == Dialect.POSTGRES && length >= 0;
+      boolean isTyped = dialect == Dialect.POSTGRES && length >= 0;
       if (isTyped && !formats.isBinary(i) && InputFormats.restricts(types.get(i))) {
         InputFormats.requireSupported(
             new String(in.array(), at, length, StandardCharsets.UTF_8), types.get(i));
@@ -61,7 +61,7 @@ final class Parameters {
                   types.get(i),
                   ByteBuffer.wrap(in.array(), at, length),
                   formats.isBinary(i),
-                  settings.timeZone())
+                  timeZone)
               : value);
     }
     return values;

@@ -59,7 +59,6 @@ final class Portal implements AutoCloseable {
     this.described = described;
   }
 
-  /// Returns the command, or null for an empty query string.
   /// Binds a prepared statement.
   Portal(Prepared statement, List<Value> parameters, Formats formats) {
     this(statement.command(), parameters, formats, statement.columns());
@@ -73,6 +72,7 @@ final class Portal implements AutoCloseable {
     }
   }
 
+  /// Returns the command, or null for an empty query string.
   @Nullable PostgresCommand command() {
     return command;
   }

@@ -160,7 +160,7 @@ final class Preparer {
   }
 
   private static boolean isQueryOrDml(PostgresCommand command) {
-    return command instanceof Run run && !Executor.changesSchema(run) && !run.usesCatalogs();
+    return command instanceof Run run && !run.changesSchema() && !run.usesCatalogs();
   }
 
   /// Adds to a statement what [#current] needs to translate it again.
@@ -221,7 +221,7 @@ final class Preparer {
   }
 
   private Prepared describe(Run run) {
-    if (Executor.changesSchema(run)) {
+    if (run.changesSchema()) {
       // the node supports DDL that SQLite cannot compile
       return new Prepared(run, List.of(), List.of());
     }

@@ -83,7 +83,7 @@ final class Session implements SessionState {
             reader,
             tables,
             transaction,
-            new LockingWrites(services.rowLocks(), transaction, variables, interruption),
+            new LockingWrites(services.rowLocks(), transaction, variables::lockTimeout, interruption),
             variables,
             catalogs,
             services.listener());
@@ -415,7 +415,7 @@ final class Session implements SessionState {
     String portal = in.string();
     Prepared statement = commands.prepared(in.string());
     memory.requireCapacity(statement.command());
-    var values = Parameters.read(in, Formats.read(in), statement.parameters(), variables);
+    var values = Parameters.read(in, Formats.read(in), statement.parameters(), variables.dialect(), variables.timeZone());
     Formats formats = Formats.read(in);
     commands.open(portal, new Portal(statement, values, formats));
     out.begin('2').end();

@@ -26,6 +26,7 @@ final class SqlStates {
   static final String PROTOCOL_VIOLATION = "08P01";
   static final String NOT_SUPPORTED = "0A000";
   static final String BAD_PARAMETER = "22023";
+  static final String INVALID_AUTHORIZATION = "28000";
   static final String SYNTAX_ERROR = "42601";
   static final String CANCELED = "57014";
   static final String SHUTDOWN = "57P01";

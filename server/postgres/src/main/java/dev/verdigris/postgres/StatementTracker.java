@@ -59,7 +59,7 @@ final class StatementTracker {
     TrackedStatement statement = registry.begin(origin, sql);
     // The time that a write spends waiting for the writer or for its data is not limited.
     boolean reads =
-        !(command instanceof PostgresCommand.Run run && Executor.writes(run)
+        !(command instanceof PostgresCommand.Run run && run.writes()
             || command instanceof PostgresCommand.CopyIn);
     if (reads) {
       statement.attach(reader, StatementInfo.State.READING);

@@ -274,9 +274,17 @@ final class IndexedExpressions {
           SAME.contains(sqliteName(call))
               && call.arguments().stream().allMatch(argument -> isSame(key, argument))
               && (!sqliteName(call).equals("substr")
-                  || StoredExpressions.hasPositivePositions(call));
+                  || hasPositivePositions(call));
       default -> false;
     };
+  }
+
+  /// Returns whether the positions in a call of `substr` are constants that both dialects read alike.
+  private static boolean hasPositivePositions(Call call) {
+    return call.arguments().stream()
+        .skip(1)
+        .allMatch(
+            position -> position instanceof Literal number && number.text().matches("[1-9]\\d*"));
   }
 
   private boolean isInteger(Key key, Expression part) {

@@ -25,14 +25,32 @@ public sealed interface PostgresCommand {
       Offsets offsets,
       Locking locking)
       implements PostgresCommand {
-    public Run {
-      parameters = List.copyOf(parameters);
+    /// The command tags of read-only statements.
+    private static final List<String> READS = List.of("SELECT", "EXPLAIN", "PRAGMA", "VALUES");
+
+    private static final List<String> ROW_WRITES = List.of("INSERT", "UPDATE", "DELETE", "REPLACE");
+
+    public Run { parameters = List.copyOf(parameters);
       outputs = List.copyOf(outputs);
     }
 
     /// Creates a statement that is already in SQLite's dialect and has no parameters.
     public static Run of(String tag, String sql) {
       return new Run(tag, sql, List.of(), List.of(), false, _ -> -1, Locking.NONE);
+    }
+
+    /// Returns whether the statements with a command tag change rows.
+    public static boolean changesRows(String tag) {
+      return ROW_WRITES.contains(tag);
+    }
+
+    public boolean writes() {
+      return !READS.contains(tag);
+    }
+
+    /// Returns whether the statement changes tables, views, indexes or triggers.
+    public boolean changesSchema() {
+      return writes() && !changesRows(tag);
     }
 
     Run with(Locking changed) {

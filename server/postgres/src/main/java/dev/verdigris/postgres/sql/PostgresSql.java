@@ -80,7 +80,7 @@ public final class PostgresSql {
   public static List<Output> viewColumns(
       String definition, Schema schema, FunctionCatalog functions) {
     try {
-      Select query = QueryDefinitions.query(definition);
+      Select query = StoredViews.query(definition);
       var context =
           new TranslationContext(schema, Dialect.POSTGRES, "UTC", List.of(), functions, false);
       return query == null ? List.of() : Pipeline.run(query, true, context).outputs();
@@ -95,7 +95,7 @@ public final class PostgresSql {
   /// @param definition the stored `CREATE VIEW` statement
   public static @Nullable String viewQuery(String definition) {
     try {
-      Select query = QueryDefinitions.writtenQuery(definition);
+      Select query = StoredViews.writtenQuery(definition);
       return query == null ? null : query.span().text();
     } catch (UnsupportedSqlException _) {
       return null; // a table was renamed

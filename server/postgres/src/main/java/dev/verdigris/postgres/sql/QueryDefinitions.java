@@ -24,14 +24,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Gives `CREATE VIEW` and `CREATE TABLE AS` their meaning in the `postgres` dialect.
-///
-/// A view is stored in SQLite's syntax for other clients, with a comment that marks it. A statement in
-/// the `postgres` dialect reads the view's query instead of the view, so PostgreSQL's rules apply. If
-/// the query had to be translated for SQLite, the comment also has a checksum of the translation and
-/// the original text.
+/// [StoredViews] defines how a view is stored.
 final class QueryDefinitions {
-  private static final String MARKER = "/* postgres ";
-  private static final String MARKER_END = "*/ ";
 
   private static final Pattern TIME_CONSTANT =
       Pattern.compile("(?i)'\\s*(?:now|today|tomorrow|yesterday)\\s*'");
@@ -61,19 +55,13 @@ final class QueryDefinitions {
     String original = view.select().span().text();
     boolean isShared = !postgresOnly && translated.sql().equals(view.select().sql());
     String body = isShared ? original : translated.sql();
-    String source =
-        isShared
-            ? ""
-            : checksum(body) + ' ' + original.replace("%", "%25").replace("/", "%2F") + ' ';
+    
     List<Name> columns = view.columns().isEmpty() ? names : view.columns();
     String sql = DdlTranslator.withoutSchema(view.withQuery(columns, translated)).sql();
     return Run.of(
         Tags.of(view),
         sql.substring(0, sql.length() - translated.sql().length())
-            + MARKER
-            + source
-            + MARKER_END
-            + body);
+            + StoredViews.mark(body, isShared ? null : original));
   }
 
   /// PostgreSQL evaluates a constant such as `'now'` once, when the view is created.
@@ -111,55 +99,8 @@ final class QueryDefinitions {
     return text.equals(Name.folded(text)) ? Name.of(text) : Name.inQuotes(text);
   }
 
-  private static String checksum(String body) {
-    return Integer.toHexString(body.hashCode());
-  }
 
-  /// Returns the query of a view that was defined in the `postgres` dialect, or null for other views.
-  ///
-  /// @param definition the stored `CREATE VIEW` statement
-  static @Nullable Select query(String definition) {
-    Select query = writtenQuery(definition);
-    if (query == null || !(Sql.parse(definition) instanceof Command.CreateView view)) {
-      return null;
-    }
-    if (view.columns().isEmpty()) {
-      return query;
-    }
-    Name name = Name.of("pg_view");
-    var named =
-        new With.Table(name, view.columns(), With.Materialized.DEFAULT, query, Span.SYNTHETIC);
-    return Select.all(new Source.Table(null, name, null))
-        .withWith(new With(false, List.of(named), Span.SYNTHETIC));
-  }
 
-  /// Like [#query], but without applying the view's column list.
-  static @Nullable Select writtenQuery(String definition) {
-    if (!definition.contains(MARKER)
-        || !(Sql.parse(definition) instanceof Command.CreateView view)) {
-      return null;
-    }
-    String head = definition.substring(0, view.select().span().start());
-    int marker = head.lastIndexOf(MARKER);
-    if (marker < 0 || !head.endsWith(MARKER_END)) {
-      return null;
-    }
-    String[] source =
-        head.substring(marker + MARKER.length(), head.length() - MARKER_END.length()).split(" ", 2);
-    String body = view.select().span().text();
-    if (source.length == 2 && !source[0].equals(checksum(body))) {
-      throw new UnsupportedSqlException(
-          "view \""
-              + view.name().text()
-              + "\" uses PostgreSQL syntax and reads a table or column that was renamed; drop the"
-              + " view and create it again");
-    }
-    var script =
-        new PostgresScript(
-            source.length < 2 ? body : source[1].replace("%2F", "/").replace("%25", "%"));
-    script.usePostgresPrecedence(true);
-    return script.command() instanceof Select query ? query : null;
-  }
 
   /// Creates a table with the types of the query's columns, and inserts its rows.
   private static List<PostgresCommand> table(CreateTable table, TranslationContext context) {

@@ -370,13 +370,6 @@ final class StoredExpressions extends Rewriter {
         Span.SYNTHETIC);
   }
 
-  /// Returns whether the positions in a call of `substr` are constants that both dialects read alike.
-  static boolean hasPositivePositions(Call call) {
-    return call.arguments().stream()
-        .skip(1)
-        .allMatch(
-            position -> position instanceof Literal number && number.text().matches("[1-9]\\d*"));
-  }
 
   private SqlType typeOf(Expression value) {
     if (value.operandOfCast() != null) {

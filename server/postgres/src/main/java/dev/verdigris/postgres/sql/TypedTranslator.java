@@ -467,7 +467,7 @@ final class TypedTranslator extends Translator {
       return source(written);
     }
     String definition = schema().view(table.name().text());
-    Select query = definition == null ? null : QueryDefinitions.query(definition);
+    Select query = definition == null ? null : StoredViews.query(definition);
     if (query == null) {
       return source(written);
     }
