@@ -9,7 +9,7 @@ import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
-import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.verdigris.config;
 
 import dev.verdigris.net.tls.KeyFiles;
-import dev.verdigris.postgres.sql.Dialect;
+import dev.verdigris.postgres.sql.command.Dialect;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,19 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Login;
-import dev.verdigris.postgres.StartupHandshake.Cancel;
-import dev.verdigris.postgres.StartupHandshake.StartupRequest;
+import dev.verdigris.postgres.backend.BackendHandle;
+import dev.verdigris.postgres.backend.BackendRegistry;
+import dev.verdigris.postgres.error.ClientDisconnectedException;
+import dev.verdigris.postgres.error.ErrorResponseWriter;
+import dev.verdigris.postgres.error.PgException;
+import dev.verdigris.postgres.error.SqlStates;
+import dev.verdigris.postgres.session.Services;
+import dev.verdigris.postgres.session.Session;
+import dev.verdigris.postgres.startup.Authentication;
+import dev.verdigris.postgres.startup.ListenerConfig;
+import dev.verdigris.postgres.startup.StartupHandshake;
+import dev.verdigris.postgres.startup.StartupHandshake.Cancel;
+import dev.verdigris.postgres.startup.StartupHandshake.StartupRequest;
 import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.postgres.wire.ProtocolViolationException;
 import dev.verdigris.sqlite.SqliteException;

@@ -2,8 +2,17 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.access.Identities;
 import dev.verdigris.node.runtime.Positions;
+import dev.verdigris.postgres.backend.BackendRegistry;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.functions.Functions;
+import dev.verdigris.postgres.session.AdvisoryLocks;
+import dev.verdigris.postgres.session.Services;
+import dev.verdigris.postgres.startup.ListenerConfig;
+import dev.verdigris.postgres.transaction.ConstraintErrors;
+import dev.verdigris.postgres.transaction.InsertedKeys;
+import dev.verdigris.postgres.transaction.LockingStep;
+import dev.verdigris.postgres.transaction.RowLocks;
+import dev.verdigris.postgres.transaction.SessionListener;
 import dev.verdigris.store.ClientSql;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.schema.Schema;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.DatabaseImage;

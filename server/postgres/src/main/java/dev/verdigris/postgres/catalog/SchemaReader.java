@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.postgres.sql.ColumnTypes;
-import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.schema.ColumnTypes;
+import dev.verdigris.postgres.sql.schema.Schema;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.Expression;

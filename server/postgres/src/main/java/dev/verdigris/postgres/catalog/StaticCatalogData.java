@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.schema.Schema;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.functions.TypedFunctions;
-import dev.verdigris.postgres.sql.PostgresCommand;
-import dev.verdigris.postgres.sql.PostgresCommand.Output;
-import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.postgres.sql.PostgresSql;
-import dev.verdigris.postgres.sql.Schema;
-import dev.verdigris.postgres.sql.Schema.Column;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.command.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.schema.Schema;
+import dev.verdigris.postgres.sql.schema.Schema.Column;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sqlite.Connection;

@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.catalog.SchemaReader.Item;
-import dev.verdigris.postgres.sql.Sequences;
-import dev.verdigris.postgres.sql.UserTypes;
+import dev.verdigris.postgres.sql.schema.Sequences;
+import dev.verdigris.postgres.sql.schema.UserTypes;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;

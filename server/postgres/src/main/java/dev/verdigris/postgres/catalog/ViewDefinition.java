@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.sql.PostgresSql;
-import dev.verdigris.postgres.sql.TableConstraints;
-import dev.verdigris.postgres.sql.UserTypes;
+import dev.verdigris.postgres.sql.schema.TableConstraints;
+import dev.verdigris.postgres.sql.schema.UserTypes;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Command.CreateView;
 import dev.verdigris.sql.Name;

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.component;
 
 import dev.verdigris.component.ClientObserver;
-import dev.verdigris.postgres.SessionListener;
+import dev.verdigris.postgres.transaction.SessionListener;
 import dev.verdigris.store.Commit;
 
 /// Reports the activity of PostgreSQL sessions to the server's [ClientObserver].

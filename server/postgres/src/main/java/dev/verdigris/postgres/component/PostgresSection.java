@@ -11,7 +11,7 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Listener;
 import dev.verdigris.net.tls.KeyFiles;
-import dev.verdigris.postgres.sql.Dialect;
+import dev.verdigris.postgres.sql.command.Dialect;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

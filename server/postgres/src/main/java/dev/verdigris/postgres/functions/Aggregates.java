@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.Signature;
-import dev.verdigris.postgres.sql.SqlType.Kind;
+import dev.verdigris.postgres.sql.typesystem.Signature;
+import dev.verdigris.postgres.sql.typesystem.SqlType.Kind;
 import dev.verdigris.postgres.types.TextValues;
 import java.math.BigDecimal;
 import java.util.ArrayList;

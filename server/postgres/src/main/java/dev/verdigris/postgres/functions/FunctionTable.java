@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.CallSpec;
-import dev.verdigris.postgres.sql.FunctionCatalog;
-import dev.verdigris.postgres.sql.Signature;
-import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.typesystem.CallSpec;
+import dev.verdigris.postgres.sql.typesystem.FunctionCatalog;
+import dev.verdigris.postgres.sql.typesystem.Signature;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;

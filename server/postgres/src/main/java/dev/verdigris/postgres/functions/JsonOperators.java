@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.SqlType.Kind;
+import dev.verdigris.postgres.sql.typesystem.SqlType.Kind;
 import dev.verdigris.postgres.types.JsonValues;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.RowChecks;
+import dev.verdigris.postgres.sql.pipeline.RowChecks;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;

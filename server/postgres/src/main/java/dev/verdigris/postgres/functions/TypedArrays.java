@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.Signature;
-import dev.verdigris.postgres.sql.SqlType;
-import dev.verdigris.postgres.sql.SqlType.Kind;
+import dev.verdigris.postgres.sql.typesystem.Signature;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
+import dev.verdigris.postgres.sql.typesystem.SqlType.Kind;
 import dev.verdigris.postgres.types.TextValues;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.CallSpec;
-import dev.verdigris.postgres.sql.FunctionCatalog;
-import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.typesystem.CallSpec;
+import dev.verdigris.postgres.sql.typesystem.FunctionCatalog;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
 import dev.verdigris.sqlite.AggregateFunction;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;

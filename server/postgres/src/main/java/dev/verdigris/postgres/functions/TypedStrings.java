@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.LikePatterns;
-import dev.verdigris.postgres.sql.Signature;
-import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.typed.LikePatterns;
+import dev.verdigris.postgres.sql.typesystem.Signature;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.TextValues;

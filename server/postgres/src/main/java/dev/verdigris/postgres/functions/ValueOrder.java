@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.functions;
 
-import dev.verdigris.postgres.sql.SqlType;
-import dev.verdigris.postgres.sql.SqlType.Kind;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
+import dev.verdigris.postgres.sql.typesystem.SqlType.Kind;
 import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.JsonValues;
 import dev.verdigris.postgres.types.TextValues;

@@ -1,5 +1,11 @@
 package dev.verdigris.postgres.sql;
 
+import dev.verdigris.postgres.sql.ddl.StoredValues;
+import dev.verdigris.postgres.sql.pipeline.DefinitionChecks;
+import dev.verdigris.postgres.sql.pipeline.RowChecks;
+import dev.verdigris.postgres.sql.pipeline.TimeDefaults;
+import dev.verdigris.postgres.sql.schema.Schema;
+import dev.verdigris.postgres.sql.translator.TranslationContext;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;

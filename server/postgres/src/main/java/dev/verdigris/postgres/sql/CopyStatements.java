@@ -1,8 +1,13 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.PostgresCommand.CopyIn;
-import dev.verdigris.postgres.sql.PostgresCommand.CopyOut;
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.CopyIn;
+import dev.verdigris.postgres.sql.command.PostgresCommand.CopyOut;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.UnsupportedSqlException;
+import dev.verdigris.postgres.sql.pipeline.Pipeline;
+import dev.verdigris.postgres.sql.schema.SearchPaths;
+import dev.verdigris.postgres.sql.translator.TranslationContext;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression.Column;
 import dev.verdigris.sql.HiddenKey;

@@ -1,11 +1,15 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.PostgresCommand.CloseCursor;
-import dev.verdigris.postgres.sql.PostgresCommand.Declare;
-import dev.verdigris.postgres.sql.PostgresCommand.Execute;
-import dev.verdigris.postgres.sql.PostgresCommand.Fetch;
-import dev.verdigris.postgres.sql.PostgresCommand.Prepare;
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.CloseCursor;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Declare;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Execute;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Fetch;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Prepare;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.UnsupportedSqlException;
+import dev.verdigris.postgres.sql.pipeline.Pipeline;
+import dev.verdigris.postgres.sql.translator.TranslationContext;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.parser.PostgresScript;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.PostgresCommand.NoOp;
-import dev.verdigris.postgres.sql.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.NoOp;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Unsupported;
 import dev.verdigris.sql.parser.PostgresScript;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,22 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Output;
-import dev.verdigris.postgres.sql.PostgresCommand.Script;
-import dev.verdigris.postgres.sql.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.command.Dialect;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Script;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.command.UnsupportedSqlException;
+import dev.verdigris.postgres.sql.ddl.ObjectStatements;
+import dev.verdigris.postgres.sql.ddl.QueryDefinitions;
+import dev.verdigris.postgres.sql.ddl.SchemaChangeChecks;
+import dev.verdigris.postgres.sql.ddl.SequenceStatements;
+import dev.verdigris.postgres.sql.ddl.TypedDefinitions;
+import dev.verdigris.postgres.sql.pipeline.Pipeline;
+import dev.verdigris.postgres.sql.schema.Schema;
+import dev.verdigris.postgres.sql.schema.SearchPaths;
+import dev.verdigris.postgres.sql.schema.StoredViews;
+import dev.verdigris.postgres.sql.translator.TranslationContext;
+import dev.verdigris.postgres.sql.typesystem.FunctionCatalog;
 import dev.verdigris.sql.Command;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Select;

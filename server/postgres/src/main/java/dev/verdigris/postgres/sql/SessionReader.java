@@ -1,14 +1,15 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Begin;
-import dev.verdigris.postgres.sql.PostgresCommand.Commit;
-import dev.verdigris.postgres.sql.PostgresCommand.NoOp;
-import dev.verdigris.postgres.sql.PostgresCommand.Release;
-import dev.verdigris.postgres.sql.PostgresCommand.Reset;
-import dev.verdigris.postgres.sql.PostgresCommand.Rollback;
-import dev.verdigris.postgres.sql.PostgresCommand.RollbackTo;
-import dev.verdigris.postgres.sql.PostgresCommand.SetTransaction;
-import dev.verdigris.postgres.sql.PostgresCommand.Show;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Begin;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Commit;
+import dev.verdigris.postgres.sql.command.PostgresCommand.NoOp;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Release;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Reset;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Rollback;
+import dev.verdigris.postgres.sql.command.PostgresCommand.RollbackTo;
+import dev.verdigris.postgres.sql.command.PostgresCommand.SetTransaction;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Show;
 import dev.verdigris.sql.parser.PostgresScript;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
-/// Translates SQL from PostgreSQL clients into SQLite's dialect and infers the types of parameters
-/// and result columns. Start with `PostgresSql.read`, then `PostgresCommand`. The wire protocol is
-/// in `dev.verdigris.postgres`.
+/// Reads the SQL of PostgreSQL clients, and turns each statement into a `command.PostgresCommand`.
+/// Start with `PostgresSql`. Statements for the session are parsed here, definitions go to `ddl`,
+/// and all others to `pipeline`.
 ///
 /// Calls share no state and can run on any thread. Sources: postgresql.org/docs/current/sql.html.
 @NullMarked

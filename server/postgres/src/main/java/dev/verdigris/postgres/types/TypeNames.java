@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.sql.UserTypes;
+import dev.verdigris.postgres.sql.schema.UserTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.postgres.functions.Functions;
-import dev.verdigris.postgres.sql.PostgresCommand;
 import dev.verdigris.postgres.sql.PostgresSql;
-import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.schema.Schema;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;

@@ -2,12 +2,12 @@ package dev.verdigris.postgres.functions;
 
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.catalog.SessionInfo;
-import dev.verdigris.postgres.sql.PostgresCommand;
-import dev.verdigris.postgres.sql.PostgresCommand.Output;
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
-import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
 import dev.verdigris.postgres.sql.PostgresSql;
-import dev.verdigris.postgres.sql.Schema;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.schema.Schema;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
 import dev.verdigris.postgres.wire.MessageWriter;

@@ -3,9 +3,9 @@ package dev.verdigris.postgres.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.postgres.sql.CallSpec;
-import dev.verdigris.postgres.sql.Signature;
-import dev.verdigris.postgres.sql.SqlType;
+import dev.verdigris.postgres.sql.typesystem.CallSpec;
+import dev.verdigris.postgres.sql.typesystem.Signature;
+import dev.verdigris.postgres.sql.typesystem.SqlType;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;

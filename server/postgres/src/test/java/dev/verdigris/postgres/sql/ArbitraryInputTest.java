@@ -2,6 +2,7 @@ package dev.verdigris.postgres.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.postgres.sql.schema.Schema;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.parser.Sql;
 import java.time.Duration;

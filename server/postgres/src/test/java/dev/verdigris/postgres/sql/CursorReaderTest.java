@@ -2,15 +2,17 @@ package dev.verdigris.postgres.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.postgres.sql.PostgresCommand.CloseCursor;
-import dev.verdigris.postgres.sql.PostgresCommand.CopyIn;
-import dev.verdigris.postgres.sql.PostgresCommand.CopyOut;
-import dev.verdigris.postgres.sql.PostgresCommand.Declare;
-import dev.verdigris.postgres.sql.PostgresCommand.Execute;
-import dev.verdigris.postgres.sql.PostgresCommand.Fetch;
-import dev.verdigris.postgres.sql.PostgresCommand.Prepare;
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
-import dev.verdigris.postgres.sql.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.CloseCursor;
+import dev.verdigris.postgres.sql.command.PostgresCommand.CopyIn;
+import dev.verdigris.postgres.sql.command.PostgresCommand.CopyOut;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Declare;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Execute;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Fetch;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Prepare;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.schema.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

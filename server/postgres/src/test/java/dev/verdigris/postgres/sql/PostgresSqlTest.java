@@ -3,8 +3,10 @@ package dev.verdigris.postgres.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
-import dev.verdigris.postgres.sql.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Unsupported;
+import dev.verdigris.postgres.sql.schema.Schema;
 import dev.verdigris.sql.MalformedSqlException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

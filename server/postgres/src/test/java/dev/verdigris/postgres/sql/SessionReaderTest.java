@@ -2,18 +2,20 @@ package dev.verdigris.postgres.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Begin;
-import dev.verdigris.postgres.sql.PostgresCommand.Commit;
-import dev.verdigris.postgres.sql.PostgresCommand.Deallocate;
-import dev.verdigris.postgres.sql.PostgresCommand.Discard;
-import dev.verdigris.postgres.sql.PostgresCommand.Release;
-import dev.verdigris.postgres.sql.PostgresCommand.Reset;
-import dev.verdigris.postgres.sql.PostgresCommand.Rollback;
-import dev.verdigris.postgres.sql.PostgresCommand.RollbackTo;
-import dev.verdigris.postgres.sql.PostgresCommand.Savepoint;
-import dev.verdigris.postgres.sql.PostgresCommand.Set;
-import dev.verdigris.postgres.sql.PostgresCommand.SetTransaction;
-import dev.verdigris.postgres.sql.PostgresCommand.Show;
+import dev.verdigris.postgres.sql.command.PostgresCommand;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Begin;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Commit;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Deallocate;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Discard;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Release;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Reset;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Rollback;
+import dev.verdigris.postgres.sql.command.PostgresCommand.RollbackTo;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Savepoint;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Set;
+import dev.verdigris.postgres.sql.command.PostgresCommand.SetTransaction;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Show;
+import dev.verdigris.postgres.sql.schema.Schema;
 import org.junit.jupiter.api.Test;
 
 class SessionReaderTest {

@@ -2,7 +2,8 @@ package dev.verdigris.postgres.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.schema.Schema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.verdigris.postgres.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

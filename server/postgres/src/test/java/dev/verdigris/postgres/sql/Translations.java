@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.sql;
 
-import dev.verdigris.postgres.sql.Schema.Column;
+import dev.verdigris.postgres.sql.schema.Schema;
+import dev.verdigris.postgres.sql.schema.Schema.Column;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

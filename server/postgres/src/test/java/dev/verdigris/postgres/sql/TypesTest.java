@@ -2,9 +2,9 @@ package dev.verdigris.postgres.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.postgres.sql.PostgresCommand.Output;
-import dev.verdigris.postgres.sql.PostgresCommand.Run;
-import dev.verdigris.postgres.sql.PostgresCommand.TypeHint;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Output;
+import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
+import dev.verdigris.postgres.sql.command.PostgresCommand.TypeHint;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
