@@ -9,11 +9,11 @@ import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.support.AdminOutput;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.DevNode;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.Subscription;
 import dev.verdigris.client.VerdigrisClient;
@@ -29,12 +29,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// The training run that the launcher executes once to record the AOT cache. Classes loaded here
 /// load faster in later runs.
@@ -44,7 +41,7 @@ import picocli.CommandLine.Spec;
 /// failure only makes later startups slower. See
 /// `docs/adr/0005-distribution-directory-and-aot-cache.md` and `0031-tune-jit-warm-up-and-gc.md`.
 @Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
-final class AotTrainingCommand implements Runnable {
+final class AotTrainingCommand extends CliCommand implements Runnable {
   /// How long to wait for the rows to replicate.
   private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(10);
 
@@ -64,8 +61,6 @@ final class AotTrainingCommand implements Runnable {
           List.of("health"),
           List.of("cluster", "members"));
 
-  @Spec private CommandSpec spec;
-
   @Option(
       names = "--rows",
       paramLabel = "N",
@@ -79,7 +74,7 @@ final class AotTrainingCommand implements Runnable {
   public void run() {
     var discard = new PrintWriter(Writer.nullWriter());
     var pending = new ArrayDeque<CommandLine>();
-    pending.add(spec.root().commandLine());
+    pending.add(spec().root().commandLine());
     while (!pending.isEmpty()) {
       var command = pending.remove();
       command.usage(discard);
@@ -189,14 +184,8 @@ final class AotTrainingCommand implements Runnable {
     client.query(
         Statement.of("SELECT count(*) FROM t"),
         null,
-        new RowSink() {
-          @Override
-          public void columns(List<String> names) {}
-
-          @Override
-          public void row(List<@Nullable Object> values) {
-            count[0] = values.getFirst() instanceof Long rows ? rows : 0;
-          }
+        values -> {
+          count[0] = values.getFirst() instanceof Long rows ? rows : 0;
         });
     return count[0];
   }

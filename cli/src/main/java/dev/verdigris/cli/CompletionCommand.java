@@ -1,17 +1,16 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.support.CliCommand;
 import java.io.PrintWriter;
 import java.util.Locale;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Prints a shell completion script.
 @Command(name = "completion", description = "Print a shell completion script.")
-final class CompletionCommand implements Runnable {
+final class CompletionCommand extends CliCommand implements Runnable {
   enum Shell {
     BASH,
     ZSH,
@@ -26,17 +25,15 @@ final class CompletionCommand implements Runnable {
   @Parameters(paramLabel = "SHELL", description = "One of bash, zsh or fish.")
   private Shell shell = Shell.BASH;
 
-  @Spec private CommandSpec spec;
-
   CompletionCommand() {}
 
   @Override
   public void run() {
-    CommandLine root = spec.root().commandLine();
-    PrintWriter out = spec.commandLine().getOut();
+    CommandLine root = spec().root().commandLine();
+    PrintWriter out = out();
     out.print(
         switch (shell) {
-          case BASH, ZSH -> AutoComplete.bash(spec.root().name(), root);
+          case BASH, ZSH -> AutoComplete.bash(spec().root().name(), root);
           case FISH -> FishCompletion.of(root.getCommandSpec());
         });
     out.flush();

@@ -1,21 +1,19 @@
 package dev.verdigris.cli.admin;
 
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.admin.VerifyClusterRequest;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.client.AdminClient;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Makes a running node compare its tables with those of all members. Ctrl-C cancels the comparison.
 @Command(
@@ -24,7 +22,7 @@ import picocli.CommandLine.Spec;
       "Compare the node's rows with those of every member, while writes continue.",
       "Exits with 3 if rows still differ, and with 4 if a member or table could not be compared."
     })
-final class ClusterVerifyCommand implements Callable<Integer> {
+final class ClusterVerifyCommand extends CliCommand implements Callable<Integer> {
   private static final int EXIT_DIFFERENT = 3;
   private static final int EXIT_INCOMPLETE = 4;
 
@@ -40,20 +38,12 @@ final class ClusterVerifyCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  @Spec private CommandSpec spec;
-
   ClusterVerifyCommand() {}
 
   @Override
   public Integer call() {
     Map<?, ?> report = requestReport();
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.print(PrettyJson.of(report) + "\n");
-    } else {
-      VerifyText.lines(report).forEach(line -> out.print(line + "\n"));
-    }
-    out.flush();
+    printLine(json ? PrettyJson.of(report) : String.join("\n", VerifyText.lines(report)));
     return switch (String.valueOf(report.get("result"))) {
       case "equal", "repaired" -> ExitCode.OK;
       case "different" -> EXIT_DIFFERENT;
@@ -62,27 +52,21 @@ final class ClusterVerifyCommand implements Callable<Integer> {
   }
 
   private Map<?, ?> requestReport() {
-    var progress = new StageProgress(spec.commandLine().getErr());
-    var reports = new ArrayList<Map<?, ?>>();
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask(
-          new VerifyClusterRequest(table, repair).encode(),
-          new AdminClient.Replies() {
-            @Override
-            public void log(String message) {}
 
-            @Override
-            public void json(@Nullable Object value) {
-              Map<?, ?> reply = value instanceof Map<?, ?> object ? object : Map.of();
-              if (reply.get("progress") instanceof Map<?, ?> update) {
-                progress.update(VerifyText.progress(update), 0);
-              } else {
-                reports.add(reply);
-              }
-            }
-          });
-    } finally {
-      progress.end();
+    var reports = new ArrayList<Map<?, ?>>();
+    try (var progress = new StageProgress(err());
+        AdminClient admin = target().admin()) {
+      new VerifyClusterRequest(table, repair)
+          .send(
+              admin,
+              _ -> {},
+              reply -> {
+                if (JsonFields.at(reply, "progress") instanceof Map<?, ?> update) {
+                  progress.update(VerifyText.progress(update), 0);
+                } else {
+                  reports.add(JsonFields.entries(reply));
+                }
+              });
     }
     if (reports.isEmpty()) {
       throw new CommandFailedException("the node sent no report; check its log");

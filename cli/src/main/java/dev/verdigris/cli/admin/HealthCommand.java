@@ -1,7 +1,7 @@
 package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.BasicCommand;
-import dev.verdigris.cli.support.AdminSocketCommand;
+import dev.verdigris.cli.support.CliCommand;
 import picocli.CommandLine.Command;
 
 /// Reports whether a node is healthy, for use by supervisors and monitoring.
@@ -10,8 +10,11 @@ import picocli.CommandLine.Command;
     description =
         "Show a node's health, problems and replication lag. Fails if the node has a critical"
             + " problem.")
-public final class HealthCommand extends AdminSocketCommand {
-  HealthCommand() {
-    super(BasicCommand.HEALTH);
+public final class HealthCommand extends CliCommand implements Runnable {
+  HealthCommand() {}
+
+  @Override
+  public void run() {
+    send(BasicCommand.HEALTH);
   }
 }

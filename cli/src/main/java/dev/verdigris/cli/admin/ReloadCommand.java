@@ -1,17 +1,13 @@
 package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.AdminCommand;
-import dev.verdigris.cli.support.AdminOutput;
-import java.util.concurrent.Callable;
+import dev.verdigris.cli.support.CliCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Makes a running node reload its configuration and schema files.
 @Command(name = "reload", description = "Reload a running node's configuration and schema files.")
-public final class ReloadCommand implements Callable<Integer> {
+public final class ReloadCommand extends CliCommand implements Runnable {
   @Option(
       names = "--allow-destructive",
       description =
@@ -20,13 +16,10 @@ public final class ReloadCommand implements Callable<Integer> {
               + " are rejected with a list of what would be lost.")
   private boolean allowDestructive;
 
-  @Spec private CommandSpec spec;
-
   ReloadCommand() {}
 
   @Override
-  public Integer call() {
-    AdminOutput.send(spec, new AdminCommand.Reload(allowDestructive));
-    return ExitCode.OK;
+  public void run() {
+    send(new AdminCommand.Reload(allowDestructive));
   }
 }

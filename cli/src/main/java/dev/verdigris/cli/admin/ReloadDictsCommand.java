@@ -1,7 +1,7 @@
 package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.BasicCommand;
-import dev.verdigris.cli.support.AdminSocketCommand;
+import dev.verdigris.cli.support.CliCommand;
 import picocli.CommandLine.Command;
 
 /// Exists for compatibility with Corrosion. Verdigris has no compression dictionaries to reload.
@@ -10,8 +10,11 @@ import picocli.CommandLine.Command;
     description =
         "Do nothing (accepted for Corrosion compatibility). Verdigris does not use compression"
             + " dictionaries.")
-public final class ReloadDictsCommand extends AdminSocketCommand {
-  ReloadDictsCommand() {
-    super(BasicCommand.RELOAD_DICTS);
+public final class ReloadDictsCommand extends CliCommand implements Runnable {
+  ReloadDictsCommand() {}
+
+  @Override
+  public void run() {
+    send(BasicCommand.RELOAD_DICTS);
   }
 }

@@ -2,10 +2,8 @@ package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatusReply;
-import dev.verdigris.cli.support.AdminOutput;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.GlobalOptions;
-import dev.verdigris.client.AdminClient;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -13,31 +11,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /// Shuts a node down gracefully, like SIGTERM, and waits for its process to exit.
 @Command(
     name = "shutdown",
     description =
         "Shut the node down gracefully: finish requests in progress, leave the cluster and exit.")
-public final class ShutdownCommand implements Callable<Integer> {
+public final class ShutdownCommand extends CliCommand implements Callable<Integer> {
   /// Longer than the time a node waits for its clients before it disconnects them.
   private static final int SECONDS_MAX = 60;
-
-  @Spec private CommandSpec spec;
 
   ShutdownCommand() {}
 
   @Override
   public Integer call() throws InterruptedException {
-    Optional<ProcessHandle> process;
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      process =
-          ProcessHandle.of(
-              StatusReply.fromJson(BasicCommand.STATUS.send(admin).getFirst()).instance().pid());
-    }
-    AdminOutput.send(spec, BasicCommand.SHUTDOWN);
+    StatusReply status = StatusReply.fromJson(ask(BasicCommand.STATUS).getFirst());
+    Optional<ProcessHandle> process = ProcessHandle.of(status.instance().pid());
+    send(BasicCommand.SHUTDOWN);
     awaitExit(process);
     return ExitCode.OK;
   }

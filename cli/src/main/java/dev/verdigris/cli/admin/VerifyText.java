@@ -1,5 +1,8 @@
 package dev.verdigris.cli.admin;
 
+import static dev.verdigris.admin.JsonFields.number;
+
+import dev.verdigris.admin.JsonFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,8 +27,8 @@ final class VerifyText {
 
   static List<String> lines(Map<?, ?> report) {
     var lines = new ArrayList<String>();
-    List<Map<?, ?>> peers = objects(report, "peers");
-    List<Map<?, ?>> differences = objects(report, "differences");
+    List<Map<?, ?>> peers = JsonFields.objects(report.get("peers"));
+    List<Map<?, ?>> differences = JsonFields.objects(report.get("differences"));
     peers.forEach(peer -> lines.add(peer(peer)));
     if (report.get("unreadable_tables") instanceof Map<?, ?> unreadable) {
       unreadable.forEach(
@@ -72,7 +75,7 @@ final class VerifyText {
   private static String difference(Map<?, ?> difference, Map<?, ?> report) {
     Object node = difference.get("node");
     String where =
-        objects(report, "peers").stream()
+        JsonFields.objects(report.get("peers")).stream()
             .filter(peer -> Objects.equals(peer.get("actor_id"), node))
             .map(peer -> "peer " + label(peer))
             .findFirst()
@@ -92,7 +95,7 @@ final class VerifyText {
   }
 
   private static String summary(Map<?, ?> report) {
-    List<Map<?, ?>> peers = objects(report, "peers");
+    List<Map<?, ?>> peers = JsonFields.objects(report.get("peers"));
     if (peers.isEmpty()) {
       return "Nothing was compared, because this node knows no other member.";
     }
@@ -128,21 +131,5 @@ final class VerifyText {
   /// Keys and names are users' text, which must not control the terminal.
   private static String printable(String text) {
     return text.replaceAll("\\p{Cc}", "?");
-  }
-
-  private static long number(Map<?, ?> json, String key) {
-    return json.get(key) instanceof Number number ? number.longValue() : 0;
-  }
-
-  private static List<Map<?, ?>> objects(Map<?, ?> json, String key) {
-    var objects = new ArrayList<Map<?, ?>>();
-    if (json.get(key) instanceof List<?> list) {
-      for (Object item : list) {
-        if (item instanceof Map<?, ?> object) {
-          objects.add(object);
-        }
-      }
-    }
-    return objects;
   }
 }

@@ -1,22 +1,19 @@
 package dev.verdigris.cli.agent;
 
 import dev.verdigris.agent.AgentException;
-import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.Target;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// Runs a node until it is stopped. On SIGTERM or SIGINT the node leaves the cluster and exits with
 /// 0; a second signal terminates it immediately. SIGHUP reloads the configuration. If the node
 /// fails, it reports the cause and exits with 1. `AgentArguments` parses the same options.
 @Command(name = "agent", description = "Run a node.")
-public final class AgentCommand implements Callable<@Nullable Void> {
+public final class AgentCommand extends CliCommand implements Callable<@Nullable Void> {
   @Option(
       names = "--dev",
       description =
@@ -37,22 +34,20 @@ public final class AgentCommand implements Callable<@Nullable Void> {
       description = "Log filter, such as debug or info,http=debug (default: log.level).")
   private @Nullable String logLevel;
 
-  @Spec private CommandSpec spec;
-
   AgentCommand() {}
 
   @Override
   public @Nullable Void call() throws AgentException, IOException, InterruptedException {
     NodeLauncher node = node();
-    node.run(node.config(), spec.commandLine().getOut());
+    node.run(node.config(), out());
     return null;
   }
 
   /// Returns the node that the options describe.
   public NodeLauncher node() {
-    Target target = GlobalOptions.of(spec).target();
+    Target target = target();
     if (dev && target.hasConfigOption()) {
-      throw new ParameterException(spec.commandLine(), "--dev cannot be combined with --config");
+      throw usageError("--dev cannot be combined with --config");
     }
     return new NodeLauncher(target, dev, untilEof, logLevel);
   }

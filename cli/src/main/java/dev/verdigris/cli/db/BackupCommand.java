@@ -3,27 +3,23 @@ package dev.verdigris.cli.db;
 import dev.verdigris.backup.Backup;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
-import dev.verdigris.cli.support.DatabaseFile;
-import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.crr.types.Finding;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Backs up a node's database. The node may be running.
 @Command(
     name = "backup",
     description = "Back up a node's database to a file. The node may be running.")
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends CliCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", description = "Backup file to create.")
   private Path target = Path.of("");
 
@@ -37,18 +33,15 @@ public final class BackupCommand implements Callable<Integer> {
               + " metadata.")
   private boolean reset;
 
-  @Spec private CommandSpec spec;
-
   BackupCommand() {}
 
   @Override
   public Integer call() throws IOException {
-    Path database = GlobalOptions.of(spec).target().database();
-    DatabaseFile.requireReadable(database, "--db-path");
-    PrintWriter err = spec.commandLine().getErr();
-    var progress = new StageProgress(err);
+    Path database = readableDatabase();
+
     List<Finding> findings;
-    try (Interruption interruption = Interruption.install()) {
+    try (var progress = new StageProgress(err());
+        Interruption interruption = Interruption.install()) {
       findings =
           Backup.run(
               database,
@@ -57,19 +50,14 @@ public final class BackupCommand implements Callable<Integer> {
               reset ? Backup.Clocks.RESET : Backup.Clocks.KEEP,
               progress::update,
               interruption::isRequested);
-    } finally {
-      progress.end();
     }
-    PrintWriter out = spec.commandLine().getOut();
-    InfoLine.print(out, GlobalOptions.of(spec).programName(), "backed up database to " + target);
-    out.flush();
+    InfoLine.print(out(), options().programName(), "backed up database to " + target);
     if (!findings.isEmpty()) {
-      err.println(
+      printNotice(
           "verdigris: the backup was created, but both it and the database failed the consistency"
               + " check: "
               + findings.getFirst()
               + ". Run `verdigris db check` for details");
-      err.flush();
     }
     return ExitCode.OK;
   }

@@ -4,10 +4,7 @@ import dev.verdigris.admin.BlameReply;
 import dev.verdigris.admin.BlameRow;
 import dev.verdigris.cli.sql.TableLayout;
 import dev.verdigris.cli.sql.TerminalText;
-import dev.verdigris.cli.support.AdminOutput;
-import dev.verdigris.cli.support.GlobalOptions;
-import dev.verdigris.client.AdminClient;
-import java.io.PrintWriter;
+import dev.verdigris.cli.support.CliCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +13,14 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Shows which node wrote each cell of a row.
 @Command(
     name = "blame",
     description = "Show which node wrote each cell of a row, in which version and when.")
-final class DbBlameCommand implements Callable<Integer> {
+final class DbBlameCommand extends CliCommand implements Callable<Integer> {
   private static final int VALUE_WIDTH_MAX = 40;
 
   /// Wide enough for every column, since a truncated actor ID or time would be useless.
@@ -44,22 +39,17 @@ final class DbBlameCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the result as JSON, with complete values.")
   private boolean asJson;
 
-  @Spec private CommandSpec spec;
-
   DbBlameCommand() {}
 
   @Override
   public Integer call() {
     var request = new BlameRow(table, key);
     if (asJson) {
-      AdminOutput.send(spec, request);
-      return ExitCode.OK;
+      send(request);
+    } else {
+      out().print(render(BlameReply.fromJson(ask(request).getFirst())));
+      out().flush();
     }
-    PrintWriter out = spec.commandLine().getOut();
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      out.print(render(BlameReply.fromJson(request.send(admin).getFirst())));
-    }
-    out.flush();
     return ExitCode.OK;
   }
 

@@ -2,10 +2,9 @@ package dev.verdigris.cli.db;
 
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.ClusterAuthorities;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.DatabaseFile;
-import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.crr.types.Finding;
 import dev.verdigris.node.storage.ClusterGuard;
@@ -23,30 +22,26 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Checks the consistency of a node's database. The node may be running.
 @Command(
     name = "check",
     description =
         "Check that a database's rows, clocks, change logs and version vector are consistent.")
-public final class DbCheckCommand implements Callable<Integer> {
+public final class DbCheckCommand extends CliCommand implements Callable<Integer> {
   /// The exit code if the check finds problems.
   public static final int EXIT_FINDINGS = 3;
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  @Spec private CommandSpec spec;
-
   DbCheckCommand() {}
 
   @Override
   public Integer call() {
-    Path file = GlobalOptions.of(spec).target().database();
-    PrintWriter out = spec.commandLine().getOut();
+    Path file = readableDatabase();
+    PrintWriter out = out();
     CheckReport report = check(file);
     if (json) {
       out.print(PrettyJson.of(json(file, report)) + "\n");
@@ -59,19 +54,16 @@ public final class DbCheckCommand implements Callable<Integer> {
   }
 
   private CheckReport check(Path file) {
-    DatabaseFile.requireReadable(file, "--db-path");
-    var progress = new StageProgress(spec.commandLine().getErr());
-    try {
+
+    try (var progress = new StageProgress(err())) {
       return withClusterCheck(file, DatabaseCheck.run(file, progress::update));
     } catch (SqliteException | IllegalStateException e) {
       throw new CommandFailedException("cannot check " + file + ": " + e.getMessage());
-    } finally {
-      progress.end();
     }
   }
 
   private CheckReport withClusterCheck(Path file, CheckReport report) {
-    List<String> trusted = ClusterAuthorities.of(GlobalOptions.of(spec).target());
+    List<String> trusted = ClusterAuthorities.of(target());
     boolean isDamaged =
         report.findings().stream().anyMatch(each -> each.part() == Finding.Part.FILE);
     if (isDamaged || !ClusterIdentity.of(file).isForeignTo(trusted)) {

@@ -4,10 +4,9 @@ import dev.verdigris.admin.RecoverRows;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
 import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.DatabaseFile;
-import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.client.AdminClient;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,9 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Makes a running node bring rows back from a backup. Ctrl-C cancels the operation.
 @Command(
@@ -26,7 +23,7 @@ import picocli.CommandLine.Spec;
     description =
         "Bring deleted or overwritten rows of a table back from a backup, as one replicated"
             + " transaction of the running node. Rows that the backup lacks are kept.")
-final class DbRecoverCommand implements Callable<Integer> {
+final class DbRecoverCommand extends CliCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "BACKUP",
@@ -53,8 +50,6 @@ final class DbRecoverCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the summary as JSON.")
   private boolean asJson;
 
-  @Spec private CommandSpec spec;
-
   DbRecoverCommand() {}
 
   @Override
@@ -62,34 +57,22 @@ final class DbRecoverCommand implements Callable<Integer> {
     if (!Files.exists(backup) || Files.isDirectory(backup)) {
       DatabaseFile.requireReadableBackup(backup); // reports the cause
     }
-    PrintWriter out = spec.commandLine().getOut();
-    var progress = new StageProgress(spec.commandLine().getErr());
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask(
-          new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun).encode(),
-          new AdminClient.Replies() {
-            @Override
-            public void log(String message) {}
-
-            @Override
-            public void json(@Nullable Object value) {
-              RecoverRows.Progress update = RecoverRows.Progress.fromJson(value);
-              if (update != null) {
-                progress.update(update.stage(), update.rows());
-              } else {
-                progress.end();
-                out.print(
-                    asJson
-                        ? PrettyJson.of(value) + "\n"
-                        : summary(RecoverRows.Result.fromJson(value)));
-              }
-            }
-          });
-    } finally {
-      progress.end();
+    var request = new RecoverRows(backup.toAbsolutePath().toString(), table, where, isDryRun);
+    try (var progress = new StageProgress(err());
+        AdminClient admin = target().admin()) {
+      request.send(admin, _ -> {}, reply -> show(reply, progress));
     }
-    out.flush();
     return ExitCode.OK;
+  }
+
+  private void show(@Nullable Object reply, StageProgress progress) {
+    RecoverRows.Progress update = RecoverRows.Progress.fromJson(reply);
+    if (update != null) {
+      progress.update(update.stage(), update.rows());
+    } else {
+      progress.end();
+      printLine(asJson ? PrettyJson.of(reply) : summary(RecoverRows.Result.fromJson(reply)));
+    }
   }
 
   private static String summary(RecoverRows.Result result) {
@@ -117,6 +100,6 @@ final class DbRecoverCommand implements Callable<Integer> {
     if (result.isDryRun()) {
       lines.add("This was a dry run; no row was changed.");
     }
-    return lines.stream().map(TerminalText::visible).collect(Collectors.joining("\n", "", "\n"));
+    return lines.stream().map(TerminalText::visible).collect(Collectors.joining("\n"));
   }
 }

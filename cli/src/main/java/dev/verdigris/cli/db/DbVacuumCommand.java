@@ -4,18 +4,13 @@ import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.VacuumProgress;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.StageProgress;
-import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.client.AdminClient;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// Makes a running node release the disk space that deleted rows left unused. Ctrl-C cancels the
 /// operation.
@@ -24,7 +19,7 @@ import picocli.CommandLine.Spec;
     description =
         "Shrink the running node's database file by releasing unused space. This blocks writes but"
             + " not queries.")
-final class DbVacuumCommand implements Callable<Integer> {
+final class DbVacuumCommand extends CliCommand implements Callable<Integer> {
   private static final int SECONDS_MAX = 24 * 60 * 60;
 
   @Option(
@@ -36,37 +31,25 @@ final class DbVacuumCommand implements Callable<Integer> {
               + " cancelled and changes nothing.")
   private int maxWait;
 
-  @Spec private CommandSpec spec;
-
   DbVacuumCommand() {}
 
   @Override
   public Integer call() {
     if (maxWait < 1 || maxWait > SECONDS_MAX) {
-      throw new ParameterException(
-          spec.commandLine(), "--max-wait must be between 1 and " + SECONDS_MAX);
+      throw usageError("--max-wait must be between 1 and " + SECONDS_MAX);
     }
-    PrintWriter out = spec.commandLine().getOut();
-    var progress = new StageProgress(spec.commandLine().getErr());
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask(
-          new AdminCommand.Vacuum(Duration.ofSeconds(maxWait)).encode(),
-          new AdminClient.Replies() {
-            @Override
-            public void log(String message) {
-              progress.end();
-              InfoLine.print(out, "verdigris::admin", message);
-            }
 
-            @Override
-            public void json(@Nullable Object value) {
-              showProgress(VacuumProgress.fromJson(value), progress);
-            }
-          });
-    } finally {
-      progress.end();
+    try (var progress = new StageProgress(err());
+        AdminClient admin = target().admin()) {
+      new AdminCommand.Vacuum(Duration.ofSeconds(maxWait))
+          .send(
+              admin,
+              message -> {
+                progress.end();
+                InfoLine.print(out(), "verdigris::admin", message);
+              },
+              value -> showProgress(VacuumProgress.fromJson(value), progress));
     }
-    out.flush();
     return ExitCode.OK;
   }
 

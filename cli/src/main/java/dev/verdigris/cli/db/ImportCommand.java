@@ -1,9 +1,9 @@
 package dev.verdigris.cli.db;
 
 import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.DatabaseFile;
-import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
@@ -21,15 +21,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Creates a node's database from a Corrosion database.
 @Command(
     name = "import",
     description = "Create a database from a Corrosion 1.x database or backup.")
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends CliCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "FILE",
@@ -51,19 +49,17 @@ public final class ImportCommand implements Callable<Integer> {
           "Actor ID of the new database (default: that of the source, or a new ID for a backup).")
   private @Nullable UUID actor;
 
-  @Spec private CommandSpec spec;
-
   ImportCommand() {}
 
   @Override
   public Integer call() throws IOException {
     DatabaseFile.requireReadable(from, "--from");
-    Path database = to != null ? to : GlobalOptions.of(spec).target().database();
-    var progress = new StageProgress(spec.commandLine().getErr());
+    Path database = to != null ? to : target().database();
+
     long startNanos = System.nanoTime();
     Instant now = Instant.now();
     ImportReport report;
-    try {
+    try (var progress = new StageProgress(err())) {
       report =
           CorrosionImport.run(
               new CorrosionImport.Request(
@@ -76,8 +72,6 @@ public final class ImportCommand implements Callable<Integer> {
               progress::update);
     } catch (ImportException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
-    } finally {
-      progress.end();
     }
     DatabaseFiles.giveToNodeUser(database, database);
     print(report, database, (System.nanoTime() - startNanos) / 1e9);
@@ -93,7 +87,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private void print(ImportReport report, Path database, double seconds) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.print("Imported %s into %s in %.1f s.%n".formatted(from, database, seconds));
     out.print(
         "Actor %s%s%n"

@@ -6,6 +6,7 @@ import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.output.Terminal;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CliEnvironment;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.net.tls.TlsException;
@@ -18,9 +19,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Demonstrates service discovery and replication on a local cluster. It succeeds only if every node
 /// reports each failure in DNS and all nodes converge.
@@ -29,7 +28,7 @@ import picocli.CommandLine.Spec;
     description =
         "Show service discovery and replication on three local nodes, while services and nodes"
             + " fail.")
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends CliCommand implements Callable<Integer> {
   @Option(
       names = "--input",
       paramLabel = "FILE",
@@ -41,15 +40,13 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--keep", description = "Leave the nodes running and print example commands.")
   private boolean keep;
 
-  @Spec private CommandSpec spec;
-
   DemoCommand() {}
 
   @Override
   public Integer call() throws IOException, TlsException, InterruptedException {
     long start = System.nanoTime();
     List<Table> tables = input == null ? Inputs.fromSystemFiles() : List.of(Inputs.read(input));
-    var progress = new Progress(spec.commandLine().getErr(), Terminal.isStandardError());
+    var progress = new Progress(err(), Terminal.isStandardError());
     try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), keep)) {
       var demo = new Demo(cluster, tables, Demo.Size.DEFAULT, progress);
       boolean converged = runDemo(cluster, demo, start);
@@ -64,7 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
   private boolean runDemo(LocalCluster cluster, Demo demo, long start)
       throws IOException, InterruptedException {
     try {
-      return demo.run(start, spec.commandLine().getOut());
+      return demo.run(start, out());
     } catch (ClientException | NodeFailedException | IOException | UncheckedIOException failure) {
       if (cluster.isClosed()) {
         return false; // The nodes stopped because this process is shutting down.
@@ -80,7 +77,7 @@ public final class DemoCommand implements Callable<Integer> {
     String program = CliEnvironment.launcher();
     String first = program + " -c " + cluster.nodes().getFirst().files().config();
     String last = program + " -c " + cluster.nodes().getLast().files().config();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.print(
         """
 

@@ -3,7 +3,6 @@ package dev.verdigris.cli.demo;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.LiveRows;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.Subscription;
 import java.util.ArrayList;
@@ -47,21 +46,7 @@ final class LiveView implements AutoCloseable {
   /// Returns whether the live result equals the result of running the query again.
   boolean isCorrect() {
     var fresh = new ArrayList<List<@Nullable Object>>();
-    node.client()
-        .query(
-            QUERY,
-            null,
-            new RowSink() {
-              @Override
-              public void columns(List<String> names) {
-                // The column names are not needed.
-              }
-
-              @Override
-              public void row(List<@Nullable Object> values) {
-                fresh.add(values);
-              }
-            });
+    node.client().query(QUERY, null, fresh::add);
     return toString().equals(text(fresh.stream()));
   }
 

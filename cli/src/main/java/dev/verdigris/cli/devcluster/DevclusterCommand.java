@@ -6,6 +6,7 @@ import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.Topology;
 import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.cli.service.Signals;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CliEnvironment;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.net.tls.TlsException;
@@ -18,11 +19,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Runs a local cluster until a termination signal arrives, then stops all nodes and exits with 0.
 @Command(
@@ -30,7 +28,7 @@ import picocli.CommandLine.Spec;
     description =
         "Run a local development cluster from a topology file or with a random topology. Press"
             + " Ctrl-C to stop all nodes.")
-public final class DevclusterCommand implements Callable<Integer> {
+public final class DevclusterCommand extends CliCommand implements Callable<Integer> {
   private static final String STATE_VARIABLE = "CORRO_DEVCLUSTER_STATE_DIR";
   private static final String SCHEMA_VARIABLE = "CORRO_DEVCLUSTER_SCHEMA_DIR";
 
@@ -108,8 +106,6 @@ public final class DevclusterCommand implements Callable<Integer> {
               + " so on, and the Consul API on 8500, 8501 and so on.")
   private boolean discovery;
 
-  @Spec private CommandSpec spec;
-
   DevclusterCommand() {}
 
   @Override
@@ -122,7 +118,7 @@ public final class DevclusterCommand implements Callable<Integer> {
     if (schema != null && !Files.exists(schema)) {
       throw new CommandFailedException("the schema directory " + schema + " does not exist");
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (nodes != null) {
       out.print("Generated with --seed " + effectiveSeed + ":\n");
       topology
@@ -134,9 +130,7 @@ public final class DevclusterCommand implements Callable<Integer> {
       out.flush();
     }
     boolean isColored = Terminal.isStandardOutput() && System.getenv("NO_COLOR") == null;
-    var console =
-        new DevclusterRunner.Console(
-            out, spec.commandLine().getErr(), CliEnvironment.launcher(), isColored);
+    var console = new DevclusterRunner.Console(out, err(), CliEnvironment.launcher(), isColored);
     try (LocalCluster cluster =
             LocalCluster.open(
                 state == null ? null : ClusterDirectory.persistent(state), topology,
@@ -177,12 +171,8 @@ public final class DevclusterCommand implements Callable<Integer> {
     try {
       return new Link(LinkSpecParser.delay(latency), LinkSpecParser.loss(loss));
     } catch (IllegalArgumentException invalid) {
-      throw usageError(String.valueOf(invalid.getMessage()));
+      throw usageError(invalid.getMessage());
     }
-  }
-
-  private ParameterException usageError(String problem) {
-    return new ParameterException(spec.commandLine(), problem);
   }
 
   /// Runs the cluster, and exits with 0 after a signal. The JVM would otherwise exit with 128 plus

@@ -2,7 +2,6 @@ package dev.verdigris.cli.devcluster;
 
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.ClientException;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,21 +64,7 @@ final class SampleStatement {
   private static List<@Nullable Object> sample(NodeProcess node) {
     var found = new ArrayList<@Nullable Object>();
     try {
-      node.client()
-          .query(
-              Statement.of(SAMPLE),
-              null,
-              new RowSink() {
-                @Override
-                public void columns(List<String> names) {
-                  // The column names are not needed.
-                }
-
-                @Override
-                public void row(List<@Nullable Object> values) {
-                  found.addAll(values);
-                }
-              });
+      node.client().query(Statement.of(SAMPLE), null, found::addAll);
     } catch (ClientException _) {
       // The node logs the cause. Continue without a sample table.
     }

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.discovery;
 
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.cli.sql.TerminalText;
@@ -18,12 +19,10 @@ record ExplanationPrinter(PrintWriter out, Instant now) {
 
   void print(List<@Nullable Object> instances) {
     String separator = "";
-    for (Object each : instances) {
-      if (each instanceof Map<?, ?> instance) {
-        out.print(separator);
-        printInstance(instance);
-        separator = "\n";
-      }
+    for (Map<?, ?> instance : JsonFields.objects(instances)) {
+      out.print(separator);
+      printInstance(instance);
+      separator = "\n";
     }
   }
 
@@ -39,17 +38,15 @@ record ExplanationPrinter(PrintWriter out, Instant now) {
     out.print(TerminalText.visible(heading) + "\n");
     RowPrinter table = Format.TABLE.printer(out, true);
     table.columns(List.of("observer", "subject", "result", "since", "detail"));
-    for (Object each : ServiceCommand.listOf(instance, "observations")) {
-      if (each instanceof Map<?, ?> seen) {
-        String detail = String.valueOf(seen.get("detail")).strip().replaceAll("\\s+", " ");
-        table.row(
-            Arrays.<@Nullable Object>asList(
-                seen.get("observer"),
-                seen.get("subject"),
-                seen.get("result"),
-                seen.get("since") instanceof Number millis ? time(millis.longValue()) : "",
-                TerminalText.truncate(detail, DETAIL_COLUMNS_MAX)));
-      }
+    for (Map<?, ?> seen : JsonFields.objects(instance.get("observations"))) {
+      String detail = String.valueOf(seen.get("detail")).strip().replaceAll("\\s+", " ");
+      table.row(
+          Arrays.<@Nullable Object>asList(
+              seen.get("observer"),
+              seen.get("subject"),
+              seen.get("result"),
+              seen.get("since") instanceof Number millis ? time(millis.longValue()) : "",
+              TerminalText.truncate(detail, DETAIL_COLUMNS_MAX)));
     }
     table.end();
   }

@@ -1,12 +1,10 @@
 package dev.verdigris.cli.discovery;
 
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.output.PrettyJson;
-import dev.verdigris.cli.sql.Format;
-import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
-import dev.verdigris.client.AdminClient;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.definition.DefinitionLimits;
 import dev.verdigris.discovery.definition.Definitions;
@@ -16,7 +14,6 @@ import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.registry.DefinitionFiles;
 import dev.verdigris.node.files.TextFile;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -24,15 +21,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// The `service` command.
 @Command(name = "service", description = "Register services, and list them with their health.")
@@ -41,8 +34,6 @@ public final class ServiceCommand extends CommandGroup {
   private static final int REQUEST_BYTES_MAX = (1 << 20) - 64;
 
   private static final int REASON_COLUMNS_MAX = 80;
-
-  @Spec private CommandSpec command;
 
   ServiceCommand() {}
 
@@ -61,7 +52,8 @@ public final class ServiceCommand extends CommandGroup {
       throws IOException {
     Map<String, Object> fromOptions = options.toJson();
     if (file == null ? !fromOptions.containsKey("name") : !fromOptions.isEmpty()) {
-      throw usage("register", "Specify either a definition file, or --name and further options");
+      throw usageError(
+          "register", "Specify either a definition file, or --name and further options");
     }
     Object document;
     try {
@@ -107,7 +99,7 @@ public final class ServiceCommand extends CommandGroup {
     } else if (!all && id != null) {
       send(new ServiceRequest.Deregister(Objects.requireNonNullElse(node, ""), id));
     } else {
-      throw usage("deregister", "Specify either an ID, or --node with --all");
+      throw usageError("deregister", "Specify either an ID, or --node with --all");
     }
   }
 
@@ -123,44 +115,31 @@ public final class ServiceCommand extends CommandGroup {
               description = "List only the instances on this node.")
           @Nullable String node,
       @Option(names = "--json", description = "Print JSON, including all checks.") boolean json) {
-    List<@Nullable Object> instances;
-    try (AdminClient admin = target().admin()) {
-      instances =
-          new ServiceRequest.ListInstances(
-                  Objects.requireNonNullElse(service, ""), Objects.requireNonNullElse(node, ""))
-              .send(admin);
-    }
+    List<@Nullable Object> instances =
+        ask(
+            new ServiceRequest.ListInstances(
+                Objects.requireNonNullElse(service, ""), Objects.requireNonNullElse(node, "")));
     if (json) {
-      out().print(PrettyJson.of(instances) + "\n");
+      printLine(PrettyJson.of(instances));
     } else if (instances.isEmpty()) {
-      PrintWriter err = command.commandLine().getErr();
-      err.println("verdigris: no service instances found");
-      err.flush();
+      printNotice("verdigris: no service instances found");
     } else {
-      printTable(instances);
+      printTable(
+          List.of("service", "id", "node", "address", "tags", "status", "reason"),
+          instances,
+          ServiceCommand::row);
     }
-    out().flush();
   }
 
-  private void printTable(List<@Nullable Object> instances) {
-    RowPrinter table = Format.TABLE.printer(out(), true);
-    table.columns(List.of("service", "id", "node", "address", "tags", "status", "reason"));
-    for (Object each : instances) {
-      if (each instanceof Map<?, ?> instance) {
-        table.row(
-            Arrays.<@Nullable Object>asList(
-                instance.get("service"),
-                instance.get("id"),
-                instance.get("node"),
-                address(instance),
-                listOf(instance, "tags").stream()
-                    .map(String::valueOf)
-                    .collect(Collectors.joining(",")),
-                instance.get("status"),
-                reason(instance)));
-      }
-    }
-    table.end();
+  private static List<@Nullable Object> row(Map<?, ?> instance) {
+    return Arrays.<@Nullable Object>asList(
+        instance.get("service"),
+        instance.get("id"),
+        instance.get("node"),
+        address(instance),
+        String.join(",", JsonFields.texts(instance, "tags")),
+        instance.get("status"),
+        reason(instance));
   }
 
   static String address(Map<?, ?> instance) {
@@ -171,9 +150,8 @@ public final class ServiceCommand extends CommandGroup {
 
   /// Describes the first check that has the instance's status, unless that is passing.
   private static String reason(Map<?, ?> instance) {
-    for (Object each : listOf(instance, "checks")) {
-      if (each instanceof Map<?, ?> check
-          && !"passing".equals(check.get("status"))
+    for (Map<?, ?> check : JsonFields.objects(instance.get("checks"))) {
+      if (!"passing".equals(check.get("status"))
           && Objects.equals(check.get("status"), instance.get("status"))) {
         String output = String.valueOf(check.get("output")).strip();
         String notes = String.valueOf(check.get("notes")).strip();
@@ -195,10 +173,7 @@ public final class ServiceCommand extends CommandGroup {
   void explain(
       @Parameters(paramLabel = "SERVICE", description = "Name of the service.") String service,
       @Option(names = "--json", description = "Print JSON.") boolean json) {
-    List<@Nullable Object> instances;
-    try (AdminClient admin = target().admin()) {
-      instances = new ServiceRequest.Explain(service).send(admin);
-    }
+    List<@Nullable Object> instances = ask(new ServiceRequest.Explain(service));
     if (instances.isEmpty()) {
       throw new CommandFailedException(
           "this node knows no instance of the service "
@@ -211,10 +186,6 @@ public final class ServiceCommand extends CommandGroup {
       new ExplanationPrinter(out(), Instant.now()).print(instances);
     }
     out().flush();
-  }
-
-  static List<?> listOf(Map<?, ?> json, String key) {
-    return json.get(key) instanceof List<?> list ? list : List.of();
   }
 
   @Command(
@@ -232,19 +203,15 @@ public final class ServiceCommand extends CommandGroup {
       @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to show to others.")
           @Nullable String reason) {
     if (!mode.equals("on") && !mode.equals("off")) {
-      throw usage("maintenance", "The first argument must be on or off, not " + mode);
+      throw usageError("maintenance", "The first argument must be on or off, not " + mode);
     }
     if ("".equals(id)) { // an unset shell variable must not select the whole node
-      throw usage("maintenance", "The ID is empty; omit it to select the whole node");
+      throw usageError("maintenance", "The ID is empty; omit it to select the whole node");
     }
     send(
         new ServiceRequest.Maintenance(
             Objects.requireNonNullElse(id, ""),
             mode.equals("on"),
             Objects.requireNonNullElse(reason, "")));
-  }
-
-  private ParameterException usage(String subcommand, String message) {
-    return new ParameterException(command.subcommands().get(subcommand), message);
   }
 }

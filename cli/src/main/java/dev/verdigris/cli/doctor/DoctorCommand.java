@@ -6,8 +6,8 @@ import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
@@ -38,15 +38,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Diagnoses problems with a node's configuration, host, peers and database.
 @Command(
     name = "doctor",
     description = "Diagnose problems with a node and its host, and suggest fixes.")
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends CliCommand implements Callable<Integer> {
   /// Databases up to this size are checked row by row even without `--check-data`.
   private static final long CHECKED_BYTES_MAX = 256 << 20;
 
@@ -63,15 +61,13 @@ public final class DoctorCommand implements Callable<Integer> {
           "Check the database row by row, like `db check`, even if it is larger than 256 MiB.")
   private boolean checkData;
 
-  @Spec private CommandSpec spec;
-
   private final List<Finding> findings = new ArrayList<>();
 
   DoctorCommand() {}
 
   @Override
   public Integer call() throws IOException {
-    Target target = GlobalOptions.of(spec).target();
+    Target target = target();
     Config config = loadConfig(target);
     if (config != null) {
       findings.addAll(HostChecks.examine(config, Instant.now()));
@@ -82,7 +78,7 @@ public final class DoctorCommand implements Callable<Integer> {
     if (config != null && Files.exists(config.db().path())) {
       checkRows(config.db().path());
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.print(
         json ? PrettyJson.of(findings.stream().map(DoctorCommand::json).toList()) + "\n" : text());
     out.flush();
@@ -247,15 +243,14 @@ public final class DoctorCommand implements Callable<Integer> {
 
   private void checkRows(Path database) throws IOException {
     if (!checkData && Files.size(database) > CHECKED_BYTES_MAX) {
-      spec.commandLine()
-          .getErr()
+      err()
           .println(
               "Skipped the row-by-row check because the database is large. Use --check-data to run"
                   + " it.");
       return;
     }
-    var progress = new StageProgress(spec.commandLine().getErr());
-    try {
+
+    try (var progress = new StageProgress(err())) {
       CheckReport report = DatabaseCheck.run(database, progress::update);
       if (!report.isClean()) {
         addFault(
@@ -271,8 +266,6 @@ public final class DoctorCommand implements Callable<Integer> {
       addFault(
           "the database cannot be read: " + unreadable.getMessage(),
           "rebuild the node from a peer or a backup (docs/operations/backup.md)");
-    } finally {
-      progress.end();
     }
   }
 

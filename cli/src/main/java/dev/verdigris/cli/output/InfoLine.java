@@ -9,5 +9,6 @@ public final class InfoLine {
 
   public static void print(PrintWriter out, String source, String message) {
     out.print(" INFO " + source + ": " + message + "\n");
+    out.flush();
   }
 }

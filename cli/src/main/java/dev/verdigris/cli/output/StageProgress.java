@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Shows the progress of a long operation on one line of standard error, updated once per second.
 /// It prints nothing if standard error is not a terminal.
-public final class StageProgress {
+public final class StageProgress implements AutoCloseable {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final String CLEAR_LINE = "\r\u001b[K";
 
@@ -34,5 +34,10 @@ public final class StageProgress {
       err.print(CLEAR_LINE);
       err.flush();
     }
+  }
+
+  @Override
+  public void close() {
+    end();
   }
 }

@@ -1,7 +1,6 @@
 package dev.verdigris.cli.prompt;
 
 import dev.verdigris.client.ClientException;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.time.Duration;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Caches a node's table and column names for completion and for `.tables`. Internal tables are
 /// excluded.
@@ -51,21 +49,12 @@ final class SchemaNames {
     api.query(
         Statement.of(NAMES_QUERY),
         TIMEOUT,
-        new RowSink() {
-          @Override
-          public void columns(List<String> names) {
-            // The result's column names are not needed.
-          }
-
-          @Override
-          public void row(List<@Nullable Object> values) {
-            List<String> tableColumns =
-                Objects.requireNonNull(
-                    found.computeIfAbsent(
-                        String.valueOf(values.getFirst()), _ -> new ArrayList<>()));
-            if (values.getLast() != null) {
-              tableColumns.add(String.valueOf(values.getLast()));
-            }
+        values -> {
+          List<String> tableColumns =
+              Objects.requireNonNull(
+                  found.computeIfAbsent(String.valueOf(values.getFirst()), _ -> new ArrayList<>()));
+          if (values.getLast() != null) {
+            tableColumns.add(String.valueOf(values.getLast()));
           }
         });
     columns = found;

@@ -3,7 +3,7 @@ package dev.verdigris.cli.query;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.sql.CellText;
 import dev.verdigris.cli.sql.Format;
-import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Returned;
 import dev.verdigris.client.Statement;
@@ -15,16 +15,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Runs statements in one transaction.
 @Command(
     name = "exec",
     preprocessor = SqlArguments.class,
     description = "Run SQL write statements in one transaction.")
-public final class ExecCommand implements Callable<Integer> {
+public final class ExecCommand extends CliCommand implements Callable<Integer> {
   @Mixin private StatementOptions statement;
 
   @Option(
@@ -43,20 +41,17 @@ public final class ExecCommand implements Callable<Integer> {
   @Option(names = "--timer", description = "Print how long the transaction took.")
   private boolean timer;
 
-  @Spec private CommandSpec spec;
-
   ExecCommand() {}
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
-    PrintWriter err = spec.commandLine().getErr();
+    PrintWriter out = out();
+    PrintWriter err = err();
     List<Statement> changes = statement.statements();
     TransactionResult result;
     try {
       result =
-          GlobalOptions.of(spec)
-              .target()
+          target()
               .api()
               .transact(
                   changes, statement.timeout(), notice -> err.println("verdigris: " + notice));
@@ -69,9 +64,7 @@ public final class ExecCommand implements Callable<Integer> {
       Returned returned = result.returned().get(i);
       if (returned.columns().isEmpty()) {
         InfoLine.print(
-            statusOut,
-            GlobalOptions.of(spec).programName(),
-            "Rows affected: " + result.rowsAffected().get(i));
+            statusOut, options().programName(), "Rows affected: " + result.rowsAffected().get(i));
       } else {
         format.printer(out, columns).print(returned);
       }

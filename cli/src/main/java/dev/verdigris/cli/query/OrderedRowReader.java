@@ -1,6 +1,5 @@
 package dev.verdigris.cli.query;
 
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.util.ArrayList;
@@ -30,18 +29,10 @@ interface OrderedRowReader {
       api.query(
           query,
           null,
-          new RowSink() {
-            @Override
-            public void columns(List<String> names) {
-              // The events already provide the column names.
-            }
-
-            @Override
-            public void row(List<@Nullable Object> values) {
-              rows.add(values);
-              if (rows.size() == count) {
-                throw new LimitReachedException();
-              }
+          values -> {
+            rows.add(values);
+            if (rows.size() == count) {
+              throw new LimitReachedException();
             }
           });
     } catch (LimitReachedException _) {

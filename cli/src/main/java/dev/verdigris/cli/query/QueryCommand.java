@@ -6,8 +6,8 @@ import dev.verdigris.cli.prompt.Prompt;
 import dev.verdigris.cli.sql.CellText;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.sql.RowPrinter;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
@@ -25,17 +25,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// Prints the rows of a query as they arrive.
 @Command(
     name = "query",
     preprocessor = SqlArguments.class,
     description = "Run a query and print its rows.")
-public final class QueryCommand implements Callable<Integer> {
+public final class QueryCommand extends CliCommand implements Callable<Integer> {
   /// The number of rows between checks that standard output is still open.
   private static final int ROWS_PER_CHECK = 512;
 
@@ -66,20 +63,18 @@ public final class QueryCommand implements Callable<Integer> {
               + " each change as a line of JSON.")
   private boolean watch;
 
-  @Spec private CommandSpec spec;
-
   QueryCommand() {}
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (watch) {
       watch(out);
       return ExitCode.OK;
     }
     if (statement.isUnspecified() && Terminal.isStandardInput() && Terminal.isStandardOutput()) {
       new Prompt(
-              GlobalOptions.of(spec).target().api(),
+              target().api(),
               statement.timeout(),
               Objects.requireNonNullElse(chosenFormat, Format.TABLE))
           .run(System.getenv());
@@ -88,8 +83,7 @@ public final class QueryCommand implements Callable<Integer> {
     Format format = Objects.requireNonNullElse(chosenFormat, Format.LIST);
     List<Statement> queries = statement.statements();
     if (queries.size() > 1 && !format.supportsMultipleResults()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "The SQL has "
               + queries.size()
               + " statements, but the "
@@ -99,16 +93,16 @@ public final class QueryCommand implements Callable<Integer> {
     double seconds = print(queries, format, out);
     if (timer) {
       String time = "time: " + CellText.of(seconds) + "s\n";
-      (format.supportsMultipleResults() ? out : spec.commandLine().getErr()).print(time);
+      (format.supportsMultipleResults() ? out : err()).print(time);
     }
-    spec.commandLine().getErr().flush();
+    err().flush();
     out.flush();
     return ExitCode.OK;
   }
 
   /// @return the total duration of the queries in seconds
   private double print(List<Statement> queries, Format format, PrintWriter out) {
-    VerdigrisClient api = GlobalOptions.of(spec).target().api();
+    VerdigrisClient api = target().api();
     double seconds = 0;
     for (Statement query : queries) {
       RowPrinter rows = format.printer(out, columns);
@@ -131,21 +125,18 @@ public final class QueryCommand implements Callable<Integer> {
 
   private void watch(PrintWriter out) throws IOException {
     if (timer || statement.timeout() != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--watch cannot be combined with --timer or --timeout");
+      throw usageError("--watch cannot be combined with --timer or --timeout");
     }
     if (chosenFormat != null && chosenFormat != Format.LIST) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--watch cannot be combined with --format; it prints a live table or lines of JSON");
     }
     List<Statement> queries = statement.statements();
     if (queries.size() > 1) {
-      throw new ParameterException(
-          spec.commandLine(), "--watch requires exactly one query, not " + queries.size());
+      throw usageError("--watch requires exactly one query, not " + queries.size());
     }
     Statement query = queries.getFirst();
-    VerdigrisClient api = GlobalOptions.of(spec).target().api();
+    VerdigrisClient api = target().api();
     if (!Terminal.isStandardOutput()) {
       try (Subscription events = api.subscribe(query)) {
         events.forEach(event -> print(EventLine.of(event), out));

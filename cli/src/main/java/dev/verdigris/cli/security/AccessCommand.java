@@ -11,7 +11,6 @@ import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -19,9 +18,7 @@ import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// Generates client credentials. Secrets are never stored, and never passed as arguments, which
 /// every process on the host could read.
@@ -33,8 +30,6 @@ public final class AccessCommand extends CommandGroup {
 
   /// Makes the token recognizable to people and to secret scanners.
   private static final String TOKEN_PREFIX = "verdigris_";
-
-  @Spec private CommandSpec spec;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -55,8 +50,8 @@ public final class AccessCommand extends CommandGroup {
           @Nullable String user)
       throws IOException {
     PasswordHash hash = readPasswordHash(user == null ? null : existingPasswordHash(user));
-    print(
-        hash.text() + "\n",
+    printLine(hash.text());
+    printNotice(
         "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris"
             + " reload`.");
   }
@@ -121,8 +116,8 @@ public final class AccessCommand extends CommandGroup {
               + " file.")
   void token() {
     String token = newToken();
-    print(
-        token + "\n" + TokenHash.of(token).text() + "\n",
+    printLine(token + "\n" + TokenHash.of(token).text());
+    printNotice(
         "The first line is the token; it is shown only once. Add the second line to the user's"
             + " `tokens` in [[access.users]], then run `verdigris reload`.");
   }
@@ -136,14 +131,5 @@ public final class AccessCommand extends CommandGroup {
     var bytes = new byte[length];
     RANDOM.nextBytes(bytes);
     return bytes;
-  }
-
-  /// @param advice instructions for the user, which go to standard error
-  private void print(String result, String advice) {
-    out().print(result);
-    out().flush();
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(advice);
-    err.flush();
   }
 }

@@ -107,14 +107,8 @@ public final class TlsCommand extends CommandGroup {
     }
     X509CRL list = signing.authority().revoke(existing, revoked, Instant.now());
     CertificateFiles.writeRevocations(file, list);
-    out()
-        .print(
-            "Wrote "
-                + file
-                + ", which must be renewed by "
-                + list.getNextUpdate().toInstant()
-                + ".\n");
-    out().flush();
+    printLine(
+        "Wrote " + file + ", which must be renewed by " + list.getNextUpdate().toInstant() + ".");
   }
 
   @Command(
@@ -270,17 +264,8 @@ public final class TlsCommand extends CommandGroup {
       }
       throw failure;
     }
-    command
-        .out()
-        .print(
-            "Wrote "
-                + certificate
-                + ", valid until "
-                + credentials.certificate().getNotAfter().toInstant()
-                + ".\n"
-                + "Wrote "
-                + key
-                + ", readable only by you.\n");
-    command.out().flush();
+    Instant validUntil = credentials.certificate().getNotAfter().toInstant();
+    command.printLine("Wrote " + certificate + ", valid until " + validUntil + ".");
+    command.printLine("Wrote " + key + ", readable only by you.");
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.security;
 
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.Revocations;
@@ -19,9 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Prints the contents of certificates, revocation lists and keys.
 @Command(
@@ -29,20 +28,18 @@ import picocli.CommandLine.Spec;
     description =
         "Show the subject, issuer and validity of certificates, a summary of revocation lists, and"
             + " whether keys are encrypted.")
-final class TlsInspectCommand implements Callable<Integer> {
+final class TlsInspectCommand extends CliCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "1..*",
       description = "Certificates, revocation lists or keys in PEM or DER format.")
   private List<Path> files = List.of();
 
-  @Spec private CommandSpec spec;
-
   TlsInspectCommand() {}
 
   @Override
   public Integer call() throws TlsException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     for (Path file : files) {
       print(file, out);
     }

@@ -1,14 +1,11 @@
 package dev.verdigris.cli.security;
 
 import dev.verdigris.access.TokenHash;
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.output.PrettyJson;
-import dev.verdigris.cli.sql.Format;
-import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.cli.support.CommandGroup;
-import dev.verdigris.client.AdminClient;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,19 +14,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// The `user` command. It hashes credentials itself, so secrets never reach a node.
 @Command(name = "user", description = "Manage the users of the whole cluster and their grants.")
 public final class UserCommand extends CommandGroup {
   private static final UserRequest.Changes NO_CHANGES =
       new UserRequest.Changes(null, null, null, null, false, null, null, null, null);
-
-  @Spec private CommandSpec spec;
 
   UserCommand() {}
 
@@ -85,7 +77,7 @@ public final class UserCommand extends CommandGroup {
       @Mixin UserOptions options)
       throws IOException {
     if (options.role == null) {
-      throw usage("add", "Specify --role read, --role write or --role admin");
+      throw usageError("add", "Specify --role read, --role write or --role admin");
     }
     options.token |= !options.password && options.certificate == null;
     submit(options, false, null, changes -> new UserRequest.Add(name, changes));
@@ -130,18 +122,17 @@ public final class UserCommand extends CommandGroup {
             options.certificate,
             revoke);
     if (changes.equals(NO_CHANGES)) {
-      throw usage("set", "Specify what to change, such as --role or --token");
+      throw usageError("set", "Specify what to change, such as --role or --token");
     }
-    call(request.apply(changes));
+    ask(request.apply(changes));
     if (token != null) {
-      out().print(token + "\n");
-      out().flush();
+      printLine(token);
     }
   }
 
   @Command(name = "remove", description = "Remove a user, and close their streams and connections.")
   void remove(@Parameters(paramLabel = "NAME", description = "Name of the user.") String name) {
-    call(new UserRequest.Remove(name));
+    ask(new UserRequest.Remove(name));
     report("removed user " + name, false);
   }
 
@@ -149,65 +140,38 @@ public final class UserCommand extends CommandGroup {
       name = "list",
       description = "List the users of the cluster and of this node's configuration.")
   void list(@Option(names = "--json", description = "Print JSON.") boolean json) {
-    List<@Nullable Object> users = call(new UserRequest.ListUsers());
+    List<@Nullable Object> users = ask(new UserRequest.ListUsers());
     if (json) {
-      out().print(PrettyJson.of(users) + "\n");
+      printLine(PrettyJson.of(users));
     } else {
-      RowPrinter table = Format.TABLE.printer(out(), true);
-      table.columns(List.of("name", "source", "role", "register", "tables", "credentials"));
-      for (Object each : users) {
-        if (each instanceof Map<?, ?> user) {
-          table.row(
-              Arrays.<@Nullable Object>asList(
-                  user.get("name"),
-                  user.get("source"),
-                  user.get("role"),
-                  Boolean.TRUE.equals(user.get("register")) ? "yes" : "no",
-                  user.get("read") == null
-                      ? "all"
-                      : labelled(user, "read", "read ", "write", "write "),
-                  credentials(user)));
-        }
-      }
-      table.end();
+      printTable(
+          List.of("name", "source", "role", "register", "tables", "credentials"),
+          users,
+          UserCommand::row);
     }
-    out().flush();
   }
 
-  private static String credentials(Map<?, ?> user) {
-    String others = labelled(user, "tokens", "token ", "certificates", "certificate ");
-    return !Boolean.TRUE.equals(user.get("password"))
-        ? others
-        : others.isEmpty() ? "password" : "password, " + others;
-  }
-
-  /// Joins the elements of two lists, each with the label of its list.
-  private static String labelled(
-      Map<?, ?> user, String first, String firstLabel, String second, String secondLabel) {
-    var parts = new ArrayList<String>();
-    if (user.get(first) instanceof List<?> list) {
-      list.forEach(each -> parts.add(firstLabel + each));
+  private static List<@Nullable Object> row(Map<?, ?> user) {
+    var tables = new ArrayList<String>();
+    JsonFields.texts(user, "read").forEach(table -> tables.add("read " + table));
+    JsonFields.texts(user, "write").forEach(table -> tables.add("write " + table));
+    var credentials = new ArrayList<String>();
+    if (JsonFields.flag(user, "password")) {
+      credentials.add("password");
     }
-    if (user.get(second) instanceof List<?> list) {
-      list.forEach(each -> parts.add(secondLabel + each));
-    }
-    return String.join(", ", parts);
-  }
-
-  private List<@Nullable Object> call(UserRequest request) {
-    try (AdminClient admin = target().admin()) {
-      return request.send(admin);
-    }
+    JsonFields.texts(user, "tokens").forEach(id -> credentials.add("token " + id));
+    JsonFields.texts(user, "certificates").forEach(name -> credentials.add("certificate " + name));
+    return Arrays.<@Nullable Object>asList(
+        user.get("name"),
+        user.get("source"),
+        user.get("role"),
+        JsonFields.flag(user, "register") ? "yes" : "no",
+        user.get("read") == null ? "all" : String.join(", ", tables),
+        String.join(", ", credentials));
   }
 
   /// Writes to standard error, so that standard output contains only the token.
   private void report(String message, boolean hasToken) {
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(message + (hasToken ? "; the token is shown only once" : ""));
-    err.flush();
-  }
-
-  private ParameterException usage(String subcommand, String message) {
-    return new ParameterException(spec.subcommands().get(subcommand), message);
+    printNotice(message + (hasToken ? "; the token is shown only once" : ""));
   }
 }

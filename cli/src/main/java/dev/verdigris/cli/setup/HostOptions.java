@@ -1,6 +1,7 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.component.config.HostName;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.pki.Applicant;
@@ -11,7 +12,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,6 @@ import picocli.CommandLine.Option;
 
 /// The options that describe a new node's host.
 final class HostOptions {
-  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
   @Option(
       names = "--advertise",
@@ -67,7 +66,7 @@ final class HostOptions {
   /// @throws SocketException if none of them has a route
   Applicant applicant(List<Endpoint> signers) throws IOException {
     return applicant(
-        name == null ? hostName() : name, advertise == null ? detect(signers) : advertise);
+        name == null ? HostName.local() : name, advertise == null ? detect(signers) : advertise);
   }
 
   /// Returns `previous`, with the values that options replace.
@@ -89,12 +88,6 @@ final class HostOptions {
               + ": "
               + invalid.getMessage());
     }
-  }
-
-  private static String hostName() throws IOException {
-    return Files.exists(HOST_NAME)
-        ? Files.readString(HOST_NAME).strip()
-        : InetAddress.getLocalHost().getHostName();
   }
 
   private static String detect(List<Endpoint> signers) throws IOException {

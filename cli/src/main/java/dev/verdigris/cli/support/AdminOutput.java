@@ -1,6 +1,5 @@
 package dev.verdigris.cli.support;
 
-import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.client.AdminClient;
@@ -8,7 +7,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// Prints a response from the admin socket: values as indented JSON, and log messages as lines.
 ///
@@ -29,29 +27,8 @@ public final class AdminOutput implements AdminClient.Replies {
     this.isCorrosionCompat = isCorrosionCompat;
   }
 
-  /// Sends a command to the node and prints the response.
-  ///
-  /// @return whether the response contained any values
-  public static boolean send(CommandSpec spec, AdminRequest command) {
-    PrintWriter out = spec.commandLine().getOut();
-    var output =
-        new AdminOutput(
-            out, spec.commandLine().getErr(), GlobalOptions.of(spec).isCorrosionCompat());
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      admin.ask(command.encode(), output);
-    } finally {
-      output.flushMessages();
-    }
-    out.flush();
-    return output.hasValues;
-  }
-
-  static void sendAndPrintText(CommandSpec spec, AdminRequest command) {
-    PrintWriter out = spec.commandLine().getOut();
-    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
-      command.send(admin).forEach(out::print);
-    }
-    out.flush();
+  boolean hasValues() {
+    return hasValues;
   }
 
   @Override
@@ -77,7 +54,7 @@ public final class AdminOutput implements AdminClient.Replies {
 
   /// Prints the log messages that followed the last value. They are part of the result, so they go
   /// to standard output.
-  private void flushMessages() {
+  void flushMessages() {
     pendingMessages.forEach(message -> InfoLine.print(out, "verdigris::admin", message));
     pendingMessages.clear();
   }

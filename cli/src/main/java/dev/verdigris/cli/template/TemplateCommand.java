@@ -1,7 +1,6 @@
 package dev.verdigris.cli.template;
 
-import dev.verdigris.cli.support.AdminOutput;
-import dev.verdigris.cli.support.GlobalOptions;
+import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.HttpQuerySource;
@@ -19,17 +18,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// Renders files from templates that query a node.
 @Command(
     name = "template",
     description = "Render files from templates and update them when the data changes.")
-public final class TemplateCommand implements Callable<Integer> {
+public final class TemplateCommand extends CliCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SRC:DST[:CMD]",
       arity = "0..*",
@@ -67,8 +63,6 @@ public final class TemplateCommand implements Callable<Integer> {
       description = "Terminate CMD after this time (default: ${DEFAULT-VALUE}).")
   private int commandSeconds;
 
-  @Spec private CommandSpec spec;
-
   TemplateCommand() {}
 
   @Override
@@ -77,12 +71,8 @@ public final class TemplateCommand implements Callable<Integer> {
     if (templates.isEmpty()) {
       return ExitCode.OK;
     }
-    VerdigrisClient api = GlobalOptions.of(spec).target().api();
-    var reporter =
-        new TemplateReporter(
-            spec.commandLine().getOut(),
-            spec.commandLine().getErr(),
-            GlobalOptions.of(spec).programName());
+    VerdigrisClient api = target().api();
+    var reporter = new TemplateReporter(out(), err(), options().programName());
     Duration commandTimeout = Duration.ofSeconds(commandSeconds);
     if (!once) {
       var delays = new Delays(Duration.ofMillis(minDelayMillis), Duration.ofMillis(maxDelayMillis));
@@ -112,7 +102,7 @@ public final class TemplateCommand implements Callable<Integer> {
       name = "status",
       description = "Show the status of the templates in the node's configuration.")
   void status() {
-    AdminOutput.send(spec, TemplatesComponent.STATUS);
+    send(TemplatesComponent.STATUS);
   }
 
   private static boolean render(
@@ -135,15 +125,14 @@ public final class TemplateCommand implements Callable<Integer> {
   }
 
   private List<Template> templates() {
-    if (specs.isEmpty() && !GlobalOptions.of(spec).isCorrosionCompat()) {
-      throw new ParameterException(spec.commandLine(), "Missing template; specify SRC:DST");
+    if (specs.isEmpty() && !options().isCorrosionCompat()) {
+      throw usageError("Missing template; specify SRC:DST");
     }
     if (commandSeconds <= 0) {
-      throw new ParameterException(spec.commandLine(), "--command-timeout must be greater than 0");
+      throw usageError("--command-timeout must be greater than 0");
     }
     if (minDelayMillis < 0 || maxDelayMillis < minDelayMillis) {
-      throw new ParameterException(
-          spec.commandLine(), "--delay-least must not be negative or greater than --delay-most");
+      throw usageError("--delay-least must not be negative or greater than --delay-most");
     }
     var templates = new ArrayList<Template>();
     var targets = new HashSet<>();
@@ -152,11 +141,10 @@ public final class TemplateCommand implements Callable<Integer> {
       try {
         template = TemplateSpecParser.parse(templateSpec);
       } catch (IllegalArgumentException invalid) {
-        throw new ParameterException(spec.commandLine(), String.valueOf(invalid.getMessage()));
+        throw usageError(invalid.getMessage());
       }
       if (!targets.add(template.target().toAbsolutePath().normalize())) {
-        throw new ParameterException(
-            spec.commandLine(), "Two templates would write " + template.target());
+        throw usageError("Two templates would write " + template.target());
       }
       templates.add(template);
     }

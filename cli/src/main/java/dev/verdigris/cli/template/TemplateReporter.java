@@ -29,7 +29,7 @@ final class TemplateReporter implements TemplateListener {
             + (rendering.isWritten()
                 ? " written, " + rendering.bytes() + " bytes"
                 : " is unchanged"));
-    out.flush();
+
     CommandEnd command = rendering.command();
     if (!command.isSuccess()) {
       printError("the command for " + template.target() + " " + command.describe());

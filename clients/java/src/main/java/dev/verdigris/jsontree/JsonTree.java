@@ -1,6 +1,7 @@
 package dev.verdigris.jsontree;
 
 import java.io.ByteArrayOutputStream;
+import java.io.StringWriter;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,13 +9,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads a JSON value as a `Map` (in document order), `List`, `String`, `Long`, `BigInteger` (an
+/// Reads and writes a JSON value as a `Map` (in document order), `List`, `String`, `Long`, `BigInteger` (an
 /// integer that exceeds 64 bits), `Double`, `Boolean` or null.
 public final class JsonTree {
   private static final JsonFactory FACTORY = new JsonFactory();
@@ -119,5 +122,40 @@ public final class JsonTree {
 
   private static boolean isBigInteger(JsonParser in) {
     return in.getNumberType() == JsonParser.NumberType.BIG_INTEGER;
+  }
+
+  /// Returns a value as JSON text without whitespace.
+  public static String toText(@Nullable Object value) {
+    return toText(value, ObjectWriteContext.empty());
+  }
+
+  /// Returns a value as JSON text. Any `Iterable` is an array, and a value of another type is
+  /// written as a string.
+  public static String toText(@Nullable Object value, ObjectWriteContext format) {
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(format, text)) {
+      write(out, value);
+    }
+    return text.toString();
+  }
+
+  private static void write(JsonGenerator out, @Nullable Object value) {
+    switch (value) {
+      case null -> out.writeNull();
+      case Map<?, ?> map -> {
+        out.writeStartObject();
+        map.forEach((name, each) -> write(out.writeName(String.valueOf(name)), each));
+        out.writeEndObject();
+      }
+      case Iterable<?> list -> {
+        out.writeStartArray();
+        list.forEach(each -> write(out, each));
+        out.writeEndArray();
+      }
+      case Boolean flag -> out.writeBoolean(flag);
+      case Double number -> out.writeNumber(number);
+      case Number number -> out.writeNumber(number.toString());
+      default -> out.writeString(value.toString());
+    }
   }
 }

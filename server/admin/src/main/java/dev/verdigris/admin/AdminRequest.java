@@ -1,10 +1,11 @@
 package dev.verdigris.admin;
 
 import dev.verdigris.client.AdminClient;
-import java.nio.charset.StandardCharsets;
+import dev.verdigris.jsontree.JsonTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A request on the admin socket.
@@ -17,7 +18,7 @@ public interface AdminRequest {
 
   /// Returns the JSON text that a client sends.
   default String encode() {
-    return new String(AdminJson.write(toJson()), StandardCharsets.UTF_8);
+    return JsonTree.toText(toJson());
   }
 
   /// Sends this request and returns the values of the reply. Lines for the operator are discarded.
@@ -25,18 +26,25 @@ public interface AdminRequest {
   /// @throws dev.verdigris.client.ClientException if the request fails
   default List<@Nullable Object> send(AdminClient client) {
     var values = new ArrayList<@Nullable Object>();
+    send(client, _ -> {}, values::add);
+    return values;
+  }
+
+  /// Sends this request, and passes on the lines for the operator and the values as they arrive.
+  default void send(AdminClient client, Consumer<String> lines, Consumer<@Nullable Object> values) {
     client.ask(
         encode(),
         new AdminClient.Replies() {
           @Override
-          public void log(String message) {}
+          public void log(String message) {
+            lines.accept(message);
+          }
 
           @Override
           public void json(@Nullable Object value) {
-            values.add(value);
+            values.accept(value);
           }
         });
-    return values;
   }
 
   /// Returns the request `{"GROUP":"NAME"}`, which has no arguments.

@@ -12,6 +12,7 @@ import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -322,7 +323,7 @@ public final class AdminSocket implements AutoCloseable {
   }
 
   private static void writeFrame(SocketChannel client, Object value) throws IOException {
-    byte[] json = AdminJson.write(value);
+    byte[] json = JsonTree.toText(value).getBytes(StandardCharsets.UTF_8);
     ByteBuffer frame =
         ByteBuffer.allocate(Integer.BYTES + json.length).putInt(json.length).put(json).flip();
     while (frame.hasRemaining()) {

@@ -25,7 +25,8 @@ class AdminProtocolTest {
   }
 
   private static Object transmit(Object json) {
-    return Objects.requireNonNull(JsonTree.parse(AdminJson.write(json)));
+    return Objects.requireNonNull(
+        JsonTree.parse(JsonTree.toText(json).getBytes(StandardCharsets.UTF_8)));
   }
 
   private static void assertWireForm(AdminCommand command, String singleQuoted) {

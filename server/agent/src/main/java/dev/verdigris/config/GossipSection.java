@@ -6,11 +6,11 @@ import static dev.verdigris.component.config.Types.PATH;
 import static dev.verdigris.component.config.Types.number;
 
 import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.KeyPairKeys;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.config.Config.Gossip;
-import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.node.settings.BootstrapPeer;
 import dev.verdigris.node.settings.GossipSettings;
@@ -54,22 +54,14 @@ final class GossipSection implements Section<Gossip> {
           .reloadable();
 
   private static final String TLS = "gossip.tls";
-  private static final Key<Path> CERT_FILE = Key.of("gossip.tls.cert_file", PATH).reloadable();
-  private static final Key<Path> KEY_FILE = Key.of("gossip.tls.key_file", PATH).reloadable();
-  private static final Key<String> KEY_PASSWORD =
-      Key.of("gossip.tls.key_password", Types.TEXT).secret().reloadable();
+  private static final KeyPairKeys SERVER = KeyPairKeys.of(TLS);
   private static final Key<Path> CA_FILE = Key.of("gossip.tls.ca_file", PATH).reloadable();
   private static final Key<List<Path>> CRL_FILE =
       Key.of("gossip.tls.crl_file", Types.listOf(PATH)).orElse(List.of()).reloadable();
   private static final Key<Boolean> INSECURE =
       Key.of("gossip.tls.insecure", FLAG).orElse(false).reloadable();
   private static final String TLS_CLIENT = "gossip.tls.client";
-  private static final Key<Path> CLIENT_CERT_FILE =
-      Key.of("gossip.tls.client.cert_file", PATH).reloadable();
-  private static final Key<Path> CLIENT_KEY_FILE =
-      Key.of("gossip.tls.client.key_file", PATH).reloadable();
-  private static final Key<String> CLIENT_KEY_PASSWORD =
-      Key.of("gossip.tls.client.key_password", Types.TEXT).secret().reloadable();
+  private static final KeyPairKeys CLIENT = KeyPairKeys.of(TLS_CLIENT);
 
   @Override
   public Class<Gossip> type() {
@@ -90,15 +82,15 @@ final class GossipSection implements Section<Gossip> {
         MEMBER_ID,
         BROADCAST,
         COMPRESSION,
-        CERT_FILE,
-        KEY_FILE,
-        KEY_PASSWORD,
+        SERVER.certFile(),
+        SERVER.keyFile(),
+        SERVER.password(),
         CA_FILE,
         CRL_FILE,
         INSECURE,
-        CLIENT_CERT_FILE,
-        CLIENT_KEY_FILE,
-        CLIENT_KEY_PASSWORD);
+        CLIENT.certFile(),
+        CLIENT.keyFile(),
+        CLIENT.password());
   }
 
   @Override
@@ -132,11 +124,10 @@ final class GossipSection implements Section<Gossip> {
               + " without authentication or encryption");
       return;
     }
-    values.require(CERT_FILE);
-    values.require(KEY_FILE);
+    SERVER.check(values);
+    CLIENT.check(values);
     if (values.has(TLS_CLIENT)) {
-      values.require(CLIENT_CERT_FILE);
-      values.require(CLIENT_KEY_FILE);
+
       if (!values.isSet(CA_FILE)) {
         values.reject(
             "gossip.tls.client requires gossip.tls.ca_file to verify the client certificates of"
@@ -189,16 +180,10 @@ final class GossipSection implements Section<Gossip> {
       return null;
     }
     return new TlsFiles(
-        new KeyFiles(
-            values.get(CERT_FILE), values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)),
+        SERVER.get(values),
         values.find(CA_FILE).orElse(null),
         values.get(CRL_FILE),
         values.get(INSECURE),
-        values.has(TLS_CLIENT)
-            ? new KeyFiles(
-                values.get(CLIENT_CERT_FILE),
-                values.get(CLIENT_KEY_FILE),
-                values.find(CLIENT_KEY_PASSWORD).orElse(null))
-            : null);
+        CLIENT.find(values));
   }
 }

@@ -1,8 +1,6 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
-import dev.verdigris.importer.CorrosionImport;
-import dev.verdigris.importer.ImportException;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.StagingDirectory;
@@ -56,14 +54,7 @@ public final class Recover {
         throw new BackupRejectedException(backup + " is not a backup: " + e.getMessage());
       }
     }
-    try {
-      CorrosionImport.run(
-          new CorrosionImport.Request(
-              backup, converted, null, Snapshots.newActor(), Snapshots.clock().now()),
-          progress::report);
-      return converted;
-    } catch (ImportException e) {
-      throw new BackupRejectedException(String.valueOf(e.getMessage()));
-    }
+    Snapshots.importCorrosion(backup, converted, progress);
+    return converted;
   }
 }

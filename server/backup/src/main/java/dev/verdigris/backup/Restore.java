@@ -2,8 +2,6 @@ package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.Finding;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
-import dev.verdigris.importer.CorrosionImport;
-import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
@@ -265,19 +263,11 @@ public final class Restore {
   }
 
   private void importFromCorrosion(Path staged) throws IOException {
-    try {
-      ImportReport report =
-          CorrosionImport.run(
-              new CorrosionImport.Request(
-                  snapshot, staged, null, Snapshots.newActor(), Snapshots.clock().now()),
-              progress::report);
-      notes.add(
-          "imported %,d rows in %,d tables from a Corrosion backup"
-              .formatted(report.rows(), report.tables().size()));
-      notes.addAll(report.notes());
-    } catch (ImportException e) {
-      throw new BackupRejectedException(String.valueOf(e.getMessage()));
-    }
+    ImportReport report = Snapshots.importCorrosion(snapshot, staged, progress);
+    notes.add(
+        "imported %,d rows in %,d tables from a Corrosion backup"
+            .formatted(report.rows(), report.tables().size()));
+    notes.addAll(report.notes());
   }
 
   private ActorId currentActor() {

@@ -2,6 +2,9 @@ package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.crr.types.Finding;
+import dev.verdigris.importer.CorrosionImport;
+import dev.verdigris.importer.ImportException;
+import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
@@ -87,5 +90,17 @@ final class Snapshots {
             .putLong(uuid.getMostSignificantBits())
             .putLong(uuid.getLeastSignificantBits())
             .array());
+  }
+
+  /// Converts a Corrosion backup into a new database.
+  static ImportReport importCorrosion(Path backup, Path converted, BackupProgress progress)
+      throws IOException {
+    try {
+      return CorrosionImport.run(
+          new CorrosionImport.Request(backup, converted, null, newActor(), clock().now()),
+          progress::report);
+    } catch (ImportException e) {
+      throw new BackupRejectedException(String.valueOf(e.getMessage()));
+    }
   }
 }

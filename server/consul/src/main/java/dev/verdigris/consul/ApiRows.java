@@ -1,7 +1,6 @@
 package dev.verdigris.consul;
 
 import dev.verdigris.client.ClientException;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
@@ -19,19 +18,7 @@ public record ApiRows(VerdigrisClient node) implements Rows {
   public List<List<@Nullable Object>> query(Statement query) throws IOException {
     var rows = new ArrayList<List<@Nullable Object>>();
     try {
-      node.requiringReadyNode()
-          .query(
-              query,
-              TIMEOUT,
-              new RowSink() {
-                @Override
-                public void columns(List<String> names) {}
-
-                @Override
-                public void row(List<@Nullable Object> values) {
-                  rows.add(values);
-                }
-              });
+      node.requiringReadyNode().query(query, TIMEOUT, rows::add);
       return rows;
     } catch (ClientException problem) {
       throw new IOException(problem.getMessage(), problem);

@@ -2,20 +2,14 @@ package dev.verdigris.consul;
 
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// Parses JSON into maps, lists and scalars, and serializes the string arrays and objects that the
 /// tables store.
 final class Json {
-  private static final JsonFactory FACTORY = new JsonFactory();
 
   private Json() {}
 
@@ -26,36 +20,6 @@ final class Json {
     } catch (JacksonException malformed) {
       throw new IOException("not JSON: " + malformed.getOriginalMessage(), malformed);
     }
-  }
-
-  static String serialize(Collection<String> texts) {
-    return serialize(
-        json -> {
-          json.writeStartArray();
-          texts.forEach(json::writeString);
-          json.writeEndArray();
-        });
-  }
-
-  static String serialize(Map<String, String> texts) {
-    return serialize(
-        json -> {
-          json.writeStartObject();
-          texts.forEach(json::writeStringProperty);
-          json.writeEndObject();
-        });
-  }
-
-  private interface Content {
-    void writeTo(JsonGenerator json);
-  }
-
-  private static String serialize(Content content) {
-    var text = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-      content.writeTo(json);
-    }
-    return text.toString();
   }
 
   /// Returns the list in field `name`. Returns an empty list if the field is null or absent, which

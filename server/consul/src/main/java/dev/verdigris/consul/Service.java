@@ -1,5 +1,6 @@
 package dev.verdigris.consul;
 
+import dev.verdigris.jsontree.JsonTree;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -57,7 +58,7 @@ record Service(
 
   @Override
   public List<Object> values() {
-    return List.of(name, Json.serialize(tags), Json.serialize(meta), (long) port, address);
+    return List.of(name, JsonTree.toText(tags), JsonTree.toText(meta), (long) port, address);
   }
 
   @Override

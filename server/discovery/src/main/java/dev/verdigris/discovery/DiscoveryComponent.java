@@ -6,6 +6,7 @@ import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.component.config.HostName;
 import dev.verdigris.discovery.admin.ExplainRoute;
 import dev.verdigris.discovery.admin.NodeDirectory;
 import dev.verdigris.discovery.admin.ServiceCommands;
@@ -31,9 +32,7 @@ import dev.verdigris.node.runtime.NodeContext;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -46,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the catalog, this node's registrations and the front ends, for one actor.
 final class DiscoveryComponent implements Component<DiscoveryConfig> {
-  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
   private final NodeContext node;
   private final DiscoveryConfig initial;
@@ -122,10 +120,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private static String hostName() {
     String name;
     try {
-      name =
-          Files.exists(HOST_NAME)
-              ? Files.readString(HOST_NAME).strip()
-              : InetAddress.getLocalHost().getHostName();
+      name = HostName.local();
     } catch (IOException _) {
       name = "";
     }

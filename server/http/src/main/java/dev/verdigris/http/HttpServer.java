@@ -1,6 +1,7 @@
 package dev.verdigris.http;
 
 import dev.verdigris.access.Role;
+import dev.verdigris.component.ClientObserver;
 import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.result.SpillSpace;
 import dev.verdigris.http.transport.ConnectionSetup;
@@ -56,12 +57,12 @@ public final class HttpServer implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Starts a server for a store that has no peers, without a [RequestListener].
+  /// Starts a server for a store that has no peers, without a [ClientObserver].
   public static HttpServer start(
       HttpConfig config, Store store, LiveQueries live, HealthStatus.Source healthSource)
       throws IOException {
     return start(
-        config, store, live, new Positions(store, new Inbox()), healthSource, RequestListener.NONE);
+        config, store, live, new Positions(store, new Inbox()), healthSource, ClientObserver.NONE);
   }
 
   /// Starts a server that listens on all addresses in `config`. `store`, `live` and `healthSource`
@@ -74,7 +75,7 @@ public final class HttpServer implements AutoCloseable {
       LiveQueries live,
       Positions positions,
       HealthStatus.Source healthSource,
-      RequestListener listener)
+      ClientObserver listener)
       throws IOException {
     var waits = new ReplicationWaits(positions);
     HttpLimits limits = config.limits();
@@ -129,7 +130,7 @@ public final class HttpServer implements AutoCloseable {
       LiveQueries live,
       ReplicationWaits waits,
       HealthStatus.Source healthSource,
-      RequestListener listener)
+      ClientObserver listener)
       throws IOException {
     HttpLimits limits = config.limits();
     var space =

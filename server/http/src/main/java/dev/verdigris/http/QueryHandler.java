@@ -1,5 +1,6 @@
 package dev.verdigris.http;
 
+import dev.verdigris.component.ClientObserver;
 import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.ErrorCode;
@@ -59,7 +60,7 @@ final class QueryHandler implements Route.InlineHandler {
   private final long readerWaitNanos;
   private final HealthStatus.Source health;
   private final LagHeaders lagHeaders;
-  private final RequestListener listener;
+  private final ClientObserver listener;
 
   QueryHandler(
       ClientSql store,
@@ -67,7 +68,7 @@ final class QueryHandler implements Route.InlineHandler {
       SpillSpace space,
       HttpLimits.Results limits,
       HealthStatus.Source health,
-      RequestListener listener) {
+      ClientObserver listener) {
     this.store = store;
     this.waits = waits;
     this.space = space;
@@ -132,7 +133,7 @@ final class QueryHandler implements Route.InlineHandler {
               });
       if (result != null) {
         exchange.setExtraHeaders(headers);
-        listener.queried(System.nanoTime() - started, true);
+        listener.onQuery(System.nanoTime() - started, true);
       }
       return result;
     } catch (SqlFailureException | SqliteException | ShortResult.TooLongException _) {
@@ -218,7 +219,7 @@ final class QueryHandler implements Route.InlineHandler {
     try (TrackedStatement tracked = store.statements().begin(origin, request.statement().sql())) {
       boolean hasSucceeded =
           fill(spool, deadline.tracking(tracked), request, policy, errorFormat, started);
-      listener.queried(System.nanoTime() - started, hasSucceeded);
+      listener.onQuery(System.nanoTime() - started, hasSucceeded);
     } catch (ClientDisconnectedException _) {
       spool.abandon();
     }

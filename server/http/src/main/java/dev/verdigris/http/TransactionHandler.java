@@ -1,5 +1,6 @@
 package dev.verdigris.http;
 
+import dev.verdigris.component.ClientObserver;
 import dev.verdigris.http.message.ApiError;
 import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.ErrorCode;
@@ -92,9 +93,9 @@ final class TransactionHandler implements Route.InlineHandler {
   private final ClientSql store;
   private final ReplicationWaits waits;
   private final String actor;
-  private final RequestListener listener;
+  private final ClientObserver listener;
 
-  TransactionHandler(ClientSql store, ReplicationWaits waits, RequestListener listener) {
+  TransactionHandler(ClientSql store, ReplicationWaits waits, ClientObserver listener) {
     this.store = store;
     this.waits = waits;
     this.actor = store.actor().toString();
@@ -277,14 +278,14 @@ final class TransactionHandler implements Route.InlineHandler {
 
   private void notifyListener(RequestContext context, @Nullable Commit commit) {
     long nanos = System.nanoTime() - context.nanos();
-    listener.transacted(nanos, true);
+    listener.onHttpTransaction(nanos, true);
     if (commit != null) {
-      listener.committed(commit, context.traceparent(), nanos);
+      listener.onHttpCommit(commit.version(), context.traceparent(), nanos);
     }
   }
 
   private HttpStatusException failed(RequestContext context, SqlFailureException failure) {
-    listener.transacted(System.nanoTime() - context.nanos(), false);
+    listener.onHttpTransaction(System.nanoTime() - context.nanos(), false);
     ApiError error = failure.toApiError(context.deadline());
     return new HttpStatusException(
         TransactionResponses.failed(

@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A script value. [Array] and [ObjectMap] are mutable and have one owner at a time, either a
@@ -59,11 +57,7 @@ public sealed interface Value {
   }
 
   /// A Rhai object map, with sorted keys.
-  record ObjectMap(SortedMap<String, Value> fields) implements Value {
-    static ObjectMap of(Map<String, Value> fields) {
-      return new ObjectMap(new TreeMap<>(fields));
-    }
-  }
+  record ObjectMap(SortedMap<String, Value> fields) implements Value {}
 
   /// The integers from `from` (inclusive) to `end` (exclusive).
   ///

@@ -1,6 +1,8 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.node.files.FileWatcher;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -21,7 +23,7 @@ public final class LiveTemplate implements AutoCloseable {
   private final TemplateListener listener;
   private final Renderer renderer;
   private final TemplateSubscriptions subscriptions;
-  private final SourceFileWatcher source;
+  private FileWatcher source;
   private final RenderDebouncer debouncer;
   private final Semaphore changeSignal = new Semaphore(0);
   private boolean hasRendered;
@@ -39,7 +41,7 @@ public final class LiveTemplate implements AutoCloseable {
     this.renderer =
         new Renderer(template, node, commandTimeout, line -> listener.printed(template, line));
     this.subscriptions = new TemplateSubscriptions(node, changeSignal::release);
-    this.source = new SourceFileWatcher(template.source());
+    this.source = new FileWatcher(List.of(template.source()));
     this.debouncer = new RenderDebouncer(delays, RandomGenerator.getDefault());
   }
 
@@ -80,7 +82,7 @@ public final class LiveTemplate implements AutoCloseable {
       return false;
     }
     sourcePolledAt = now;
-    return source.poll();
+    return source.pollForChange();
   }
 
   /// Returns the number of live queries that are being watched.
@@ -90,7 +92,7 @@ public final class LiveTemplate implements AutoCloseable {
 
   private void render(long now) throws InterruptedException {
     debouncer.recordStart();
-    source.markRead();
+    source = new FileWatcher(List.of(template.source()));
     subscriptions.begin();
     try {
       Rendering rendering = renderer.render(subscriptions::subscribe);

@@ -1,6 +1,7 @@
 package dev.verdigris.templates;
 
 import dev.verdigris.client.Statement;
+import dev.verdigris.component.config.HostName;
 import dev.verdigris.script.Limits;
 import dev.verdigris.script.MemoryAccount;
 import dev.verdigris.script.Script;
@@ -20,7 +21,7 @@ public final class Renderer {
   private final Duration commandTimeout;
   private final Consumer<String> printSink;
   private final OutputFile output;
-  private final String hostname = Hostname.read();
+  private final String hostname = hostname();
   private CommandEnd lastCommand = new CommandEnd.None();
 
   /// @param commandTimeout the time after which the command is terminated
@@ -81,5 +82,13 @@ public final class Renderer {
   /// output.
   private static String stripByteOrderMark(String text) {
     return text.startsWith("\ufeff") ? text.substring(1) : text;
+  }
+
+  private static String hostname() {
+    try {
+      return HostName.local();
+    } catch (IOException _) {
+      return "localhost";
+    }
   }
 }

@@ -1,19 +1,32 @@
 package dev.verdigris.component.config;
 
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Resolves the host part of an address: an IP address, a network interface name or a host name.
-final class HostName {
+public final class HostName {
   private static final Pattern NAME = Pattern.compile("[\\w][\\w.-]*");
 
+  private static final Path KERNEL_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
   private HostName() {}
+
+  /// Returns the name that `hostname` prints. Only a system without the `/proc` file needs a name
+  /// lookup, which can be slow.
+  public static String local() throws IOException {
+    return Files.exists(KERNEL_HOST_NAME)
+        ? Files.readString(KERNEL_HOST_NAME).strip()
+        : InetAddress.getLocalHost().getHostName();
+  }
 
   /// Thrown when a name resolves to no address or to several. The message continues a sentence
   /// whose subject is the name.

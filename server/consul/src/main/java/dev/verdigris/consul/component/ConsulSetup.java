@@ -1,6 +1,7 @@
 package dev.verdigris.consul.component;
 
 import dev.verdigris.component.SslContexts;
+import dev.verdigris.component.config.HostName;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulSync;
@@ -10,9 +11,6 @@ import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.store.ClientSql;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Creates a Consul sync from the `[consul]` section, for use in the server or in a separate
 /// process.
 public final class ConsulSetup {
-  private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
   private ConsulSetup() {}
 
@@ -30,7 +27,7 @@ public final class ConsulSetup {
     var scope =
         new ConsulClient.Scope(
             config.token(), config.namespace(), config.partition(), config.datacenter());
-    String node = config.node() == null ? hostName() : config.node();
+    String node = config.node() == null ? HostName.local() : config.node();
     return new ConsulSync(
         new ConsulClient(config.address(), tls(config.tls()), scope),
         rows,
@@ -41,14 +38,6 @@ public final class ConsulSetup {
   static ConsulSync inProcess(ConsulConfig config, ClientSql store)
       throws TlsException, IOException {
     return sync(config, new ConsulRows(store));
-  }
-
-  /// Returns the name that `hostname` prints. Falls back to a name lookup only on systems without
-  /// the `/proc` file.
-  private static String hostName() throws IOException {
-    return Files.exists(HOST_NAME)
-        ? Files.readString(HOST_NAME).strip()
-        : InetAddress.getLocalHost().getHostName();
   }
 
   public static @Nullable SSLContext tls(ConsulConfig.@Nullable Tls files) throws TlsException {

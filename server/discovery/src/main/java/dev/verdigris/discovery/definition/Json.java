@@ -1,15 +1,10 @@
 package dev.verdigris.discovery.definition;
 
 import dev.verdigris.jsontree.JsonTree;
-import java.io.StringWriter;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
@@ -53,32 +48,8 @@ public final class Json {
         : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
   }
 
-  /// Serializes maps with string keys, lists, strings, integers and booleans.
+  /// Serializes maps with string keys, lists and scalars.
   public static String write(Object value) {
-    var text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-      write(out, value);
-    }
-    return text.toString();
-  }
-
-  private static void write(JsonGenerator out, @Nullable Object value) {
-    switch (value) {
-      case null -> out.writeNull();
-      case String text -> out.writeString(text);
-      case Boolean flag -> out.writeBoolean(flag);
-      case Number number -> out.writeNumber(number.toString());
-      case List<?> list -> {
-        out.writeStartArray();
-        list.forEach(each -> write(out, each));
-        out.writeEndArray();
-      }
-      case Map<?, ?> map -> {
-        out.writeStartObject();
-        map.forEach((key, each) -> write(out.writeName(key.toString()), each));
-        out.writeEndObject();
-      }
-      default -> throw new IllegalArgumentException("not a JSON value: " + value.getClass());
-    }
+    return JsonTree.toText(value);
   }
 }

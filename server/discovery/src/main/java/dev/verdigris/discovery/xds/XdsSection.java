@@ -2,12 +2,12 @@ package dev.verdigris.discovery.xds;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.KeyPairKeys;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
-import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,10 +23,7 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
       Key.of("discovery.xds_nearest_first", Types.FLAG).orElse(true).reloadable();
   private static final Key<Boolean> ALLOW_ANONYMOUS =
       Key.of("discovery.xds_allow_anonymous", Types.FLAG).orElse(false).reloadable();
-  private static final Key<Path> CERT_FILE = Key.of(TLS + ".cert_file", Types.PATH).reloadable();
-  private static final Key<Path> KEY_FILE = Key.of(TLS + ".key_file", Types.PATH).reloadable();
-  private static final Key<String> KEY_PASSWORD =
-      Key.of(TLS + ".key_password", Types.TEXT).secret().reloadable();
+  private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
   private static final Key<Path> CA_FILE = Key.of(TLS + ".ca_file", Types.PATH).reloadable();
   private static final Key<List<Path>> CRL_FILE =
       Key.of(TLS + ".crl_file", Types.listOf(Types.PATH)).orElse(List.of()).reloadable();
@@ -47,23 +44,13 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(
-        ADDR,
-        ONLY_PASSING,
-        NEAREST_FIRST,
-        ALLOW_ANONYMOUS,
-        CERT_FILE,
-        KEY_FILE,
-        KEY_PASSWORD,
-        CA_FILE,
-        CRL_FILE);
+    return KEY_PAIR.and(ADDR, ONLY_PASSING, NEAREST_FIRST, ALLOW_ANONYMOUS, CA_FILE, CRL_FILE);
   }
 
   @Override
   public void check(Values values) {
     if (values.has(TLS)) {
-      values.require(CERT_FILE);
-      values.require(KEY_FILE);
+      KEY_PAIR.check(values);
       if (values.isSet(CRL_FILE)) {
         values.require(CA_FILE);
       }
@@ -99,9 +86,6 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
 
   private static XdsConfig.Tls tls(Values values) {
     return new XdsConfig.Tls(
-        new KeyFiles(
-            values.get(CERT_FILE), values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)),
-        values.find(CA_FILE).orElse(null),
-        values.get(CRL_FILE));
+        KEY_PAIR.get(values), values.find(CA_FILE).orElse(null), values.get(CRL_FILE));
   }
 }

@@ -7,13 +7,11 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.http.HttpConfig;
 import dev.verdigris.http.HttpLimits;
 import dev.verdigris.http.HttpServer;
-import dev.verdigris.http.RequestListener;
 import dev.verdigris.http.transport.OriginPolicy;
 import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.store.Commit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -59,7 +57,7 @@ final class HttpComponent implements Component<ApiSettings> {
             node.liveQueries(),
             node.positions(),
             new NodeHealthProvider(context),
-            new ObserverAdapter(context.clientObserver()));
+            context.clientObserver());
   }
 
   private HttpServer server() {
@@ -114,23 +112,6 @@ final class HttpComponent implements Component<ApiSettings> {
     HttpServer started = server;
     if (started != null) {
       started.awaitEventLoops();
-    }
-  }
-
-  private record ObserverAdapter(ClientObserver observer) implements RequestListener {
-    @Override
-    public void queried(long nanos, boolean succeeded) {
-      observer.onQuery(nanos, succeeded);
-    }
-
-    @Override
-    public void transacted(long nanos, boolean committed) {
-      observer.onHttpTransaction(nanos, committed);
-    }
-
-    @Override
-    public void committed(Commit commit, @Nullable String traceparent, long nanos) {
-      observer.onHttpCommit(commit.version(), traceparent, nanos);
     }
   }
 }

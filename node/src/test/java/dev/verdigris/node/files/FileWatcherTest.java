@@ -1,4 +1,4 @@
-package dev.verdigris.templates;
+package dev.verdigris.node.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,29 +6,29 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SourceFileWatcherTest {
+class FileWatcherTest {
   @TempDir private Path directory;
 
-  private static SourceFileWatcher watch(Path file) {
-    var watcher = new SourceFileWatcher(file);
-    watcher.markRead();
-    assertThat(watcher.poll()).isFalse();
+  private static FileWatcher watch(Path file) {
+    var watcher = new FileWatcher(List.of(file));
+    assertThat(watcher.pollForChange()).isFalse();
     return watcher;
   }
 
-  private static void assertReportedOnce(SourceFileWatcher watcher) {
-    assertThat(watcher.poll()).as("it may still be being written").isFalse();
-    assertThat(watcher.poll()).isTrue();
-    assertThat(watcher.poll()).isFalse();
+  private static void assertReportedOnce(FileWatcher watcher) {
+    assertThat(watcher.pollForChange()).as("it may still be being written").isFalse();
+    assertThat(watcher.pollForChange()).isTrue();
+    assertThat(watcher.pollForChange()).isFalse();
   }
 
   @Test
   void detectsInPlaceWrite() throws IOException {
     Path file = Files.writeString(directory.resolve("a"), "old");
-    SourceFileWatcher watcher = watch(file);
+    FileWatcher watcher = watch(file);
 
     Files.writeString(file, "newer");
 
@@ -38,7 +38,7 @@ class SourceFileWatcherTest {
   @Test
   void detectsReplacementByRename() throws IOException {
     Path file = Files.writeString(directory.resolve("a"), "old");
-    SourceFileWatcher watcher = watch(file);
+    FileWatcher watcher = watch(file);
 
     Path next = Files.writeString(directory.resolve("a.swp"), "new");
     Files.setLastModifiedTime(next, Files.getLastModifiedTime(file));
@@ -53,7 +53,7 @@ class SourceFileWatcherTest {
     Files.writeString(Files.createDirectory(directory.resolve("2")).resolve("a"), "new");
     Files.createSymbolicLink(directory.resolve("data"), Path.of("1"));
     Path file = Files.createSymbolicLink(directory.resolve("a"), Path.of("data/a"));
-    SourceFileWatcher watcher = watch(file);
+    FileWatcher watcher = watch(file);
 
     Files.createSymbolicLink(directory.resolve("next"), Path.of("2"));
     Files.move(

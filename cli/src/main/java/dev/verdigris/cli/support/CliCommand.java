@@ -1,0 +1,119 @@
+package dev.verdigris.cli.support;
+
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.sql.RowPrinter;
+import dev.verdigris.client.AdminClient;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// Base class for commands: their output, their usage errors and the node that they operate on.
+public abstract class CliCommand {
+  @Spec private CommandSpec spec;
+
+  protected final CommandSpec spec() {
+    return spec;
+  }
+
+  protected final GlobalOptions options() {
+    return GlobalOptions.of(spec);
+  }
+
+  protected Target target() {
+    return options().target();
+  }
+
+  /// Returns the node's database file.
+  ///
+  /// @throws CommandFailedException if it cannot be read
+  protected final Path readableDatabase() {
+    Path database = target().database();
+    DatabaseFile.requireReadable(database, "--db-path");
+    return database;
+  }
+
+  protected final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  protected final PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  /// Prints a line to standard output, and flushes it.
+  public final void printLine(String line) {
+    out().print(line + "\n");
+    out().flush();
+  }
+
+  /// Prints a line to standard error, and flushes it.
+  protected final void printNotice(String line) {
+    err().println(line);
+    err().flush();
+  }
+
+  /// Prints JSON objects as a table.
+  protected final void printTable(
+      List<String> columns,
+      @Nullable Object objects,
+      Function<Map<?, ?>, List<@Nullable Object>> toRow) {
+    RowPrinter table = Format.TABLE.printer(out(), true);
+    table.columns(columns);
+    JsonFields.objects(objects).forEach(each -> table.row(toRow.apply(each)));
+    table.end();
+    out().flush();
+  }
+
+  protected final ParameterException usageError(@Nullable String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  /// Returns a usage error of a subcommand that is a method of this class.
+  protected final ParameterException usageError(String subcommand, String message) {
+    return new ParameterException(spec.subcommands().get(subcommand), message);
+  }
+
+  /// Sends a request to the admin socket and returns the values of the response.
+  protected final List<@Nullable Object> ask(AdminRequest request) {
+    try (AdminClient admin = target().admin()) {
+      return request.send(admin);
+    }
+  }
+
+  /// Sends a request to the admin socket and prints the response.
+  ///
+  /// @return whether the response contained any values
+  protected final boolean send(AdminRequest request) {
+    var output = new AdminOutput(out(), err(), options().isCorrosionCompat());
+    try (AdminClient admin = target().admin()) {
+      admin.ask(request.encode(), output);
+    } finally {
+      output.flushMessages();
+    }
+    out().flush();
+    return output.hasValues();
+  }
+
+  /// Like [#send], for a request that returns a list.
+  ///
+  /// @param emptyMessage the explanation to print to standard error if the list is empty
+  protected final void sendAndPrintList(AdminRequest request, String emptyMessage) {
+    if (!send(request)) {
+      printNotice("verdigris: " + emptyMessage);
+    }
+  }
+
+  /// Sends a request that returns a string, and prints the string without JSON formatting.
+  protected final void sendAndPrintText(AdminRequest request) {
+    ask(request).forEach(out()::print);
+    out().flush();
+  }
+}
