@@ -9,9 +9,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(30)
 class MetricsServerTest {
@@ -21,9 +24,11 @@ class MetricsServerTest {
   private final Metrics metrics = new Metrics("1");
   private final MetricsServer server;
 
-  /// The snapshot source returns null, as it does for a stopping node.
+  /// Null is the snapshot of a stopping node.
+  private volatile MetricsSnapshot.Source source = () -> null;
+
   MetricsServerTest() throws IOException {
-    server = new MetricsServer(ANY_PORT, null, metrics, () -> null);
+    server = new MetricsServer(ANY_PORT, null, metrics, () -> source.take());
   }
 
   @AfterEach
@@ -47,6 +52,63 @@ class MetricsServerTest {
       assertThat(send(socket, "GET /metrics HTTP/1.1\r\n\r\n"))
           .startsWith("HTTP/1.1 503")
           .endsWith("the node is stopping\n");
+    }
+  }
+
+  @Test
+  void failedCollectionReturns500WithoutItsCause() throws IOException {
+    source =
+        () -> {
+          throw new IllegalStateException("a secret path");
+        };
+    try (Socket socket = connect()) {
+      assertThat(send(socket, "GET /metrics HTTP/1.1\r\n\r\n"))
+          .startsWith("HTTP/1.1 500")
+          .endsWith("\r\n\r\ninternal error\n");
+    }
+  }
+
+  @Test
+  void healthRespondsWhileAScrapeIsBlocked() throws Exception {
+    var isCollecting = new CountDownLatch(1);
+    var mayFinish = new CountDownLatch(1);
+    source =
+        () -> {
+          isCollecting.countDown();
+          mayFinish.await();
+          return null;
+        };
+    try (Socket scrape = connect();
+        Socket health = connect()) {
+      scrape.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
+      isCollecting.await();
+      assertThat(send(health, "GET /health HTTP/1.1\r\n\r\n")).endsWith("OK");
+    } finally {
+      mayFinish.countDown();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"POST /metrics, 0, 405", "DELETE /health, 0, 405", "GET /metrics, 5000, 413"})
+  void rejectsWritesAndLargeBodies(String line, int length, int status) throws IOException {
+    try (Socket socket = connect()) {
+      assertThat(
+              send(
+                  socket,
+                  line
+                      + " HTTP/1.1\r\nConnection: close\r\nContent-Length: "
+                      + length
+                      + "\r\n\r\n"))
+          .startsWith("HTTP/1.1 " + status);
+    }
+  }
+
+  @Test
+  void headHasTheLengthButNoBody() throws IOException {
+    try (Socket socket = connect()) {
+      assertThat(send(socket, "HEAD /health HTTP/1.1\r\n\r\n"))
+          .contains("content-length: 2\r\n")
+          .endsWith("\r\n\r\n");
     }
   }
 

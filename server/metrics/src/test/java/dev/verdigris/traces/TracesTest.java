@@ -2,6 +2,7 @@ package dev.verdigris.traces;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -95,6 +96,30 @@ class TracesTest {
   })
   void mapsGrpcPortToHttpPort(String given, String path, String used) {
     assertThat(Traces.overHttp(given, path)).isEqualTo(used);
+  }
+
+  @Test
+  void invalidSettingIsReportedWithTheSection() {
+    System.setProperty("otel.traces.sampler", "unknown");
+    assertThatThrownBy(() -> new Traces(address(), OTHER, "1"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("telemetry.open-telemetry: ")
+        .hasMessageContaining("unknown");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "00-41414141414141414141414141414141-b7ad6b7169203331-01, true",
+    "00-41414141414141414141414141414141-xyz-01, false"
+  })
+  void commitJoinsTheClientTraceOnlyIfTheHeaderIsValid(String traceparent, boolean joins) {
+    System.setProperty("otel.traces.sampler.arg", "1");
+    try (var traces = new Traces(address(), OTHER, "1")) {
+      traces.recordCommit(new DbVersion(1), traceparent, 1_000);
+    }
+    assertThat(tracesByName.get("POST /v1/transactions"))
+        .singleElement()
+        .matches(id -> id.equals("A".repeat(16)) == joins);
   }
 
   @Test
