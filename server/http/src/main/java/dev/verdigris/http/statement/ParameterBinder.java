@@ -1,5 +1,6 @@
 package dev.verdigris.http.statement;
 
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.http.statement.SqlStatement.NamedValue;
 import dev.verdigris.http.statement.SqlStatement.Parameters;
 import dev.verdigris.model.SqlValue;
@@ -31,7 +32,7 @@ public final class ParameterBinder {
           "Wrong number of parameters passed to query. Got " + got + ", needed " + needed);
     }
     for (int i = 0; i < needed; i++) {
-      bind(statement, i + 1, arrays.resolve(i + 1, values.get(i)));
+      SqlValues.bind(statement, i + 1, arrays.resolve(i + 1, values.get(i)));
     }
   }
 
@@ -41,22 +42,12 @@ public final class ParameterBinder {
       if (parameter == 0) {
         throw SqlFailureException.parameters("Invalid parameter name: " + named.name());
       }
-      bind(statement, parameter, arrays.resolve(parameter, named.value()));
+      SqlValues.bind(statement, parameter, arrays.resolve(parameter, named.value()));
     }
   }
 
   /// Returns the index of the named parameter, or 0 if the statement has no such parameter.
   static int index(Statement statement, String name) {
     return name.indexOf('\0') >= 0 ? 0 : statement.parameterIndex(name);
-  }
-
-  static void bind(Statement statement, int parameter, SqlValue value) {
-    switch (value) {
-      case SqlValue.Null _ -> statement.bindNull(parameter);
-      case SqlValue.Int(long number) -> statement.bindLong(parameter, number);
-      case SqlValue.Real(double number) -> statement.bindDouble(parameter, number);
-      case SqlValue.Text(byte[] utf8) -> statement.bindTextUtf8(parameter, utf8);
-      case SqlValue.Blob(byte[] bytes) -> statement.bindBlob(parameter, bytes);
-    }
   }
 }
