@@ -123,7 +123,7 @@ class AgentArgumentsTest {
   /// @return the node, or null if picocli rejects the line or it does not start a node
   private static @Nullable NodeLauncher parseWithPicocli(String... line) {
     try {
-      ParseResult parsed = Main.commandLine().parseArgs(line);
+      ParseResult parsed = Main.commandLine(line).parseArgs(line);
       boolean asksForHelp =
           parsed.asCommandLineList().stream()
               .anyMatch(each -> each.isUsageHelpRequested() || each.isVersionHelpRequested());

@@ -36,9 +36,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Sets up hosts with `init` and `join`, and runs their nodes in this process.
 @Timeout(300)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class JoinCommandTest {
   /// Several nodes share this host, so they cannot use the default ports of service discovery.
   private static final Map<String, String> NO_FIXED_PORTS =

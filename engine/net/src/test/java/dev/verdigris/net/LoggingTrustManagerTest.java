@@ -18,8 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Order(2)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class LoggingTrustManagerTest {
   /// A node that is rejected during a handshake notices it only when this connect timeout expires.
   private static final TransportTimes SHORT_CONNECT_TIMEOUT =

@@ -33,13 +33,13 @@ public final class IntegrityMonitor implements AutoCloseable {
   /// @param firstScan the delay of the first background scan, which must not slow down the start
   /// @param scanInterval the pause between background scans
   /// @param recheckInterval the longest pause between checks of a database that is known to be corrupt
-  public record Schedule(Duration firstScan, Duration scanInterval, Duration recheckInterval) {
+  /// @param pauseFactor a background scan pauses this many times as long as it has worked
+  public record Schedule(
+      Duration firstScan, Duration scanInterval, Duration recheckInterval, int pauseFactor) {
+    /// A background scan uses 1 % of a core.
     public static final Schedule DEFAULT =
-        new Schedule(Duration.ofMinutes(10), Duration.ofDays(1), Duration.ofMinutes(10));
+        new Schedule(Duration.ofMinutes(10), Duration.ofDays(1), Duration.ofMinutes(10), 99);
   }
-
-  /// A background scan pauses this many times as long as it has worked, and so uses 1 % of a core.
-  private static final int PAUSE_FACTOR = 99;
 
   /// The first pause between checks of a corrupt database, which then doubles. It is short because
   /// the repair of a row meets a damaged index just before it rebuilds that index.
@@ -153,7 +153,8 @@ public final class IntegrityMonitor implements AutoCloseable {
       } catch (SqliteException failure) { // interrupted or dropped; the other tables still count
         LOG.log(Level.DEBUG, "table not scanned table={0} reason={1}", table, failure.message());
       }
-      if (wakeUp.tryAcquire(PAUSE_FACTOR * (System.nanoTime() - started), TimeUnit.NANOSECONDS)) {
+      long pauseNanos = schedule.pauseFactor() * (System.nanoTime() - started);
+      if (wakeUp.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
         wakeUp.release();
         return;
       }

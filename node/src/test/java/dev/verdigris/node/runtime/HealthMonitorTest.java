@@ -122,7 +122,7 @@ class HealthMonitorTest {
     Files.write(file, damaged);
 
     var immediately =
-        new IntegrityMonitor.Schedule(Duration.ZERO, Duration.ofDays(1), Duration.ofDays(1));
+        new IntegrityMonitor.Schedule(Duration.ZERO, Duration.ofDays(1), Duration.ofDays(1), 0);
     try (NodeSupervisor node = start();
         IntegrityMonitor _ =
             IntegrityMonitor.start(node.current().store(), file, problems, immediately)) {

@@ -3,15 +3,13 @@ package dev.verdigris.architecture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Rejects nonstandard terms for which the field has an established word. It searches prose and
 /// identifiers alike.
 final class WordingRules {
-  private record Term(Pattern pattern, String replacement) {
-    Term(String regex, String replacement) {
-      this(Pattern.compile("\\b(?:" + regex + ")\\b", Pattern.CASE_INSENSITIVE), replacement);
-    }
-  }
+  /// @param regex a pattern without capturing groups
+  private record Term(String regex, String replacement) {}
 
   private static final List<Term> TERMS =
       List.of(
@@ -33,6 +31,12 @@ final class WordingRules {
           new Term("reborn", "rejoined"),
           new Term("unsteady", "non-deterministic"));
 
+  /// Has one group per term, so that the repository is searched only once.
+  private static final Pattern ANY_TERM =
+      Pattern.compile(
+          TERMS.stream().map(Term::regex).collect(Collectors.joining(")|(", "\\b(?:(", "))\\b")),
+          Pattern.CASE_INSENSITIVE);
+
   private static final Pattern WORD_BOUNDARY_IN_IDENTIFIER =
       Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_");
 
@@ -47,14 +51,18 @@ final class WordingRules {
   static List<Finding> check(String file, String text) {
     var findings = new ArrayList<Finding>();
     String words = WORD_BOUNDARY_IN_IDENTIFIER.matcher(text).replaceAll(" ");
-    for (Term term : TERMS) {
-      var match = term.pattern().matcher(words);
-      while (match.find()) {
-        int line = (int) words.substring(0, match.end()).lines().count();
-        findings.add(
-            new Finding(
-                file, line, "\"" + match.group() + "\": write " + term.replacement() + "."));
+    var match = ANY_TERM.matcher(words);
+    while (match.find()) {
+      int term = 0;
+      while (match.group(term + 1) == null) {
+        term++;
       }
+      int line = (int) words.substring(0, match.end()).lines().count();
+      findings.add(
+          new Finding(
+              file,
+              line,
+              "\"" + match.group() + "\": write " + TERMS.get(term).replacement() + "."));
     }
     return findings;
   }

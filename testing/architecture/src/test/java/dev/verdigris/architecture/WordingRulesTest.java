@@ -2,6 +2,7 @@ package dev.verdigris.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,12 @@ class WordingRulesTest {
     assertThat(WordingRules.check("A.java", "first line\n" + line))
         .extracting(Finding::line)
         .containsExactly(2);
+  }
+
+  @Test
+  void suggestsTheReplacementOfEachTerm() {
+    assertThat(WordingRules.check("A.java", "unsteady, anew").toString())
+        .containsSubsequence("write non-deterministic", "write again");
   }
 
   @ParameterizedTest

@@ -19,9 +19,9 @@ final class LinkChecker {
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Pattern URL = Pattern.compile("[a-z]+:.*");
 
-  /// Matches the target of an inline link, an image or a link reference definition.
+  /// Captures the target of an inline link or an image, or else that of a reference definition.
   private static final Pattern TARGET =
-      Pattern.compile("(?m)(?<=]\\()[^)\\s]+(?=\\))|(?<=^\\[[^]\\n]{1,200}]: )\\S+$");
+      Pattern.compile("(?m)]\\(([^)\\s]+)\\)|^\\[[^]\\n]{1,200}]: (\\S+)$");
 
   private LinkChecker() {}
 
@@ -30,7 +30,8 @@ final class LinkChecker {
     var broken = new ArrayList<String>();
     for (Path page : Repository.files(root, ".md")) {
       String prose = CODE_SPAN.matcher(withoutCodeBlocks(root.resolve(page))).replaceAll("");
-      for (String target : TARGET.matcher(prose).results().map(MatchResult::group).toList()) {
+      for (MatchResult link : TARGET.matcher(prose).results().toList()) {
+        String target = link.group(1) != null ? link.group(1) : link.group(2);
         if (!URL.matcher(target).matches() && !exists(root.resolve(page), target)) {
           broken.add(page + " -> " + target);
         }
