@@ -17,6 +17,7 @@
   <properties>
     <!-- Tests run on the module path, where Netty's modules load the native QUIC library. -->
     <test.jvm.args>--enable-native-access=ALL-UNNAMED,io.netty.common,io.netty.codec.classes.quic</test.jvm.args>
+    <test.classes.at.a.time>4</test.classes.at.a.time>
   </properties>
 
   <dependencies>

@@ -14,6 +14,10 @@
   <name>Verdigris discovery</name>
   <description>Service discovery: the catalog, health checks, DNS, the Consul API and xDS.</description>
 
+  <properties>
+    <test.classes.at.a.time>4</test.classes.at.a.time>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>

@@ -14,6 +14,10 @@
   <name>Verdigris http</name>
   <description>The HTTP API: transactions, queries and subscriptions.</description>
 
+  <properties>
+    <test.classes.at.a.time>4</test.classes.at.a.time>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
