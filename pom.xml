@@ -97,6 +97,14 @@
 
     <!-- Test JVMs exit before C2 compilation pays off. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+
+    <!-- Set by JaCoCo in the profile `coverage`. -->
+    <test.jvm.agent/>
+
+    <!-- The JUnit tag of long randomized and process-level runs. The profile `long-tests` runs them. -->
+    <excludedGroups>long</excludedGroups>
+
+    <javac.cache>${maven.multiModuleProjectDirectory}/target/javac.aot</javac.cache>
   </properties>
 
   <dependencyManagement>
@@ -513,8 +521,8 @@
           <version>3.5.5</version>
           <configuration>
             <!-- Bytecode verification is off because it costs each JVM a second. -->
-            <argLine>${test.jvm.args} ${test.jvm.compiler} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions
-                -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
+            <argLine>@{test.jvm.agent} ${test.jvm.args} ${test.jvm.compiler} -XX:+UseSerialGC
+                -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
@@ -544,6 +552,11 @@
               <!-- C2 compilation would take longer than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <!-- javac starts with 8 MiB, and would collect garbage at each step of the heap's growth. -->
+              <arg>-J-Xms384m</arg>
+              <!-- See `build/record-javac`. -->
+              <arg>-J-XX:AOTCache=${javac.cache}</arg>
+              <arg>-J-Xlog:aot*=off,cds*=off</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -567,6 +580,21 @@
               <arguments>
                 <argument>--for-maven</argument>
                 <argument>${java.home}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>record-javac</id>
+            <phase>initialize</phase>
+            <inherited>false</inherited>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/build/record-javac</executable>
+              <arguments>
+                <argument>${java.home}</argument>
+                <argument>${javac.cache}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -618,9 +646,65 @@
       </build>
     </profile>
     <profile>
-      <!-- `mvn verify -Psoak`: randomized tests run many more cases. -->
+      <!-- `mvn verify -Plong-tests`: only the tests that `mvn verify` omits. -->
+      <id>long-tests</id>
+      <properties>
+        <groups>long</groups>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests that -Dtest selects run whatever their tags. -->
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Used by `build/coverage`. All test JVMs append to one file, so that a module's report also
+           counts the tests of other modules. -->
+      <id>coverage</id>
+      <properties>
+        <excludedGroups/>
+        <jacoco.destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</jacoco.destFile>
+        <jacoco.dataFile>${jacoco.destFile}</jacoco.dataFile>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <configuration>
+              <outputDirectory>${project.build.directory}/coverage</outputDirectory>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.jvm.agent</propertyName>
+                  <includes>
+                    <include>dev.verdigris.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn verify -Psoak`: all tests run, and the randomized ones with many more cases. -->
       <id>soak</id>
       <properties>
+        <excludedGroups/>
         <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
       </properties>
       <build>

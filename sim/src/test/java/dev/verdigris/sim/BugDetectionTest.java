@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Verifies that the simulator's checks detect injected bugs.
+@Tag("long")
 class BugDetectionTest {
   private static final int NODES = 12;
 

@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs clusters under random faults while clients create, alter and drop tables during network
 /// partitions. `-Dverdigris.sim.table-seeds=N` runs N seeds and `-Dverdigris.sim.table-seed=N`
 /// replays one. With both, the run starts at the given seed.
+@Tag("long")
 class DdlSimulationTest {
   /// Enough seeds that each rule broken by [ReplicationRulesTest] is detected in at least two.
   private static final int SEEDS = 40;

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
@@ -29,6 +30,7 @@ class DeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void sameSeedGivesSameTraceInAnotherJvm() throws Exception {
     String java = ProcessHandle.current().info().command().orElseThrow();
     var process =

@@ -11,6 +11,7 @@ import dev.verdigris.sim.stats.Traffic;
 import java.time.Duration;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -24,6 +25,7 @@ class FleetTest {
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   @Test
+  @Tag("long")
   void everythingReachesEveryNodeDespiteLoss() {
     FleetReport report =
         Fleet.run(
@@ -51,6 +53,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("long")
   void crashesAreDetectedAndLiveNodesReceiveAllChanges() {
     FleetReport report =
         Fleet.run(
@@ -64,6 +67,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("long")
   void clusterRecoversFromFlappingAndMassCrash() {
     FleetReport report =
         Fleet.run(
@@ -78,6 +82,7 @@ class FleetTest {
   /// Corrosion's simulator reports, for 200 nodes, a per-node latency of 69 ms (p50) and 255 ms
   /// (p99), 26.2 duplicates and 16.2 % long-haul sends.
   @Test
+  @Tag("long")
   void gossipModelMatchesPublishedResults() {
     FleetReport report =
         Fleet.run(
@@ -95,6 +100,7 @@ class FleetTest {
   /// The published results for 200 nodes are a per-node latency of 49 ms (p50) and 129 ms (p99), a
   /// median of 122 ms to reach all nodes, and 3.7 to 5.1 duplicates.
   @Test
+  @Tag("long")
   void plumtreeModelMatchesPublishedResults() {
     FleetReport report =
         Fleet.run(
@@ -111,6 +117,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("long")
   void broadcastReachesAllNodesDespiteLossWithFewDuplicates() {
     FleetReport report =
         Fleet.run(

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Measures the traffic of the health protocol, and prints it. `-Dverdigris.sim.health-nodes=N` sets
 /// the size of the cluster.
+@Tag("long")
 class HealthCostTest {
   private static final int NODES = Integer.getInteger("verdigris.sim.health-nodes", 100);
   private static final int STATUS_CHANGES = 10;

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares every node's answers with the truth, ten times a second, while faults begin and end.
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// of each host's packets are lost.
 ///
 /// `-Dverdigris.sim.health-seeds=N` runs N seeds, and `-Dverdigris.sim.seed=N` replays one.
+@Tag("long")
 class HealthSimulationTest {
   private static final int FAULTS_PER_SEED = 4;
   private static final Duration SAMPLE = Duration.ofMillis(100);

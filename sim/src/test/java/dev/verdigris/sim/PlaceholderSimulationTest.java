@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,6 +52,7 @@ class PlaceholderSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void allNodesShowAndHideTheSameRows(long seed) {
     try (var cluster = new DdlCluster(seed)) {
       createTables(cluster);

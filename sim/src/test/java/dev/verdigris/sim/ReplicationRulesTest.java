@@ -3,10 +3,12 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Verifies that the runs of [DdlSimulationTest] fail when any replication rule is broken.
+@Tag("long")
 class ReplicationRulesTest {
   private static final int SEEDS_MAX = 200;
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.sim.FleetConfig.Load;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ScenarioTest {
   private static FleetConfig small(Scenario scenario, int nodes, Load load) {
     FleetConfig defaults = scenario.config();

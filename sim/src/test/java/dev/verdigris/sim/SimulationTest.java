@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs whole clusters under random faults. Some bugs need many nodes and others need few. Large
@@ -30,6 +31,7 @@ class SimulationTest {
   private static final int MANY_NODES_MAX = 50;
 
   @Test
+  @Tag("long")
   void everySeedConvergesToEqualRows() throws Exception {
     run(selectedSeeds());
   }

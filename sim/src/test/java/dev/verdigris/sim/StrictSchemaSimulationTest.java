@@ -8,6 +8,7 @@ import dev.verdigris.store.LocalSession;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,6 +95,7 @@ class StrictSchemaSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void allNodesEndWithTheSameValidRows(long seed) {
     try (var cluster = new DdlCluster(seed)) {
       createTables(cluster.sim);

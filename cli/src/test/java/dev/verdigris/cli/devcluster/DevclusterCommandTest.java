@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class DevclusterCommandTest {
   private final Cli cli = new Cli();
 
   @Test
+  @Tag("long")
   void clusterReplicatesRowsAndKeepsThemAcrossRuns() throws IOException, InterruptedException {
     Path topology = Files.writeString(directory.resolve("two.txt"), "near -> far 60ms");
     String state = directory.resolve("its state").toString();
@@ -101,6 +103,7 @@ class DevclusterCommandTest {
   }
 
   @Test
+  @Tag("long")
   void deletesTemporaryStateDirectoryOnExit() throws IOException, InterruptedException {
     try (var run = new CommandProcess(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
       run.await("Try:");
@@ -116,6 +119,7 @@ class DevclusterCommandTest {
   }
 
   @Test
+  @Tag("long")
   void discoveryOptionServesRegisteredInstanceInDns() throws IOException, InterruptedException {
     try (var run = new CommandProcess(Map.of(), "devcluster", "--nodes", "1", "--discovery")) {
       run.await("web.service.consul SRV");

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,6 +179,7 @@ class LiveTemplateTest implements TemplateListener {
 
   /// Simulates a day with one event every five minutes.
   @Test
+  @Tag("long")
   void outputMatchesFreshRenderAfterChangesEditsAndRestarts() throws Exception {
     var random = new Random(17);
     for (int i = 0; i < 288; i++) {

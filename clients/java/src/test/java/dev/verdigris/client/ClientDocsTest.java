@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,7 @@ class ClientDocsTest {
   }
 
   @Test
+  @Tag("long")
   void clientRunsOnJava17() throws Exception {
     String jackson = Java17.jackson().toString();
     Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BroadcastTest {
@@ -332,6 +333,7 @@ class BroadcastTest {
   }
 
   @Test
+  @Tag("long")
   void gossipModeReachesAlmostAllNodes() {
     for (long seed = 0; seed < 5; seed++) {
       var cluster =

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlumtreeTest {
@@ -108,6 +109,7 @@ class PlumtreeTest {
   }
 
   @Test
+  @Tag("long")
   void globalClusterDeliversToAllWithFewDuplicates() {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster =
@@ -128,6 +130,7 @@ class PlumtreeTest {
   }
 
   @Test
+  @Tag("long")
   void lostRumorsAreRequestedAndArriveQuickly() {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster =
@@ -146,6 +149,7 @@ class PlumtreeTest {
   }
 
   @Test
+  @Tag("long")
   void reachesLiveNodesDespiteUndetectedCrashes() {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster = clusterWithCrashedHosts(seed);

@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Feeds a node anything that the codecs accept, in any order. The node must never throw, never
@@ -43,6 +44,7 @@ class HostilePeerTest {
   private static final ActorId SELF = Samples.actor(0);
 
   @Test
+  @Tag("long")
   void nodeSurvivesArbitraryPeerInput() {
     long received = 0;
     long served = 0;

@@ -14,6 +14,7 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,7 @@ class NodeStateMachineTest {
   /// help at first. The sync timer has jitter, so the test allows it three seconds, or 600 steps.
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 29, 30, 31})
+  @Tag("long")
   void nodePartitionedFromWriterKeepsUpUnderLoad(int commitsPerStep) {
     TestCluster cluster = joined(3, commitsPerStep);
     cluster.run(Duration.ofSeconds(20));
@@ -227,6 +229,7 @@ class NodeStateMachineTest {
 
   /// Simulates a schema error that makes every apply fail, which must not cause endless relaying.
   @Test
+  @Tag("long")
   void failingAppliesCauseNoRelayStormInTreeMode() {
     assertBoundedRelayingWhileAppliesFail(joined(12, 10));
     assertBoundedRelayingWhileAppliesFail(joined(40, 16));

@@ -3,6 +3,7 @@ package dev.verdigris.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,6 +19,7 @@ class PartitionTest {
   private static final Duration PARTITION = Duration.ofSeconds(20);
 
   @Test
+  @Tag("long")
   void largeClusterHealsWithinFiveSecondsAndNoSideLosesItsOwnMembers() {
     var healing = SwimBenchmark.healing(LARGE, LARGE / 10, PARTITION, 0, 1);
     assertThat(healing.elapsed()).isLessThan(Duration.ofSeconds(5));

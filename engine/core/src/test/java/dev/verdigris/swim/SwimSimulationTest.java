@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -72,6 +73,7 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void membershipRecoversAfterHeavyPacketLoss(long seed) {
     var cluster = joined(SIZE, seed);
     cluster.loss = 0.4;
@@ -86,6 +88,7 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void moderatePacketLossCausesNoFalsePositives(long seed) {
     var cluster = joined(SIZE, seed);
     cluster.loss = 0.1;
@@ -136,6 +139,7 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void brieflyPartitionedGroupRemovesNoMemberFromTheMajority(long seed) {
     int minority = 6;
     for (int seconds : new int[] {3, 5, 8, 11, 14, 20}) {
@@ -223,6 +227,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void trafficPerNodeDoesNotGrowWithTheCluster() {
     var small = SwimBenchmark.steadyTraffic(50, 1);
     var large = SwimBenchmark.steadyTraffic(250, 1);
@@ -231,6 +236,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void tenPercentFlappingNodesAtMostDoubleTraffic() {
     var steady = SwimBenchmark.steadyTraffic(100, 1);
     var flapping = SwimBenchmark.flappingTraffic(100, 10, 1);
@@ -238,6 +244,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void largeClusterDetectsCrashWithinSeconds() {
     var detection = SwimBenchmark.detection(SwimConfig.DEFAULT, 200, 5, 0, 1);
     assertThat(detection.missed()).isZero();
@@ -246,6 +253,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void hasFarFewerFalsePositivesThanPlainSwim() {
     var plain = falsePositives(SwimConfig.PLAIN);
     var lifeguard = falsePositives(SwimConfig.DEFAULT);
@@ -321,6 +329,7 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void sameSeedProducesSameTrace(long seed) {
     assertThat(eventfulTrace(seed)).as("seed %d", seed).isEqualTo(eventfulTrace(seed));
     assertThat(eventfulTrace(seed)).isNotEqualTo(eventfulTrace(seed + 1));

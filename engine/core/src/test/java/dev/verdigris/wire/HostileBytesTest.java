@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Any input must be rejected, be skipped, or decode to a message that can be encoded again.
@@ -84,6 +85,7 @@ class HostileBytesTest {
   }
 
   @Test
+  @Tag("long")
   void rejectsFrameTruncatedAtAnyOffset() {
     var samples = new ArrayList<>(golden());
     for (long seed = 0; seed < 20; seed++) {

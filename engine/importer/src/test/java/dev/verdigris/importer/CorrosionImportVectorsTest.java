@@ -24,11 +24,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Imports the final databases of recorded scenarios and expects exactly their rows and clocks.
 @Order(1)
+@Tag("long")
 class CorrosionImportVectorsTest {
   /// The scenarios that differ on purpose, by reason. The test fails if one of them does not
   /// differ.

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class ExamplesTest {
 
   @ParameterizedTest
   @MethodSource("expectedOutputs")
+  @Tag("long")
   void examplePrintsItsExpectedOutput(Path expected) throws IOException, InterruptedException {
     Process example = start("examples/" + expected.resolveSibling("run"));
     List<String> output = example.inputReader().lines().toList();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class ShellBlocksTest {
   @ValueSource(ints = {0, 1})
   @Execution(ExecutionMode.CONCURRENT)
   @Timeout(1800)
+  @Tag("long")
   void sandboxBlocksSucceed(int shard, @TempDir Path directory)
       throws IOException, InterruptedException {
     Path launcher = Repository.launcher();

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// fifty transactions. `-Dverdigris.live.seed=N` replays one seed. `-Dverdigris.live.seeds=N` runs
 /// N seeds; a release uses 1000, which gives 10,000 cases.
 @Order(1)
+@Tag("long")
 class LiveResultsTest {
   private static final int SEEDS = 20;
   private static final int QUERIES = 10;

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class ArrivalOrderTest {
         "a INT, b INT, doc TEXT); CREATE INDEX by_n ON t(json(CASE WHEN b IS doc ->> 'n' OR"
             + " ifnull(b, 1) = 1 THEN 'x' END))"
       })
+  @Tag("long")
   void everyOrderGivesTheSameRowsAndConflicts(String definition) {
     String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
     for (int seed = 0; seed < Integer.getInteger("verdigris.order.seeds", 4); seed++) {

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Nodes run random DDL and writes, and exchange partial changes in random order. They must
 /// converge on one schema and the same rows, and must not lose a row of a table that is never
 /// dropped.
+@Tag("long")
 class ClusterSchemaConvergenceTest {
   private static final List<String> TYPES =
       List.of(

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +101,7 @@ class CrowdedPlaceholdersTest {
   /// @param generated nothing, or a column that fails on a third of the free placeholders
   @ParameterizedTest
   @ValueSource(strings = {"", ", g AS (iif(n % 450 = 0, NULL, 0)) NOT NULL"})
+  @Tag("long")
   void everyOrderHidesTheSameRows(String generated) {
     String table = TABLE.replace("INT UNIQUE)", "INT UNIQUE" + generated + ")");
     for (int run = 0; run < Integer.getInteger("verdigris.order.seeds", 1); run++) {

@@ -20,12 +20,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replicas write rows with foreign keys and exchange changes in random order. At every step, each
 /// must list exactly the orphans that SQLite's own check finds. In the end they must have the same
 /// rows and conflicts, with no `ON DELETE` action outstanding.
+@Tag("long")
 class ForeignKeyConvergenceTest {
   /// ACTION is replaced by one of [#ACTIONS].
   private static final List<List<String>> SCHEMAS =

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,7 @@ class HiddenDuplicatesTest {
         "a REAL, b INT, c TEXT, r AS (sqrt(a) + sqrt(b) + nullif(c, 1)) NOT NULL, UNIQUE (b, a));"
             + " CREATE UNIQUE INDEX i ON t(lower(c))"
       })
+  @Tag("long")
   void everyOrderGivesTheSameRowsAndConflicts(String definition) {
     String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
     int seedsWithFailures = 0;

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ class LargeVersionTest {
   }
 
   @Test
+  @Tag("long")
   void smallHeapMergesAndRelaysLargeVersionButRejectsOversizedWrite(@TempDir Path directory)
       throws Exception {
     String classes =

@@ -24,12 +24,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replicas switch between schemas independently while they write, exchange changes in random
 /// order, create triggers and restart. They must never block each other, and must have the same
 /// data once they have the same schema.
+@Tag("long")
 class SchemaConvergenceTest {
   /// The schemas between which replicas switch. BINARY is replaced by the collation for the seed.
   private static final List<List<String>> SCHEMAS =

@@ -23,12 +23,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replicas write the same unique values and exchange changes in random order. They must never
 /// reject a remote change, and must converge on which row has each value and which rows are in
 /// conflict.
+@Tag("long")
 class UniqueConvergenceTest {
   private static final List<String> SCHEMA =
       List.of(

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class ClusterBenchTest {
   @Test
+  @Tag("long")
   void shortRunMeasuresReplicationLatencyOnThreeNodes() throws IOException, InterruptedException {
     var network = new NetworkSettings(Duration.ofMillis(20), 0.01, 1);
     var scenario =

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ class PeersBenchTest {
   @TempDir private Path programs;
 
   @Test
+  @Tag("long")
   void runsVerdigrisAndSkipsMissingProductWithAdvice() throws Exception {
     var only = List.of("one", "join", "transactions", "reads", "events-50", "watchers");
     var progress = new ArrayList<String>();
@@ -82,6 +84,7 @@ class PeersBenchTest {
   }
 
   @Test
+  @Tag("long")
   void reportsProductFailureAndKeepsOtherResults() throws Exception {
     var settings = new PeersSettings(List.of("join"), 0.001, 1, programs);
     String table =

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ class DiscoveryBenchTest {
   private static final Duration WINDOW = Duration.ofMillis(20);
 
   @Test
+  @Tag("long")
   void lookupsCountOnlyCorrectAnswers(@TempDir Path programs)
       throws IOException, InterruptedException {
     try (var sandbox = new ProductSandbox(programs, _ -> {})) {

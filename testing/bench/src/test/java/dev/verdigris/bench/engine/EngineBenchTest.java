@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.core.JsonParser;
@@ -22,6 +23,7 @@ class EngineBenchTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("long")
   void everyBenchmarkRunsAndAppearsInJson() throws IOException {
     var progress = new ArrayList<String>();
     EngineReport report =
@@ -69,6 +71,7 @@ class EngineBenchTest {
   }
 
   @Test
+  @Tag("long")
   void runsOnlySelectedBenchmarks() throws IOException {
     var settings = new EngineSettings(List.of("delete", "file*"), 1, 0.0003, directory);
     var results = new ArrayList<Map<String, Object>>();

@@ -3,8 +3,10 @@ package dev.verdigris.bench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class LiveBenchTest {
   @Test
   void smallRunReportsEveryScenario() throws Exception {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class ScaleBenchTest {
       new ScaleSettings(12, 2, Duration.ofSeconds(5), 1, 1, 1);
 
   @Test
+  @Tag("long")
   void simulatedExperimentMeasuresEveryPhase() throws Exception {
     Results results = ScaleBench.simulate(SETTINGS, 1);
     assertThat(value(results, Phase.IDLE, "membership messages per node and s"))
@@ -37,6 +39,7 @@ class ScaleBenchTest {
   }
 
   @Test
+  @Tag("long")
   void embeddedNodesReplicateUnlessPartitioned(@TempDir Path directory) throws Exception {
     try (var cluster = new EmbeddedCluster(directory, new UndilatedClock(), 1)) {
       cluster.open(3);
