@@ -3,7 +3,7 @@ package dev.verdigris.bench;
 import dev.verdigris.bench.cluster.ClusterBench;
 import dev.verdigris.bench.cluster.ClusterSettings;
 import dev.verdigris.bench.cluster.NetworkSettings;
-import dev.verdigris.bench.scenario.ScenarioReport;
+import dev.verdigris.bench.harness.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.verdigris.bench;
 
+import dev.verdigris.bench.harness.ScenarioReport;
 import dev.verdigris.bench.live.LiveBench;
 import dev.verdigris.bench.live.LiveSettings;
-import dev.verdigris.bench.scenario.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

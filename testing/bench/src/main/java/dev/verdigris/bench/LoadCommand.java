@@ -1,7 +1,7 @@
 package dev.verdigris.bench;
 
+import dev.verdigris.bench.harness.ScenarioReport;
 import dev.verdigris.bench.load.LoadBench;
-import dev.verdigris.bench.scenario.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -2,9 +2,9 @@ package dev.verdigris.bench;
 
 import dev.verdigris.bench.cluster.NetworkSettings;
 import dev.verdigris.bench.cluster.ReadYourWritesBench;
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
-import dev.verdigris.bench.scenario.ScenarioReport;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

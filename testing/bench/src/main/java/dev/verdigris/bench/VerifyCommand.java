@@ -1,7 +1,7 @@
 package dev.verdigris.bench;
 
 import dev.verdigris.bench.cluster.VerifyBench;
-import dev.verdigris.bench.scenario.ScenarioReport;
+import dev.verdigris.bench.harness.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.verdigris.bench.accuracy;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
 import dev.verdigris.cli.nodes.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;

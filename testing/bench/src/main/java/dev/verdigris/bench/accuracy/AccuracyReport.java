@@ -1,6 +1,6 @@
 package dev.verdigris.bench.accuracy;
 
-import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.harness.ReportHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
-import dev.verdigris.bench.scenario.Scenario;
-import dev.verdigris.bench.scenario.ScenarioReport;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Scenario;
+import dev.verdigris.bench.harness.ScenarioReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

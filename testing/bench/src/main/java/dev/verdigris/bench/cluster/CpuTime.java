@@ -1,6 +1,6 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.Measurement;
+import dev.verdigris.bench.harness.Measurement;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.Latencies;
+import dev.verdigris.bench.harness.Latencies;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

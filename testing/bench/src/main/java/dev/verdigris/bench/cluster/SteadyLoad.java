@@ -1,8 +1,8 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.CacheWarmthProbe;
-import dev.verdigris.bench.scenario.Measurement;
-import dev.verdigris.bench.scenario.Scenario;
+import dev.verdigris.bench.harness.CacheWarmthProbe;
+import dev.verdigris.bench.harness.Measurement;
+import dev.verdigris.bench.harness.Scenario;
 import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.verdigris.bench.cluster;
 
 import dev.verdigris.admin.VerifyClusterRequest;
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
-import dev.verdigris.bench.scenario.Measurement;
-import dev.verdigris.bench.scenario.Scenario;
-import dev.verdigris.bench.scenario.ScenarioReport;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.Measurement;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Scenario;
+import dev.verdigris.bench.harness.ScenarioReport;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.model.ActorId;

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ProductSandbox;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

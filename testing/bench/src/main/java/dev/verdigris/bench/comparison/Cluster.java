@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;

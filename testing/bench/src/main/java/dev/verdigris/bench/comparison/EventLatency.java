@@ -1,6 +1,7 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.scenario.Latencies;
+import dev.verdigris.bench.harness.Latencies;
+import dev.verdigris.bench.harness.ResourceUsage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ResourceUsage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

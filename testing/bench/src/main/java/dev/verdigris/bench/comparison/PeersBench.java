@@ -1,7 +1,10 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.ResourceUsage;
+import dev.verdigris.bench.harness.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

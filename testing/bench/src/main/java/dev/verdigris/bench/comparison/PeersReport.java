@@ -1,7 +1,7 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
 import java.util.List;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;

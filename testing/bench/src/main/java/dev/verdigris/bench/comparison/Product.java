@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ProductSandbox;
 import java.io.IOException;
 
 /// A replicated data store that can be benchmarked.

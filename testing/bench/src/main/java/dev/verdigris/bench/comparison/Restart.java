@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.LiveEvent;

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.scenario.Latencies;
+import dev.verdigris.bench.harness.Latencies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

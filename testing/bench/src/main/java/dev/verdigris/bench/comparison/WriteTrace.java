@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.trace.SchedulerEvent;
 import dev.verdigris.bench.trace.SchedulerEvent.Task;
 import dev.verdigris.bench.trace.SchedulerTrace;

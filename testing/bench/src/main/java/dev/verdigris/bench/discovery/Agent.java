@@ -1,7 +1,7 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.comparison.ResourceUsage;
-import dev.verdigris.bench.comparison.ServerProcess;
+import dev.verdigris.bench.harness.ResourceUsage;
+import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.net.InetAddress;

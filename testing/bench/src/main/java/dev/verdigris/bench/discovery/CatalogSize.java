@@ -1,6 +1,6 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;

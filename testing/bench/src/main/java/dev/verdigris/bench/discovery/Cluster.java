@@ -1,7 +1,7 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.comparison.ProductSandbox;
-import dev.verdigris.bench.comparison.ServerProcess;
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;

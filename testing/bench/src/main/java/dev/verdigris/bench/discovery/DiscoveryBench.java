@@ -1,8 +1,8 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.comparison.ProductSandbox;
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.ReportHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
-import dev.verdigris.bench.scenario.Rounds;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

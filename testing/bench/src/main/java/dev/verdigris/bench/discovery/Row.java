@@ -1,6 +1,6 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.scenario.Rounds;
+import dev.verdigris.bench.harness.Rounds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

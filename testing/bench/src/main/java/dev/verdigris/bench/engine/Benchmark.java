@@ -1,5 +1,6 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
 import org.jspecify.annotations.Nullable;
 
 /// A workload that runs on a plain database and on a replica, and produces one row of the report.

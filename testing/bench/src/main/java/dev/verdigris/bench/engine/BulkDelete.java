@@ -1,5 +1,6 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
 import dev.verdigris.sqlite.Statement;
 
 /// Deletes many rows with one statement.

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
+
 /// Inserts many rows in one transaction, executing a prepared statement once per row.
 final class BulkInsert extends LocalWriteBenchmark {
   private static final int ROWS = 1_000_000;

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
+
 /// Inserts many rows with one statement, which is the fastest method in plain SQLite.
 final class BulkLoad extends LocalWriteBenchmark {
   private static final int ROWS = 1_000_000;

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

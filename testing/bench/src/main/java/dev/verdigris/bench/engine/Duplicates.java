@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Cpu;
+import dev.verdigris.bench.harness.Scale;
 import dev.verdigris.intake.Intake;
 import dev.verdigris.intake.IntakeConfig;
 import dev.verdigris.model.ActorId;

@@ -1,5 +1,8 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

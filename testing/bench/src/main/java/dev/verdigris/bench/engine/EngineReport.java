@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
+
 /// Measures the file size after an insert, an update, a delete and a checkpoint.
 ///
 /// @param table the table to write to

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
+
 /// A benchmark of local transactions that runs the same statements on both databases.
 abstract class LocalWriteBenchmark implements Benchmark {
   private final String name;

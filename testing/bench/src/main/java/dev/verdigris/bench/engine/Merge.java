@@ -1,5 +1,6 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.InvariantViolationError;

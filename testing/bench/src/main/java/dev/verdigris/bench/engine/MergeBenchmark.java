@@ -1,5 +1,6 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
 import dev.verdigris.model.Changeset;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
+
 /// Appends rows to a table of a million rows in small sequential transactions.
 final class SmallInserts extends LocalWriteBenchmark {
   private static final int ROWS = 100_000;

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Cpu;
+
 /// A prepared benchmark variant that runs once.
 interface Trial extends AutoCloseable {
   /// Runs the workload.

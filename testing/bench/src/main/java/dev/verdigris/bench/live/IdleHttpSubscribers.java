@@ -1,8 +1,8 @@
 package dev.verdigris.bench.live;
 
 import dev.verdigris.access.Identities;
-import dev.verdigris.bench.scenario.Measurement;
-import dev.verdigris.bench.scenario.Scenario;
+import dev.verdigris.bench.harness.Measurement;
+import dev.verdigris.bench.harness.Scenario;
 import dev.verdigris.http.HttpConfig;
 import dev.verdigris.http.HttpLimits;
 import dev.verdigris.http.HttpServer;

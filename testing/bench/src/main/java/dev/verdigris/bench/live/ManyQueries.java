@@ -1,7 +1,7 @@
 package dev.verdigris.bench.live;
 
-import dev.verdigris.bench.scenario.Measurement;
-import dev.verdigris.bench.scenario.Scenario;
+import dev.verdigris.bench.harness.Measurement;
+import dev.verdigris.bench.harness.Scenario;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

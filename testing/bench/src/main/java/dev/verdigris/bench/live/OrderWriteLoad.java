@@ -1,8 +1,8 @@
 package dev.verdigris.bench.live;
 
-import dev.verdigris.bench.engine.Cpu;
-import dev.verdigris.bench.scenario.Latencies;
-import dev.verdigris.bench.scenario.Measurement;
+import dev.verdigris.bench.harness.Cpu;
+import dev.verdigris.bench.harness.Latencies;
+import dev.verdigris.bench.harness.Measurement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

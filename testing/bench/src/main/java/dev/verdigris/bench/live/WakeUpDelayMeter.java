@@ -1,6 +1,6 @@
 package dev.verdigris.bench.live;
 
-import dev.verdigris.bench.scenario.Latencies;
+import dev.verdigris.bench.harness.Latencies;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,12 +1,12 @@
 package dev.verdigris.bench.load;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
-import dev.verdigris.bench.postgres.TempDirectory;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.Measurement;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Scenario;
+import dev.verdigris.bench.harness.ScenarioReport;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.bench.postgres.VerdigrisNode;
-import dev.verdigris.bench.scenario.Measurement;
-import dev.verdigris.bench.scenario.Scenario;
-import dev.verdigris.bench.scenario.ScenarioReport;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,8 @@
 package dev.verdigris.bench.postgres;
 
+import dev.verdigris.bench.harness.Rounds;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.bench.postgres.Pgbench.Workload;
-import dev.verdigris.bench.scenario.Rounds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

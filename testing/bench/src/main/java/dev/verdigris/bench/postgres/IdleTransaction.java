@@ -2,7 +2,8 @@ package dev.verdigris.bench.postgres;
 
 import dev.verdigris.bench.cluster.ReplicationLatencyProbe;
 import dev.verdigris.bench.cluster.TransactionClient;
-import dev.verdigris.bench.scenario.Latencies;
+import dev.verdigris.bench.harness.Latencies;
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

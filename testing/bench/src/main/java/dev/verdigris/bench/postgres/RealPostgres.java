@@ -1,5 +1,6 @@
 package dev.verdigris.bench.postgres;
 
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.verdigris.bench.scale;
 import static java.lang.foreign.ValueLayout.JAVA_DOUBLE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import dev.verdigris.bench.postgres.TempDirectory;
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;

@@ -1,8 +1,8 @@
 package dev.verdigris.bench.scale;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
-import dev.verdigris.bench.postgres.TempDirectory;
+import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

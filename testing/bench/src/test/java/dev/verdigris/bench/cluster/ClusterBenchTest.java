@@ -3,8 +3,8 @@ package dev.verdigris.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.bench.scenario.Latencies;
-import dev.verdigris.bench.scenario.Measurement;
+import dev.verdigris.bench.harness.Latencies;
+import dev.verdigris.bench.harness.Measurement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

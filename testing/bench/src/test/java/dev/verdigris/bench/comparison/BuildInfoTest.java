@@ -2,6 +2,7 @@ package dev.verdigris.bench.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.bench.harness.ProductSandbox;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package dev.verdigris.bench.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.bench.harness.ProductSandbox;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
-import dev.verdigris.bench.comparison.ProductSandbox;
-import dev.verdigris.bench.comparison.ServerProcess;
 import dev.verdigris.bench.comparison.Session;
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.Polling;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;

@@ -3,7 +3,7 @@ package dev.verdigris.bench.others;
 import dev.verdigris.bench.comparison.Cluster;
 import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
-import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.postgres.PostgresBinaries;
 import dev.verdigris.bench.postgres.RealPostgres;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.NotInstalledException;
-import dev.verdigris.bench.comparison.ProductSandbox;
+import dev.verdigris.bench.harness.ProductSandbox;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

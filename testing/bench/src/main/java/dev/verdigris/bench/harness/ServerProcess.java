@@ -1,4 +1,4 @@
-package dev.verdigris.bench.comparison;
+package dev.verdigris.bench.harness;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +105,7 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  synchronized ProcessHandle handle() {
+  public synchronized ProcessHandle handle() {
     if (process == null) {
       throw new IllegalStateException(command.getFirst() + " was never started");
     }

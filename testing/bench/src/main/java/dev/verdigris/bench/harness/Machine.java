@@ -1,4 +1,4 @@
-package dev.verdigris.bench.engine;
+package dev.verdigris.bench.harness;
 
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;

@@ -1,4 +1,4 @@
-package dev.verdigris.bench.engine;
+package dev.verdigris.bench.harness;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -11,7 +11,7 @@ public final class Cpu {
   private Cpu() {}
 
   /// Returns the user and system CPU time that `work` uses on this thread.
-  static long nanosOf(Runnable work) {
+  public static long nanosOf(Runnable work) {
     long before = THREADS.getCurrentThreadCpuTime();
     work.run();
     return THREADS.getCurrentThreadCpuTime() - before;

@@ -1,6 +1,5 @@
-package dev.verdigris.bench.comparison;
+package dev.verdigris.bench.harness;
 
-import dev.verdigris.bench.postgres.TempDirectory;
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.verdigris.bench.scenario;
+package dev.verdigris.bench.harness;
 
 import org.jspecify.annotations.Nullable;
 

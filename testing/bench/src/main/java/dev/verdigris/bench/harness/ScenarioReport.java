@@ -1,7 +1,5 @@
-package dev.verdigris.bench.scenario;
+package dev.verdigris.bench.harness;
 
-import dev.verdigris.bench.engine.Machine;
-import dev.verdigris.bench.engine.ReportHeader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

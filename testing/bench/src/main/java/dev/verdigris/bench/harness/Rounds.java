@@ -1,4 +1,4 @@
-package dev.verdigris.bench.scenario;
+package dev.verdigris.bench.harness;
 
 import java.util.Collections;
 import java.util.List;

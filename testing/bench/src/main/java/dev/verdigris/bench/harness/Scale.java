@@ -1,9 +1,9 @@
-package dev.verdigris.bench.engine;
+package dev.verdigris.bench.harness;
 
 /// The size of the benchmarks relative to the size at which the goals apply.
-record Scale(double factor) {
+public record Scale(double factor) {
   /// Returns `full` multiplied by the factor, but at least 1.
-  int of(int full) {
+  public int of(int full) {
     return (int) Math.max(1, Math.round(full * factor));
   }
 }

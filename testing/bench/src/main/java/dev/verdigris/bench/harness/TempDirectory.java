@@ -1,4 +1,4 @@
-package dev.verdigris.bench.postgres;
+package dev.verdigris.bench.harness;
 
 import java.io.IOException;
 import java.nio.file.Files;

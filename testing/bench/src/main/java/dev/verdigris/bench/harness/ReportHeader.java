@@ -1,4 +1,4 @@
-package dev.verdigris.bench.engine;
+package dev.verdigris.bench.harness;
 
 import java.io.StringWriter;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.verdigris.bench.comparison;
+package dev.verdigris.bench.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
