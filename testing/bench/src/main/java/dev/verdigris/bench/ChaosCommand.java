@@ -4,17 +4,13 @@ import dev.verdigris.bench.chaos.Chaos;
 import dev.verdigris.bench.chaos.Fault;
 import dev.verdigris.bench.chaos.ViolationException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// The `chaos` subcommand, which checks the consistency guarantees on real processes under faults.
 @Command(
@@ -22,9 +18,8 @@ import picocli.CommandLine.Spec;
     description =
         "Run three node processes under HTTP and PostgreSQL writes, DDL, constraint violations and"
             + " live queries while faults strike, and check the consistency guarantees after each"
-            + " round. Needs Linux, with kill and prlimit.",
-    mixinStandardHelpOptions = true)
-final class ChaosCommand implements Callable<Integer> {
+            + " round. Needs Linux, with kill and prlimit.")
+final class ChaosCommand extends BenchCommand {
   @Option(
       names = "--seed",
       paramLabel = "SEED",
@@ -54,11 +49,8 @@ final class ChaosCommand implements Callable<Integer> {
       description = "Start on another release's launcher, and begin with a rolling upgrade.")
   private @Nullable Path previousRelease;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
     var settings =
         new Chaos.Settings(
             seed,
@@ -66,16 +58,15 @@ final class ChaosCommand implements Callable<Integer> {
             faults == null ? EnumSet.allOf(Fault.class) : faults,
             previousRelease);
     try {
-      Chaos.Result result = Chaos.run(settings, Output.progress(spec.commandLine()));
-      out.printf(
-          "seed %d passed: %d rounds, %d acknowledged and %d failed transactions, faults %s%n",
-          seed, result.rounds(), result.acknowledged(), result.failed(), result.faults());
+      Chaos.Result result = Chaos.run(settings, this::progress);
+      print(
+          "seed %d passed: %d rounds, %d acknowledged and %d failed transactions, faults %s%n"
+              .formatted(
+                  seed, result.rounds(), result.acknowledged(), result.failed(), result.faults()));
       return 0;
     } catch (ViolationException violation) {
-      out.println("seed " + seed + " failed: " + violation.getMessage());
+      print("seed " + seed + " failed: " + violation.getMessage() + "\n");
       return 1;
-    } finally {
-      out.flush();
     }
   }
 }

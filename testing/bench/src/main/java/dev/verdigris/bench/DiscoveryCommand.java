@@ -1,7 +1,6 @@
 package dev.verdigris.bench;
 
 import dev.verdigris.bench.discovery.DiscoveryBench;
-import dev.verdigris.bench.discovery.DiscoveryReport;
 import dev.verdigris.bench.discovery.DiscoverySettings;
 import dev.verdigris.bench.discovery.Workload;
 import java.io.IOException;
@@ -9,25 +8,19 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `discovery` subcommand, which compares service discovery with Consul's.
 @Command(
     name = "discovery",
     description =
         "Run Verdigris and Consul in turns: DNS and HTTP lookups, status changes, node failure and"
-            + " health checks. Also measure Verdigris with many watchers and a large catalog.",
-    mixinStandardHelpOptions = true)
-final class DiscoveryCommand implements Callable<Integer> {
+            + " health checks. Also measure Verdigris with many watchers and a large catalog.")
+final class DiscoveryCommand extends ReportCommand {
   @Option(
       names = "--only",
       paramLabel = "NAME",
@@ -57,38 +50,22 @@ final class DiscoveryCommand implements Callable<Integer> {
       description = "Consul's executable (default: version 1.7.3, installed with micromamba).")
   private @Nullable Path consul;
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "File to write the results to (default: testing/bench/target/discovery.json).")
-  private Path json = Path.of("testing", "bench", "target", "discovery.json");
-
   @Option(names = "--list", description = "List the workloads and exit.")
   private boolean list;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    CommandLine command = spec.commandLine();
     if (list) {
-      Stream.of(Workload.values()).map(Workload::label).forEach(command.getOut()::println);
-      return 0;
+      return list(Stream.of(Workload.values()).map(Workload::label).toList());
     }
-    DiscoveryReport report = DiscoveryBench.run(settings(), Output.progress(command));
-    Output.deliver(command, report.table(), report.json(), json);
-    return report.isComplete() ? 0 : 1;
+    return deliver(DiscoveryBench.run(validated(this::settings), this::progress));
   }
 
   private DiscoverySettings settings() {
-    try {
-      Set<Workload> workloads =
-          only.isEmpty()
-              ? EnumSet.allOf(Workload.class)
-              : only.stream().map(Workload::parse).collect(Collectors.toSet());
-      return new DiscoverySettings(workloads, rounds, scale, consul);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    Set<Workload> workloads =
+        only.isEmpty()
+            ? EnumSet.allOf(Workload.class)
+            : only.stream().map(Workload::parse).collect(Collectors.toSet());
+    return new DiscoverySettings(workloads, rounds, scale, consul);
   }
 }

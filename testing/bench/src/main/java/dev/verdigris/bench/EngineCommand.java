@@ -1,28 +1,22 @@
 package dev.verdigris.bench;
 
 import dev.verdigris.bench.engine.EngineBench;
-import dev.verdigris.bench.engine.EngineReport;
 import dev.verdigris.bench.engine.EngineSettings;
+import dev.verdigris.bench.harness.Scale;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `engine` subcommand, which compares the engine with plain SQLite.
 @Command(
     name = "engine",
     description =
         "Compare replicated tables with plain SQLite tables. Both run the same workload through the"
-            + " same binding in one process, measured in CPU time of the working thread.",
-    mixinStandardHelpOptions = true)
-final class EngineCommand implements Callable<Integer> {
+            + " same binding in one process, measured in CPU time of the working thread.")
+final class EngineCommand extends ReportCommand {
   @Option(
       names = "--work",
       paramLabel = "NAME",
@@ -46,12 +40,6 @@ final class EngineCommand implements Callable<Integer> {
   private double scale;
 
   @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "File to write the results to (default: testing/bench/target/engine.json).")
-  private Path json = Path.of("testing", "bench", "target", "engine.json");
-
-  @Option(
       names = "--dir",
       paramLabel = "DIR",
       description =
@@ -61,25 +49,13 @@ final class EngineCommand implements Callable<Integer> {
   @Option(names = "--list", description = "List the benchmarks and exit.")
   private boolean list;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException {
     if (list) {
-      EngineBench.names().forEach(spec.commandLine().getOut()::println);
-      return 0;
+      return list(EngineBench.names());
     }
-    CommandLine command = spec.commandLine();
-    EngineReport report = EngineBench.run(settings(), Output.progress(command));
-    Output.deliver(command, report.table(), report.json(), json);
-    return 0;
-  }
-
-  private EngineSettings settings() {
-    try {
-      return new EngineSettings(benchmarks, rounds, scale, directory);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    EngineSettings settings =
+        validated(() -> new EngineSettings(benchmarks, rounds, new Scale(scale), directory));
+    return deliver(EngineBench.run(settings, this::progress));
   }
 }

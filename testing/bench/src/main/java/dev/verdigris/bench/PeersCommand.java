@@ -1,7 +1,6 @@
 package dev.verdigris.bench;
 
 import dev.verdigris.bench.comparison.PeersBench;
-import dev.verdigris.bench.comparison.PeersReport;
 import dev.verdigris.bench.comparison.PeersSettings;
 import dev.verdigris.bench.comparison.Product;
 import dev.verdigris.bench.comparison.VerdigrisProduct;
@@ -11,24 +10,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `peers` subcommand, which compares Verdigris clusters with other products.
 @Command(
     name = "peers",
     description =
         "Run the same workloads in turn on three-node clusters of Verdigris, etcd, NATS and"
-            + " PostgreSQL. A missing product is installed if possible and skipped otherwise.",
-    mixinStandardHelpOptions = true)
-final class PeersCommand implements Callable<Integer> {
-  private static final Path OUTPUT_DIRECTORY = Path.of("testing", "bench", "target");
-
+            + " PostgreSQL. A missing product is installed if possible and skipped otherwise.")
+final class PeersCommand extends ReportCommand {
   private final List<Product> others;
 
   @Option(
@@ -60,16 +51,8 @@ final class PeersCommand implements Callable<Integer> {
       description = "Number of measured rounds (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "File to write the results to (default: testing/bench/target/peers.json).")
-  private Path json = OUTPUT_DIRECTORY.resolve("peers.json");
-
   @Option(names = "--list", description = "List the benchmarks and products and exit.")
   private boolean list;
-
-  @Spec private CommandSpec spec;
 
   /// Creates the command.
   ///
@@ -80,22 +63,19 @@ final class PeersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    CommandLine command = spec.commandLine();
     var products = new ArrayList<>(others);
-    PeersSettings settings;
-    try {
-      builds.forEach((name, launcher) -> products.add(new VerdigrisProduct(name, launcher)));
-      settings = new PeersSettings(only, scale, rounds, OUTPUT_DIRECTORY.resolve("peers"));
-      settings.check(products);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(command, String.valueOf(e.getMessage()), e);
-    }
-    if (list) {
-      settings.names(products).forEach(command.getOut()::println);
-      return 0;
-    }
-    PeersReport report = PeersBench.run(settings, products, Output.progress(command));
-    Output.deliver(command, report.table(), report.json(), json);
-    return 0;
+    PeersSettings settings =
+        validated(
+            () -> {
+              builds.forEach(
+                  (name, launcher) -> products.add(new VerdigrisProduct(name, launcher)));
+              var unchecked =
+                  new PeersSettings(only, scale, rounds, OUTPUT_DIRECTORY.resolve("peers"));
+              unchecked.check(products);
+              return unchecked;
+            });
+    return list
+        ? list(settings.names(products))
+        : deliver(PeersBench.run(settings, products, this::progress));
   }
 }

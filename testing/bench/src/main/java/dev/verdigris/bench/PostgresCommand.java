@@ -6,19 +6,13 @@ import dev.verdigris.bench.postgres.BaselineBench;
 import dev.verdigris.bench.postgres.IdleTransaction;
 import dev.verdigris.bench.postgres.PostgresBench;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `postgres` subcommand, which benchmarks the PostgreSQL interface.
 @Command(
@@ -26,9 +20,8 @@ import picocli.CommandLine.Spec;
     description =
         "Run pgbench alternately against a node and PostgreSQL, which must be installed, with"
             + " single-row reads and updates. Then measure how an open client transaction affects"
-            + " replication latency.",
-    mixinStandardHelpOptions = true)
-final class PostgresCommand implements Callable<Integer> {
+            + " replication latency.")
+final class PostgresCommand extends BenchCommand {
   private static final int SECONDS = 5;
   private static final int ROUNDS = 5;
   private static final int BASELINE_SECONDS = 1;
@@ -76,53 +69,41 @@ final class PostgresCommand implements Callable<Integer> {
   @Option(names = "--idle-transaction", description = "Run only the open-transaction benchmark.")
   private boolean idleTransactionOnly;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    CommandLine command = spec.commandLine();
-    if ((seconds != null && seconds < 1) || (rounds != null && rounds < 1)) {
-      throw new ParameterException(command, "--seconds and --rounds must be at least 1");
-    }
+    require(
+        (seconds == null || seconds >= 1) && (rounds == null || rounds >= 1),
+        "--seconds and --rounds must be at least 1");
     if (baseline == null) {
-      compareWithPostgres(command);
+      compareWithPostgres();
     } else {
-      compareWithBaseline(command, baseline);
+      compareWithBaseline(baseline);
     }
-    command.getOut().flush();
     return 0;
   }
 
-  private void compareWithPostgres(CommandLine command) throws IOException, InterruptedException {
+  private void compareWithPostgres() throws IOException, InterruptedException {
     Duration duration = Duration.ofSeconds(requireNonNullElse(seconds, SECONDS));
     int roundCount = requireNonNullElse(rounds, ROUNDS);
-    PrintWriter out = command.getOut();
     if (!idleTransactionOnly) {
       for (String dialect : requireNonNullElse(dialects, List.of("sqlite"))) {
-        out.println(PostgresBench.run(dialect, duration, roundCount, Output.progress(command)));
-        out.flush();
+        print(PostgresBench.run(dialect, duration, roundCount, this::progress) + "\n");
       }
     }
-    out.print(IdleTransaction.run(duration, roundCount, Output.progress(command)).table());
+    print(IdleTransaction.run(duration, roundCount, this::progress).table());
   }
 
-  private void compareWithBaseline(CommandLine command, Path launcher)
-      throws IOException, InterruptedException {
-    if (idleTransactionOnly) {
-      throw new ParameterException(command, "specify either --baseline or --idle-transaction");
-    }
-    if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
-      throw new ParameterException(
-          command,
-          "--baseline " + launcher + " is not an executable file; specify a build's bin/verdigris");
-    }
-    String table =
+  private void compareWithBaseline(Path launcher) throws IOException, InterruptedException {
+    require(!idleTransactionOnly, "specify either --baseline or --idle-transaction");
+    require(
+        Files.isRegularFile(launcher) && Files.isExecutable(launcher),
+        "--baseline " + launcher + " is not an executable file; specify a build's bin/verdigris");
+    print(
         BaselineBench.run(
             launcher,
             requireNonNullElse(dialects, List.of("sqlite", "postgres")),
             Duration.ofSeconds(requireNonNullElse(seconds, BASELINE_SECONDS)),
             requireNonNullElse(rounds, BASELINE_ROUNDS),
-            Output.progress(command));
-    command.getOut().print(table);
+            this::progress));
   }
 }

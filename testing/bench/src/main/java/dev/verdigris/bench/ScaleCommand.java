@@ -2,30 +2,22 @@ package dev.verdigris.bench;
 
 import dev.verdigris.bench.scale.DilatedClock;
 import dev.verdigris.bench.scale.ScaleBench;
-import dev.verdigris.bench.scale.ScaleReport;
 import dev.verdigris.bench.scale.ScaleSettings;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `scale` subcommand, which checks the simulator against real nodes.
 @Command(
     name = "scale",
     description =
         "Run the same writes, crashes and partitions on embedded nodes and on the simulator, and"
-            + " compare their traffic, failure detection and convergence.",
-    mixinStandardHelpOptions = true)
-final class ScaleCommand implements Callable<Integer> {
+            + " compare their traffic, failure detection and convergence.")
+final class ScaleCommand extends ReportCommand {
   @Option(
       names = "--nodes",
       paramLabel = "N",
@@ -74,25 +66,13 @@ final class ScaleCommand implements Callable<Integer> {
       description = "Simulated runs (default: ${DEFAULT-VALUE}).")
   private int seeds;
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "File to write the results to (default: testing/bench/target/scale.json).")
-  private Path json = Path.of("testing", "bench", "target", "scale.json");
-
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    CommandLine command = spec.commandLine();
-    ScaleSettings settings;
-    try {
-      settings =
-          new ScaleSettings(
-              nodes, rate, Duration.ofSeconds(seconds), dilation, coresPerNode, seeds);
-    } catch (IllegalArgumentException invalid) {
-      throw new ParameterException(command, invalid.getMessage(), invalid);
-    }
+    ScaleSettings settings =
+        validated(
+            () ->
+                new ScaleSettings(
+                    nodes, rate, Duration.ofSeconds(seconds), dilation, coresPerNode, seeds));
     Optional<DilatedClock> clock = DilatedClock.current();
     if (clock.isEmpty()) {
       var arguments = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -102,8 +82,6 @@ final class ScaleCommand implements Callable<Integer> {
     }
     // Every node would warn of every injected fault. See logback.xml.
     System.getProperties().putIfAbsent("verdigris.bench.log", "ERROR");
-    ScaleReport report = ScaleBench.run(settings, clock.get(), Output.progress(command));
-    Output.deliver(command, report.table(), report.json(), json);
-    return 0;
+    return deliver(ScaleBench.run(settings, clock.get(), this::progress));
   }
 }

@@ -1,26 +1,20 @@
 package dev.verdigris.bench;
 
 import dev.verdigris.bench.cluster.VerifyBench;
-import dev.verdigris.bench.harness.ScenarioReport;
+import dev.verdigris.bench.harness.Json;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
+import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /// The `verify` subcommand, which benchmarks the comparison of replicas.
 @Command(
     name = "verify",
     description =
         "Measure the traffic of finding one altered value with `cluster verify`, and the CPU and"
-            + " write cost of the background comparison.",
-    mixinStandardHelpOptions = true)
-final class VerifyCommand implements Callable<Integer> {
+            + " write cost of the background comparison.")
+final class VerifyCommand extends ReportCommand {
   @Option(
       names = "--rows",
       paramLabel = "N",
@@ -37,23 +31,12 @@ final class VerifyCommand implements Callable<Integer> {
               + " windows and a minute.")
   private int seconds;
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "File to write the results to (default: testing/bench/target/verify.json).")
-  private Path json = Path.of("testing", "bench", "target", "verify.json");
-
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
-    CommandLine command = spec.commandLine();
-    if (rows < 1 || seconds < 1) {
-      throw new ParameterException(command, "--rows and --seconds must be at least 1");
-    }
-    ScenarioReport report =
-        new VerifyBench(rows, Duration.ofSeconds(seconds)).report(Output.progress(command));
-    Output.deliver(command, report.table(), report.json(), json);
-    return 0;
+    require(rows >= 1 && seconds >= 1, "--rows and --seconds must be at least 1");
+    return deliver(
+        run(
+            Json.object("rows", rows),
+            List.of(new VerifyBench(rows, Duration.ofSeconds(seconds)))));
   }
 }

@@ -1,11 +1,9 @@
 package dev.verdigris.bench.accuracy;
 
-import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.ReportHeader;
 import dev.verdigris.cli.nodes.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
@@ -32,8 +30,7 @@ public final class AccuracyBench {
   }
 
   public AccuracyReport run(Set<Product> products, Set<Fault> faults) {
-    Instant start = Instant.now();
-    Machine machine = Machine.current();
+    ReportHeader header = ReportHeader.begin("accuracy");
     List<Fault> ordered = faults.stream().sorted().toList();
     List<CompletableFuture<AccuracyReport.Result>> runs =
         products.stream()
@@ -44,9 +41,8 @@ public final class AccuracyBench {
                         () -> measure(product, ordered), Thread.ofPlatform()::start))
             .toList();
     List<AccuracyReport.Result> results = runs.stream().map(CompletableFuture::join).toList();
-    Duration elapsed = Duration.between(start, Instant.now());
-    return new AccuracyReport(
-        new ReportHeader("accuracy", machine, start, elapsed), ordered, results);
+
+    return new AccuracyReport(header.finish(), ordered, results);
   }
 
   /// Stops at the first failure, which would distort the later scores.

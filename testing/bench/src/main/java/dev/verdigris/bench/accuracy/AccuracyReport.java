@@ -1,5 +1,7 @@
 package dev.verdigris.bench.accuracy;
 
+import dev.verdigris.bench.harness.Json;
+import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,10 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /// The results of a run, as a table or as JSON.
-public final class AccuracyReport {
+public final class AccuracyReport implements Report {
   /// @param failure why scores are missing; null if the run completed
   record Result(
       Product product, String version, Map<Fault, Score> scores, @Nullable String failure) {
@@ -37,10 +38,12 @@ public final class AccuracyReport {
         new Row("total", result -> result.failure() == null ? result.total() : null));
   }
 
+  @Override
   public boolean isComplete() {
     return results.stream().allMatch(result -> result.failure() == null);
   }
 
+  @Override
   public String table() {
     return "Instance-seconds of wrong DNS answers per asking host. The run took %d s.\n\n"
             .formatted(header.elapsed().toSeconds())
@@ -69,38 +72,29 @@ public final class AccuracyReport {
             score.dead());
   }
 
+  @Override
   public String json() {
     return header.json(
-        json -> {
-          json.writeArrayPropertyStart("products");
-          for (Result result : results) {
-            json.writeStartObject();
-            json.writeStringProperty("name", result.product().title);
-            json.writeStringProperty("version", result.version());
-            if (result.failure() != null) {
-              json.writeStringProperty("failure", result.failure());
-            }
-            json.writeEndObject();
-          }
-          json.writeEndArray();
-          json.writeArrayPropertyStart("results");
-          rows.forEach(row -> write(json, row));
-          json.writeEndArray();
-        });
+        "products",
+        results.stream().map(AccuracyReport::toJson).toList(),
+        "results",
+        rows.stream().map(this::toJson).toList());
   }
 
-  private void write(JsonGenerator json, Row row) {
-    json.writeStartObject();
-    json.writeStringProperty("name", row.title());
+  private static Map<String, Object> toJson(Result result) {
+    return Json.object(
+        "name", result.product().title, "version", result.version(), "failure", result.failure());
+  }
+
+  private Map<String, Object> toJson(Row row) {
+    Map<String, Object> json = Json.object("name", row.title());
     for (Result result : results) {
       Score score = row.score().apply(result);
       if (score != null) {
-        json.writeObjectPropertyStart(result.product().title);
-        json.writeNumberProperty("missing", score.missing());
-        json.writeNumberProperty("dead", score.dead());
-        json.writeEndObject();
+        json.put(
+            result.product().title, Json.object("missing", score.missing(), "dead", score.dead()));
       }
     }
-    json.writeEndObject();
+    return json;
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.chaos;
 
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ public final class Chaos {
       throw new ViolationException(
           violation.getMessage() + "\nThe databases and logs are in " + directory);
     }
-    Disks.erase(directory);
+    TempDirectory.delete(directory);
     return result;
   }
 

@@ -1,10 +1,10 @@
 package dev.verdigris.bench.chaos;
 
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.stream.Stream;
 
 /// Copies, erases and damages the directories that stand for the nodes' disks.
@@ -23,20 +23,10 @@ final class Disks {
 
   /// Replaces the directory `target` with a copy of `source`.
   static void replace(Path target, Path source) throws IOException {
-    erase(target);
+    TempDirectory.delete(target);
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.toList()) {
         Files.copy(file, target.resolve(source.relativize(file)));
-      }
-    }
-  }
-
-  static void erase(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.chaos;
 
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ final class FaultInjector {
       }
       case EMPTY_DISK -> {
         node.kill();
-        Disks.erase(node.disk());
+        TempDirectory.delete(node.disk());
         node.start();
       }
       case ALTERED_BYTES -> alterBytes(node);

@@ -1,6 +1,5 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.harness.CacheWarmthProbe;
 import dev.verdigris.bench.harness.Measurement;
 import dev.verdigris.bench.harness.Scenario;
 import dev.verdigris.cli.nodes.Polling;
@@ -61,7 +60,6 @@ record SteadyLoad(
   @Override
   public List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException {
     int rows = Math.max(1, rowsIn(measured));
-    List<Measurement> machine = CacheWarmthProbe.measurements();
     try (var fleet = new Fleet(nodes, ProbeRows.TABLE, network);
         TransactionClient api = fleet.api()) {
       progress.accept(name + ": starting " + nodes + " nodes");
@@ -117,7 +115,6 @@ record SteadyLoad(
               "CPU of all nodes per transaction while warming up",
               warm.nodes().minus(cold.nodes()).toNanos() / 1e3 / warming / nodes,
               "us"));
-      measurements.addAll(machine);
       return measurements;
     }
   }

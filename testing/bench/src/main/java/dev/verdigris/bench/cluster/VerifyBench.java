@@ -1,11 +1,8 @@
 package dev.verdigris.bench.cluster;
 
 import dev.verdigris.admin.VerifyClusterRequest;
-import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.Measurement;
-import dev.verdigris.bench.harness.ReportHeader;
 import dev.verdigris.bench.harness.Scenario;
-import dev.verdigris.bench.harness.ScenarioReport;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.model.ActorId;
@@ -19,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,15 +49,6 @@ public record VerifyBench(int rows, Duration window) implements Scenario {
   private static final double TRAFFIC_KB_MAX = 1_000;
   private static final double CPU_PERCENT_MAX = 2;
   private static final double WRITE_COST_PERCENT_MAX = 5;
-
-  public ScenarioReport report(Consumer<String> progress) throws IOException, InterruptedException {
-    Instant start = Instant.now();
-    Machine machine = Machine.current();
-    ScenarioReport.Result result = ScenarioReport.Result.of(this, progress);
-    var header = new ReportHeader(name(), machine, start, Duration.between(start, Instant.now()));
-    return new ScenarioReport(
-        1, header, List.of(result), json -> json.writeNumberProperty("rows", rows));
-  }
 
   @Override
   public String name() {

@@ -1,13 +1,10 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ReportHeader;
 import dev.verdigris.bench.harness.ResourceUsage;
 import dev.verdigris.bench.harness.ServerProcess;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,8 +47,7 @@ public final class PeersBench {
   public static PeersReport run(
       PeersSettings settings, List<Product> others, Consumer<String> progress)
       throws IOException, InterruptedException {
-    Instant start = Instant.now();
-    Machine machine = Machine.current();
+    ReportHeader header = ReportHeader.begin("peers");
     List<Product> products = settings.products(others);
     var notices = new ArrayList<String>();
     var contenders = new ArrayList<Contender>();
@@ -80,10 +76,9 @@ public final class PeersBench {
                           contender.cluster().version(),
                           contender.cluster().writeGuarantee()))
               .toList();
-      var reportHeader =
-          new ReportHeader("peers", machine, start, Duration.between(start, Instant.now()));
+
       notices.addAll(bench.failures);
-      return new PeersReport(settings, reportHeader, peers, notices, lines);
+      return new PeersReport(settings, header.finish(), peers, notices, lines);
     } finally {
       contenders.forEach(contender -> contender.cluster().close());
       closeAll(sandboxes);

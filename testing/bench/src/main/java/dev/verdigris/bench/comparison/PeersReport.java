@@ -1,17 +1,23 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.util.List;
 import java.util.Locale;
-import tools.jackson.core.JsonGenerator;
+import java.util.Map;
 
 /// The results of a comparison, as a table or as JSON.
-public final class PeersReport {
+public final class PeersReport implements Report {
   /// A product that was measured.
   ///
   /// @param writeGuarantee what an acknowledged write guarantees
-  record Peer(String name, String version, String writeGuarantee) {}
+  record Peer(String name, String version, String writeGuarantee) {
+    Map<String, Object> toJson() {
+      return Json.object("name", name, "version", version, "promise", writeGuarantee);
+    }
+  }
 
   private final PeersSettings settings;
   private final ReportHeader reportHeader;
@@ -38,6 +44,7 @@ public final class PeersReport {
 
   /// Returns a table with one row per metric: each product's value, Verdigris's advantage over it
   /// in parentheses, and Verdigris's rank.
+  @Override
   public String table() {
     Machine machine = reportHeader.machine();
     var text =
@@ -93,52 +100,32 @@ public final class PeersReport {
     return row.append("  %d of %d".formatted(line.rank(verdigris), line.rankedCount())).toString();
   }
 
-  /// Returns a JSON object with the date, machine, products and the values of all rounds.
+  @Override
   public String json() {
     return reportHeader.json(
-        json -> {
-          json.writeName("settings");
-          json.writeStartObject();
-          json.writeNumberProperty("scale", settings.scale());
-          json.writeNumberProperty("rounds", settings.rounds());
-          json.writeEndObject();
-          json.writeName("products");
-          json.writeStartArray();
-          for (Peer peer : peers) {
-            json.writeStartObject();
-            json.writeStringProperty("name", peer.name());
-            json.writeStringProperty("version", peer.version());
-            json.writeStringProperty("promise", peer.writeGuarantee());
-            json.writeEndObject();
-          }
-          json.writeEndArray();
-          json.writeName("results");
-          json.writeStartArray();
-          lines.forEach(line -> write(json, line));
-          json.writeEndArray();
-        });
+        "settings",
+        Json.object("scale", settings.scale(), "rounds", settings.rounds()),
+        "products",
+        peers.stream().map(Peer::toJson).toList(),
+        "results",
+        lines.stream().map(this::toJson).toList());
   }
 
-  private void write(JsonGenerator json, ResultRow line) {
-    json.writeStartObject();
-    json.writeStringProperty("name", line.metric().name());
-    json.writeStringProperty("unit", line.metric().unit());
-    json.writeNumberProperty("place", line.rank(peers.getFirst().name()));
-    json.writeName("rounds");
-    json.writeStartObject();
+  private Map<String, Object> toJson(ResultRow line) {
+    Map<String, Object> rounds = Json.object();
     for (Peer peer : peers) {
-      json.writeName(peer.name());
-      json.writeStartArray();
-      for (double value : line.rounds(peer.name())) {
-        if (Double.isNaN(value)) {
-          json.writeNull();
-        } else {
-          json.writeNumber(value);
-        }
-      }
-      json.writeEndArray();
+      rounds.put(
+          peer.name(),
+          line.rounds(peer.name()).stream().map(value -> value.isNaN() ? null : value).toList());
     }
-    json.writeEndObject();
-    json.writeEndObject();
+    return Json.object(
+        "name",
+        line.metric().name(),
+        "unit",
+        line.metric().unit(),
+        "place",
+        line.rank(peers.getFirst().name()),
+        "rounds",
+        rounds);
   }
 }

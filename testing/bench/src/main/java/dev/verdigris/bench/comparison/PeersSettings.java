@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.Scale;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -138,10 +139,10 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
   }
 
   private Duration time(Duration full) {
-    return Duration.ofMillis(Math.max(1, Math.round(full.toMillis() * scale)));
+    return new Scale(scale).of(full);
   }
 
   private int count(int full) {
-    return (int) Math.max(1, Math.round(full * scale));
+    return new Scale(scale).of(full);
   }
 }

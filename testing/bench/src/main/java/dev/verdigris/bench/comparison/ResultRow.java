@@ -1,5 +1,6 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.Rounds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,13 +58,6 @@ final class ResultRow {
   }
 
   private static double median(List<Double> values) {
-    if (values.isEmpty() || values.contains(Double.NaN)) {
-      return Double.NaN;
-    }
-    List<Double> sorted = values.stream().sorted().toList();
-    int half = sorted.size() / 2;
-    return sorted.size() % 2 == 1
-        ? sorted.get(half)
-        : (sorted.get(half - 1) + sorted.get(half)) / 2;
+    return values.isEmpty() || values.contains(Double.NaN) ? Double.NaN : Rounds.median(values);
   }
 }

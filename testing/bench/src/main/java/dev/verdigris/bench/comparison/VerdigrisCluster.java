@@ -1,7 +1,7 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ServerProcess;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.LiveEvent;
@@ -230,7 +230,7 @@ final class VerdigrisCluster implements Cluster {
   @Override
   public void replaceSpare() throws IOException {
     Node spare = nodes.getLast();
-    ProductSandbox.delete(spare.data());
+    TempDirectory.delete(spare.data());
     Files.createDirectory(spare.data());
     spare.process().start();
   }

@@ -1,7 +1,7 @@
 package dev.verdigris.bench.comparison;
 
 import dev.verdigris.bench.harness.ProductSandbox;
-import dev.verdigris.cli.nodes.JavaCommand;
+import dev.verdigris.bench.harness.Programs;
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,14 +19,14 @@ public final class VerdigrisProduct implements Product {
       "CREATE TABLE items (id INTEGER PRIMARY KEY NOT NULL, value TEXT);\n";
 
   private final String name;
+
+  /// Null for the build that this benchmark belongs to.
   private final @Nullable String launcher;
-  private final boolean isCurrentBuild;
 
   /// Creates the product for the build that this benchmark belongs to.
   VerdigrisProduct() {
     this.name = "Verdigris";
-    this.launcher = System.getProperty(JavaCommand.LAUNCHER);
-    this.isCurrentBuild = true;
+    this.launcher = null;
   }
 
   /// Creates the product for another build, such as an earlier Verdigris version or Corrosion.
@@ -42,7 +42,6 @@ public final class VerdigrisProduct implements Product {
     }
     this.name = name;
     this.launcher = launcher.toAbsolutePath().toString();
-    this.isCurrentBuild = false;
   }
 
   @Override
@@ -69,9 +68,7 @@ public final class VerdigrisProduct implements Product {
   }
 
   BuildInfo buildInfo(ProductSandbox sandbox) throws InterruptedException {
-    return isCurrentBuild || launcher == null
-        ? BuildInfo.current()
-        : BuildInfo.query(sandbox, launcher);
+    return launcher == null ? BuildInfo.current() : BuildInfo.query(sandbox, launcher);
   }
 
   private static String config(Path directory, Path schema, List<Ports> ports, int node) {
@@ -89,12 +86,9 @@ public final class VerdigrisProduct implements Product {
         .formatted(directory, schema, HOST, ports.get(node).api(), ports.get(node).gossip(), peers);
   }
 
-  /// Returns the agent command. Unlike auxiliary test nodes, measured nodes run with the C2 JIT
-  /// compiler.
   private List<String> command(Path config) {
-    var arguments = List.of("agent", "--config", config.toString());
     return launcher == null
-        ? JavaCommand.with(arguments)
-        : Stream.concat(Stream.of(launcher), arguments.stream()).toList();
+        ? Programs.verdigris("agent", "--config", config.toString())
+        : List.of(launcher, "agent", "--config", config.toString());
   }
 }

@@ -1,12 +1,9 @@
 package dev.verdigris.bench.discovery;
 
-import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +27,7 @@ public final class DiscoveryBench {
   /// Runs the benchmark. A workload that fails is reported, and the others still run.
   public static DiscoveryReport run(DiscoverySettings settings, Consumer<String> progress)
       throws IOException, InterruptedException {
-    Instant start = Instant.now();
-    Machine machine = Machine.current();
+    ReportHeader header = ReportHeader.begin("discovery");
     var results = new ArrayList<DiscoveryReport.Result>();
     try (var sandbox = new ProductSandbox(cacheDirectory(), progress)) {
       var cleanUp = new Thread(sandbox::close, "clean-up");
@@ -39,16 +35,14 @@ public final class DiscoveryBench {
       var bench = new DiscoveryBench(settings, sandbox);
       for (Workload workload : Workload.values()) {
         if (settings.workloads().contains(workload)) {
-          progress.accept(
-              Duration.between(start, Instant.now()).toSeconds() + " s: " + workload.label());
+          progress.accept(header.finish().elapsed().toSeconds() + " s: " + workload.label());
           results.add(bench.attempt(workload));
           results.getLast().rows().forEach(row -> progress.accept(DiscoveryReport.line(row)));
         }
       }
     }
-    var header =
-        new ReportHeader("discovery", machine, start, Duration.between(start, Instant.now()));
-    return new DiscoveryReport(header, settings, results);
+
+    return new DiscoveryReport(header.finish(), settings, results);
   }
 
   /// Returns Consul's executable, which is installed on first use.

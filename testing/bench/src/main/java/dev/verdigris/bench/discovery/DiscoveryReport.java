@@ -1,16 +1,18 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
 import dev.verdigris.bench.harness.Rounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /// The results of a run, as a table or as JSON.
-public final class DiscoveryReport {
+public final class DiscoveryReport implements Report {
   /// The outcome of one workload.
   ///
   /// @param baseline what the rows compare Verdigris with
@@ -29,11 +31,12 @@ public final class DiscoveryReport {
     this.results = List.copyOf(results);
   }
 
-  /// Returns whether every workload completed, whether or not it met its targets.
+  @Override
   public boolean isComplete() {
     return results.stream().allMatch(result -> result.failure() == null);
   }
 
+  @Override
   public String table() {
     Machine machine = header.machine();
     var lines = new ArrayList<String>();
@@ -72,46 +75,35 @@ public final class DiscoveryReport {
         .stripTrailing();
   }
 
+  @Override
   public String json() {
     return header.json(
-        json -> {
-          json.writeNumberProperty("scale", settings.scale());
-          json.writeName("results");
-          json.writeStartArray();
-          results.forEach(result -> write(json, result));
-          json.writeEndArray();
-        });
+        "scale",
+        settings.scale(),
+        "results",
+        results.stream().map(DiscoveryReport::toJson).toList());
   }
 
-  private static void write(JsonGenerator json, Result result) {
-    json.writeStartObject();
-    json.writeStringProperty("workload", result.workload().label());
-    json.writeStringProperty("baseline", result.baseline());
-    if (result.failure() != null) {
-      json.writeStringProperty("failure", result.failure());
-    }
-    json.writeName("figures");
-    json.writeStartArray();
-    for (Row row : result.rows()) {
-      json.writeStartObject();
-      json.writeStringProperty("name", row.name().strip());
-      write(json, "rounds", row.values());
-      write(json, "baseline_rounds", row.baseline());
-      Row.Target target = row.target();
-      if (target != null) {
-        json.writeStringProperty("target", target.text());
-        json.writeBooleanProperty("met", !row.isMissed());
-      }
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeEndObject();
+  private static Map<String, Object> toJson(Result result) {
+    return Json.object(
+        "workload",
+        result.workload().label(),
+        "baseline",
+        result.baseline(),
+        "failure",
+        result.failure(),
+        "figures",
+        result.rows().stream().map(DiscoveryReport::toJson).toList());
   }
 
-  private static void write(JsonGenerator json, String name, List<Double> rounds) {
-    json.writeName(name);
-    json.writeStartArray();
-    rounds.forEach(json::writeNumber);
-    json.writeEndArray();
+  private static Map<String, Object> toJson(Row row) {
+    Map<String, Object> json =
+        Json.object(
+            "name", row.name().strip(), "rounds", row.values(), "baseline_rounds", row.baseline());
+    Row.Target target = row.target();
+    if (target != null) {
+      json.putAll(Json.object("target", target.text(), "met", !row.isMissed()));
+    }
+    return json;
   }
 }

@@ -20,7 +20,9 @@ interface Benchmark {
   }
 
   /// Returns the plural noun for what [#operations] counts.
-  String unit();
+  default String unit() {
+    return "rows";
+  }
 
   /// Returns the number of operations in one trial.
   long operations(Scale scale);

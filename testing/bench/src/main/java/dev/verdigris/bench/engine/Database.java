@@ -16,6 +16,16 @@ interface Database extends AutoCloseable {
 
   void transact(Consumer<Session> work);
 
+  /// Runs one statement in a transaction of its own.
+  default void execute(String sql) {
+    transact(
+        session -> {
+          try (Statement statement = session.prepare(sql)) {
+            statement.run();
+          }
+        });
+  }
+
   /// Checkpoints and truncates the WAL.
   void checkpoint();
 

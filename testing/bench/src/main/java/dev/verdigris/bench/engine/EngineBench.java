@@ -1,13 +1,9 @@
 package dev.verdigris.bench.engine;
 
-import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.ReportHeader;
-import dev.verdigris.bench.harness.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,34 +25,32 @@ public final class EngineBench {
 
   private static final List<Benchmark> LOCAL =
       List.of(
-          new BulkInsert(Table.CORROSION),
-          new BulkLoad(Table.CORROSION),
-          new BulkUpdate(RowSelection.SPREAD, Table.CORROSION),
-          new BulkUpdate(RowSelection.RANGE, Table.CORROSION),
-          new BulkDelete(RowSelection.SPREAD, Table.CORROSION),
-          new BulkDelete(RowSelection.RANGE, Table.CORROSION),
-          new SmallInserts(1, Table.CORROSION, Goal.ratio(2.2)),
+          LocalWrites.insert(Table.CORROSION),
+          LocalWrites.insertSelect(Table.CORROSION),
+          LocalWrites.update(RowSelection.SPREAD, Table.CORROSION),
+          LocalWrites.update(RowSelection.RANGE, Table.CORROSION),
+          LocalWrites.delete(RowSelection.SPREAD, Table.CORROSION),
+          LocalWrites.delete(RowSelection.RANGE, Table.CORROSION),
+          LocalWrites.smallInserts(1, Table.CORROSION),
           new GroupedInserts(Table.CORROSION, Goal.ratio(1.3)),
-          new SmallInserts(100, Table.CORROSION, Goal.ratio(2.5)),
-          new SmallUpdates(1, Table.CORROSION, Goal.ratio(2.2)),
-          new SmallUpdates(100, Table.CORROSION, Goal.ratio(2.5)),
+          LocalWrites.smallInserts(100, Table.CORROSION),
+          LocalWrites.smallUpdates(1, Table.CORROSION),
+          LocalWrites.smallUpdates(100, Table.CORROSION),
           new FileSize(Table.CORROSION),
-          new BulkInsert(Table.ROWID),
-          new BulkLoad(Table.ROWID),
-          new BulkUpdate(RowSelection.SPREAD, Table.ROWID),
-          new BulkUpdate(RowSelection.RANGE, Table.ROWID),
-          new BulkDelete(RowSelection.SPREAD, Table.ROWID),
-          new BulkDelete(RowSelection.RANGE, Table.ROWID),
-          new SmallInserts(1, Table.ROWID, Goal.ratio(2.2)),
-          new SmallInserts(100, Table.ROWID, Goal.ratio(2.5)),
-          new SmallUpdates(1, Table.ROWID, Goal.ratio(2.2)),
-          new SmallUpdates(100, Table.ROWID, Goal.ratio(2.5)),
+          LocalWrites.insert(Table.ROWID),
+          LocalWrites.insertSelect(Table.ROWID),
+          LocalWrites.update(RowSelection.SPREAD, Table.ROWID),
+          LocalWrites.update(RowSelection.RANGE, Table.ROWID),
+          LocalWrites.delete(RowSelection.SPREAD, Table.ROWID),
+          LocalWrites.delete(RowSelection.RANGE, Table.ROWID),
+          LocalWrites.smallInserts(1, Table.ROWID),
+          LocalWrites.smallInserts(100, Table.ROWID),
+          LocalWrites.smallUpdates(1, Table.ROWID),
+          LocalWrites.smallUpdates(100, Table.ROWID),
           new FileSize(Table.ROWID),
-          new BulkInsert(Table.UNIQUE),
-          new SmallInserts(1, Table.UNIQUE, Goal.NONE),
-          new BulkInsert(Table.REFERENCE),
-          new SmallInserts(1, Table.REFERENCE, Goal.NONE),
-          new BulkInsert(Table.BOTH));
+          LocalWrites.insert(Table.UNIQUE),
+          LocalWrites.insert(Table.REFERENCE),
+          LocalWrites.insert(Table.BOTH));
 
   private static final List<Benchmark> REMOTE =
       List.of(
@@ -85,15 +79,14 @@ public final class EngineBench {
   /// @param progress receives progress messages
   public static EngineReport run(EngineSettings settings, Consumer<String> progress)
       throws IOException {
-    Instant start = Instant.now();
-    Machine machine = Machine.current();
+    ReportHeader header = ReportHeader.begin("engine");
     var results = new ArrayList<Result>();
     Path parent = settings.directory();
     Path directory =
         parent == null
             ? Files.createTempDirectory("verdigris-bench")
             : Files.createTempDirectory(parent, "verdigris-bench");
-    try (var databases = new DatabaseFactory(directory, new Scale(settings.scale()))) {
+    try (var databases = new DatabaseFactory(directory, settings.scale())) {
       for (Benchmark benchmark : BENCHMARKS) {
         if (settings.isSelected(benchmark.name())) {
           boolean isSingleRun =
@@ -109,10 +102,7 @@ public final class EngineBench {
     } finally {
       Files.delete(directory);
     }
-    return new EngineReport(
-        settings,
-        new ReportHeader("engine", machine, start, Duration.between(start, Instant.now())),
-        results);
+    return new EngineReport(settings, header.finish(), results);
   }
 
   private static void warmUp(Benchmark benchmark, DatabaseFactory databases) {

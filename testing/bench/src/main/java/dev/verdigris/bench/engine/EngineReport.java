@@ -1,14 +1,15 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.Machine;
+import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
+import java.util.Map;
 
 /// The results of an engine run, as a table or as JSON.
-public final class EngineReport {
+public final class EngineReport implements Report {
   private final EngineSettings settings;
   private final ReportHeader reportHeader;
   private final List<Result> results;
@@ -21,21 +22,17 @@ public final class EngineReport {
 
   /// Returns a table with one row per benchmark. Ratios are replicated to plain, shown as the
   /// median and range over the rounds. Rates are per CPU second.
+  @Override
   public String table() {
     Machine machine = reportHeader.machine();
-    var text = new StringBuilder();
-    text.append(machine.processors())
-        .append(" x ")
-        .append(machine.processor())
-        .append(", ")
-        .append(machine.java())
-        .append(", SQLite ")
-        .append(machine.sqlite())
-        .append(", scale ")
-        .append(settings.scale())
-        .append(", median of ")
-        .append(settings.rounds())
-        .append(" rounds\n\n");
+    var text =
+        new StringBuilder(
+            "%s, SQLite %s, scale %s, median of %d rounds\n\n"
+                .formatted(
+                    machine.summary(),
+                    machine.sqlite(),
+                    settings.scale().factor(),
+                    settings.rounds()));
     text.append(
         String.format(
             Locale.ROOT,
@@ -87,65 +84,60 @@ public final class EngineReport {
         : (ratio + " >=" + String.format(Locale.ROOT, "%.1fM", rate / 1e6)).strip();
   }
 
-  /// Returns a JSON object with the date, machine, settings and results.
+  @Override
   public String json() {
     return reportHeader.json(
-        json -> {
-          json.writeName("settings");
-          json.writeStartObject();
-          json.writeNumberProperty("rounds", settings.rounds());
-          json.writeNumberProperty("scale", settings.scale());
-          json.writeEndObject();
-          json.writeName("results");
-          json.writeStartArray();
-          results.forEach(result -> write(json, result));
-          json.writeEndArray();
-        });
+        "settings",
+        Json.object("rounds", settings.rounds(), "scale", settings.scale().factor()),
+        "results",
+        results.stream().map(EngineReport::toJson).toList());
   }
 
-  private static void write(JsonGenerator json, Result result) {
+  private static Map<String, Object> toJson(Result result) {
     Benchmark benchmark = result.benchmark();
-    json.writeStartObject();
-    json.writeStringProperty("work", benchmark.name());
-    json.writeStringProperty("description", benchmark.description());
-    json.writeStringProperty("table", benchmark.table().ddl());
-    json.writeStringProperty("measure", benchmark.quantity().unit);
-    json.writeNumberProperty("operations", result.operations());
-    json.writeStringProperty("unit", benchmark.unit());
-    if (result.plain() != null) {
-      write(json, "plain", benchmark.quantity(), result, result.plain());
+    RoundStats plain = result.plain();
+    RoundStats ratio = result.ratio();
+    Map<String, Object> json =
+        Json.object(
+            "work",
+            benchmark.name(),
+            "description",
+            benchmark.description(),
+            "table",
+            benchmark.table().ddl(),
+            "measure",
+            benchmark.quantity().unit,
+            "operations",
+            result.operations(),
+            "unit",
+            benchmark.unit(),
+            "plain",
+            plain == null ? null : toJson(result, plain),
+            "ours",
+            toJson(result, result.replicated()));
+    if (ratio != null) {
+      json.putAll(
+          Json.object("ratio", ratio.median(), "ratio_min", ratio.min(), "ratio_max", ratio.max()));
     }
-    write(json, "ours", benchmark.quantity(), result, result.replicated());
-    if (result.ratio() != null) {
-      json.writeNumberProperty("ratio", result.ratio().median());
-      json.writeNumberProperty("ratio_min", result.ratio().min());
-      json.writeNumberProperty("ratio_max", result.ratio().max());
-    }
-    number(json, "goal_ratio_max", benchmark.goal().ratioMax());
-    number(json, "goal_rate_min", benchmark.goal().rateMin());
-    Boolean met = result.isMet();
-    if (met != null) {
-      json.writeBooleanProperty("met", met);
-    }
-    json.writeEndObject();
+    Goal goal = benchmark.goal();
+    json.putAll(
+        Json.object(
+            "goal_ratio_max",
+            goal.ratioMax(),
+            "goal_rate_min",
+            goal.rateMin(),
+            "met",
+            result.isMet()));
+    return json;
   }
 
-  private static void write(
-      JsonGenerator json, String name, Quantity measure, Result result, RoundStats stats) {
-    json.writeName(name);
-    json.writeStartObject();
-    json.writeNumberProperty("median", (long) stats.median());
-    json.writeNumberProperty("min", (long) stats.min());
-    json.writeNumberProperty("max", (long) stats.max());
-    if (measure == Quantity.CPU_NANOS) {
-      json.writeNumberProperty("per_cpu_second", Math.round(result.rate(stats)));
+  private static Map<String, Object> toJson(Result result, RoundStats stats) {
+    Map<String, Object> json =
+        Json.object(
+            "median", (long) stats.median(), "min", (long) stats.min(), "max", (long) stats.max());
+    if (result.benchmark().quantity() == Quantity.CPU_NANOS) {
+      json.put("per_cpu_second", Math.round(result.rate(stats)));
     }
-    json.writeEndObject();
-  }
-
-  private static void number(JsonGenerator json, String name, @Nullable Double value) {
-    if (value != null) {
-      json.writeNumberProperty(name, value);
-    }
+    return json;
   }
 }

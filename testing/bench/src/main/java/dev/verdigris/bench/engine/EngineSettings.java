@@ -1,5 +1,6 @@
 package dev.verdigris.bench.engine;
 
+import dev.verdigris.bench.harness.Scale;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,18 +9,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param benchmarks benchmark names or prefixes followed by `*`; empty for all
 /// @param rounds the number of measured rounds, at least 1
-/// @param scale a positive factor for the size of each benchmark; the goals apply at 1
 /// @param directory where to create the databases, or null for the system's temporary directory
 public record EngineSettings(
-    List<String> benchmarks, int rounds, double scale, @Nullable Path directory) {
+    List<String> benchmarks, int rounds, Scale scale, @Nullable Path directory) {
   public EngineSettings {
     benchmarks = List.copyOf(benchmarks);
     if (rounds < 1) {
       throw new IllegalArgumentException("rounds must be at least 1, but is " + rounds);
     }
-    if (!(scale > 0)) {
-      throw new IllegalArgumentException("the scale must be positive, but is " + scale);
-    }
+
     for (String wanted : benchmarks) {
       if (EngineBench.names().stream().noneMatch(name -> matches(wanted, name))) {
         throw new IllegalArgumentException("unknown benchmark " + wanted);

@@ -27,11 +27,6 @@ record FileSize(Table table) implements Benchmark {
   }
 
   @Override
-  public String unit() {
-    return "rows";
-  }
-
-  @Override
   public long operations(Scale scale) {
     return scale.of(Rows.LOADED);
   }
@@ -46,12 +41,12 @@ record FileSize(Table table) implements Benchmark {
     return trial(databases.replicaLoaded(table), databases);
   }
 
-  private static Trial trial(Database database, DatabaseFactory databases) {
+  private Trial trial(Database database, DatabaseFactory databases) {
     return Trial.measured(
         database,
         () -> {
-          BulkUpdate.update(database, databases.scale(), RowSelection.SPREAD);
-          BulkDelete.delete(database, databases.scale(), RowSelection.RANGE);
+          LocalWrites.update(RowSelection.SPREAD, table).work().accept(database, databases.scale());
+          LocalWrites.delete(RowSelection.RANGE, table).work().accept(database, databases.scale());
           database.checkpoint();
           return DatabaseFactory.size(database.file());
         });

@@ -48,11 +48,6 @@ final class GroupedInserts implements Benchmark {
   }
 
   @Override
-  public String unit() {
-    return "rows";
-  }
-
-  @Override
   public long operations(Scale scale) {
     return (long) rowsEach(scale) * WRITERS;
   }

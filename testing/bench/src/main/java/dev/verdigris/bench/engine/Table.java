@@ -1,6 +1,5 @@
 package dev.verdigris.bench.engine;
 
-import dev.verdigris.sqlite.Statement;
 import java.util.Locale;
 
 /// The benchmark tables. Each has an integer key and three other columns.
@@ -49,12 +48,7 @@ enum Table {
   /// Inserts the parent row that the foreign key needs, if the table has one.
   void begin(Database database) {
     if (hasOwner()) {
-      database.transact(
-          session -> {
-            try (Statement statement = session.prepare("INSERT INTO owner VALUES (0)")) {
-              statement.run();
-            }
-          });
+      database.execute("INSERT INTO owner VALUES (0)");
     }
   }
 

@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import tools.jackson.core.JsonGenerator;
+import java.util.Map;
 
 /// Describes the machine that ran a benchmark.
 ///
@@ -24,17 +24,25 @@ public record Machine(
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
   }
 
-  /// Writes the `machine` property of the current JSON object.
-  void write(JsonGenerator json) {
-    json.writeName("machine");
-    json.writeStartObject();
-    json.writeStringProperty("processor", processor);
-    json.writeNumberProperty("processors", processors);
-    json.writeStringProperty("system", system);
-    json.writeStringProperty("java", java);
-    json.writeStringProperty("sqlite", sqlite);
-    json.writeNumberProperty("load", load);
-    json.writeEndObject();
+  /// Returns the processors and the JVM, for the first line of a table.
+  public String summary() {
+    return processors + " x " + processor + ", " + java;
+  }
+
+  Map<String, Object> toJson() {
+    return Json.object(
+        "processor",
+        processor,
+        "processors",
+        processors,
+        "system",
+        system,
+        "java",
+        java,
+        "sqlite",
+        sqlite,
+        "load",
+        load);
   }
 
   private static String sqliteVersion() {

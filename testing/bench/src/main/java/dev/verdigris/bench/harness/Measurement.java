@@ -1,5 +1,6 @@
 package dev.verdigris.bench.harness;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One measured value.
@@ -13,5 +14,9 @@ public record Measurement(String name, double value, String unit, @Nullable Doub
   /// Returns whether the goal is met, or null if there is no goal.
   public @Nullable Boolean isMet() {
     return max == null ? null : value <= max;
+  }
+
+  Map<String, Object> toJson() {
+    return Json.object("name", name, "value", value, "unit", unit, "goal_max", max, "met", isMet());
   }
 }

@@ -2,7 +2,6 @@ package dev.verdigris.bench.harness;
 
 import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,17 +71,7 @@ public final class ProductSandbox implements AutoCloseable {
       process = program.redirectErrorStream(true).start();
       helpers.add(process);
     }
-    process.getOutputStream().close();
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(String.join(" ", program.command()) + " failed:\n" + printed);
-    }
-    return printed;
-  }
-
-  /// Deletes a directory recursively.
-  public static void delete(Path directory) throws IOException {
-    new TempDirectory(directory).close();
+    return Programs.output(process, program.command());
   }
 
   @Override

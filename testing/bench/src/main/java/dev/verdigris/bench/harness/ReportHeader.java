@@ -1,32 +1,36 @@
 package dev.verdigris.bench.harness;
 
-import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.function.Consumer;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
+import java.util.Map;
 
 /// The metadata common to all reports.
 ///
 /// @param bench the subcommand name
 /// @param elapsed the duration of the whole run
 public record ReportHeader(String bench, Machine machine, Instant start, Duration elapsed) {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  /// Describes a run that starts now. Call [#finish] when it ends.
+  public static ReportHeader begin(String bench) {
+    return new ReportHeader(bench, Machine.current(), Instant.now(), Duration.ZERO);
+  }
 
-  /// Returns a JSON object with this metadata, followed by the properties that `body` writes.
-  public String json(Consumer<JsonGenerator> body) {
-    var out = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
-      json.writeStartObject();
-      json.writeStringProperty("bench", bench);
-      json.writeStringProperty("date", start.toString());
-      json.writeNumberProperty("seconds", elapsed.toSeconds());
-      machine.write(json);
-      body.accept(json);
-      json.writeEndObject();
-    }
-    return out.append('\n').toString();
+  public ReportHeader finish() {
+    return new ReportHeader(bench, machine, start, Duration.between(start, Instant.now()));
+  }
+
+  /// Returns a JSON object with this metadata and further properties, as for [Json#object].
+  public String json(Object... namesAndValues) {
+    Map<String, Object> json =
+        Json.object(
+            "bench",
+            bench,
+            "date",
+            start.toString(),
+            "seconds",
+            elapsed.toSeconds(),
+            "machine",
+            machine.toJson());
+    json.putAll(Json.object(namesAndValues));
+    return Json.text(json);
   }
 }

@@ -1,61 +1,52 @@
 package dev.verdigris.bench.harness;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
-import tools.jackson.core.JsonGenerator;
 
-/// The results of a scenario run, as a table or as JSON.
-public final class ScenarioReport {
+/// The results of a run of scenarios.
+///
+/// @param settings the options of the run, for the JSON
+public record ScenarioReport(
+    ReportHeader header, Map<String, Object> settings, List<Result> results) implements Report {
   /// The result of one scenario.
-  public record Result(String scenario, String description, List<Measurement> measurements) {
-    /// Runs a scenario.
-    ///
-    /// @param progress receives progress messages
-    public static Result of(Scenario scenario, Consumer<String> progress)
-        throws IOException, InterruptedException {
-      return new Result(scenario.name(), scenario.description(), scenario.run(progress));
+  public record Result(Scenario scenario, List<Measurement> measurements) {}
+
+  /// Runs the scenarios in sequence.
+  ///
+  /// @param bench the subcommand name
+  public static ScenarioReport run(
+      String bench,
+      Map<String, Object> settings,
+      List<Scenario> scenarios,
+      Consumer<String> progress)
+      throws IOException, InterruptedException {
+    ReportHeader header = ReportHeader.begin(bench);
+    var results = new ArrayList<Result>();
+    for (Scenario scenario : scenarios) {
+      results.add(new Result(scenario, scenario.run(progress)));
     }
+    return new ScenarioReport(header.finish(), settings, results);
   }
 
-  private final double scale;
-  private final ReportHeader reportHeader;
-  private final List<Result> results;
-  private final Consumer<JsonGenerator> settings;
-
-  /// Creates the report.
-  ///
-  /// @param settings writes additional properties of the JSON `settings` object
-  public ScenarioReport(
-      double scale,
-      ReportHeader reportHeader,
-      List<Result> results,
-      Consumer<JsonGenerator> settings) {
-    this.scale = scale;
-    this.reportHeader = reportHeader;
-    this.results = List.copyOf(results);
-    this.settings = settings;
+  public boolean missesAGoal() {
+    return results.stream()
+        .flatMap(result -> result.measurements().stream())
+        .anyMatch(measurement -> Objects.equals(measurement.isMet(), false));
   }
 
   /// Returns a table with one block per scenario and one line per measurement.
+  @Override
   public String table() {
-    Machine machine = reportHeader.machine();
-    var text = new StringBuilder();
-    text.append(machine.processors())
-        .append(" x ")
-        .append(machine.processor())
-        .append(", ")
-        .append(machine.java())
-        .append(", scale ")
-        .append(scale)
-        .append('\n');
+    var text = new StringBuilder(header.machine().summary());
+    settings.forEach((name, value) -> text.append(", " + name + " " + value));
+    text.append('\n');
     for (Result result : results) {
-      text.append('\n')
-          .append(result.scenario())
-          .append(": ")
-          .append(result.description())
-          .append('\n');
+      text.append("\n" + result.scenario().name() + ": " + result.scenario().description() + "\n");
       result.measurements().forEach(measurement -> text.append(line(measurement)).append('\n'));
     }
     return text.toString();
@@ -78,41 +69,19 @@ public final class ScenarioReport {
         .stripTrailing();
   }
 
-  /// Returns a JSON object with the date, machine, settings and results.
+  @Override
   public String json() {
-    return reportHeader.json(
-        json -> {
-          json.writeName("settings");
-          json.writeStartObject();
-          json.writeNumberProperty("scale", scale);
-          settings.accept(json);
-          json.writeEndObject();
-          json.writeName("results");
-          json.writeStartArray();
-          results.forEach(result -> write(json, result));
-          json.writeEndArray();
-        });
+    return header.json(
+        "settings", settings, "results", results.stream().map(ScenarioReport::toJson).toList());
   }
 
-  private static void write(JsonGenerator json, Result result) {
-    json.writeStartObject();
-    json.writeStringProperty("scenario", result.scenario());
-    json.writeStringProperty("description", result.description());
-    json.writeName("figures");
-    json.writeStartArray();
-    for (Measurement measurement : result.measurements()) {
-      json.writeStartObject();
-      json.writeStringProperty("name", measurement.name());
-      json.writeNumberProperty("value", measurement.value());
-      json.writeStringProperty("unit", measurement.unit());
-      Double max = measurement.max();
-      if (max != null) {
-        json.writeNumberProperty("goal_max", max);
-        json.writeBooleanProperty("met", measurement.value() <= max);
-      }
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeEndObject();
+  private static Map<String, Object> toJson(Result result) {
+    return Json.object(
+        "scenario",
+        result.scenario().name(),
+        "description",
+        result.scenario().description(),
+        "figures",
+        result.measurements().stream().map(Measurement::toJson).toList());
   }
 }

@@ -20,7 +20,7 @@ public final class ServerProcess implements AutoCloseable {
   private @Nullable Process process;
   private boolean closed;
 
-  ServerProcess(Path log, String stopSignal, List<String> command) {
+  public ServerProcess(Path log, String stopSignal, List<String> command) {
     this.log = log;
     this.stopSignal = stopSignal;
     this.command = List.copyOf(command);

@@ -11,10 +11,19 @@ public record TempDirectory(Path directory) implements AutoCloseable {
     return new TempDirectory(Files.createTempDirectory("verdigris-bench"));
   }
 
+  /// Deletes a directory with its content, if it exists.
+  public static void delete(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (var files = Files.walk(directory)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
   @Override
   public void close() throws IOException {
-    try (var files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-    }
+    delete(directory);
   }
 }

@@ -27,30 +27,24 @@ record OrderWriteLoad(int perSecond, int transactions, int customers, int orders
     var random = new Random(1);
     FixedRate.run(perSecond, warmUp, number -> versions[number] = write(fixture, random, number));
     System.gc(); // keeps garbage from loading the tables out of the measurement
-    var wakeUpDelays = new WakeUpDelayMeter();
     var seconds = new double[1];
-    long cpu;
-    try (wakeUpDelays) {
-      cpu =
-          Cpu.nanosOfAllThreads(
-              () -> {
-                seconds[0] =
-                    FixedRate.run(
-                        perSecond,
-                        transactions,
-                        number ->
-                            versions[warmUp + number] = write(fixture, random, warmUp + number));
-                fixture.live().awaitPublished();
-              });
-    }
+    long cpu =
+        Cpu.nanosOfAllThreads(
+            () -> {
+              seconds[0] =
+                  FixedRate.run(
+                      perSecond,
+                      transactions,
+                      number ->
+                          versions[warmUp + number] = write(fixture, random, warmUp + number));
+              fixture.live().awaitPublished();
+            });
     var durable = new long[versions.length];
     for (int i = warmUp + 1; i < durable.length; i++) {
       durable[i] = fixture.committedNanos(versions[i]);
     }
     var received = new Latencies(subscriber.eventLatencyNanos(durable));
     var measurements = new ArrayList<>(received.measurements("commit to event", p50Max, p99Max));
-    measurements.add(
-        Measurement.of("thread wake-up delay p99", wakeUpDelays.late().millis(0.99), "ms"));
     measurements.add(Measurement.of("events per second", received.count() / seconds[0], "/s"));
     measurements.add(Measurement.of("transactions per second", transactions / seconds[0], "/s"));
     measurements.add(

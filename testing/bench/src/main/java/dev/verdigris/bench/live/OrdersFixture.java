@@ -1,5 +1,6 @@
 package dev.verdigris.bench.live;
 
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
@@ -12,11 +13,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.stream.Stream;
 
 /// A database with 100 orders per customer, and its live query engine. Closing it deletes its
 /// files.
@@ -134,10 +133,8 @@ final class OrdersFixture implements AutoCloseable {
   public void close() {
     live.close();
     store.close();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      TempDirectory.delete(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

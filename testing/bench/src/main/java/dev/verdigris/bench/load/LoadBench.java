@@ -1,19 +1,16 @@
 package dev.verdigris.bench.load;
 
-import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.Measurement;
-import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Programs;
+import dev.verdigris.bench.harness.Rounds;
 import dev.verdigris.bench.harness.Scenario;
-import dev.verdigris.bench.harness.ScenarioReport;
 import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.bench.postgres.VerdigrisNode;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,18 +42,6 @@ public record LoadBench(int rows, int rounds) implements Scenario {
   /// @param cold the load into a node that has just started
   /// @param warm the next load, for which the JIT compiler has done its work
   private record Round(Cost sqlite, Cost cold, Cost warm) {}
-
-  public ScenarioReport report(Consumer<String> progress) throws IOException, InterruptedException {
-    Instant start = Instant.now();
-    Machine machine = Machine.current();
-    ScenarioReport.Result result = ScenarioReport.Result.of(this, progress);
-    var header = new ReportHeader(name(), machine, start, Duration.between(start, Instant.now()));
-    return new ScenarioReport(
-        1,
-        header,
-        List.of(result),
-        json -> json.writeNumberProperty("rows", rows).writeNumberProperty("rounds", rounds));
-  }
 
   @Override
   public String name() {
@@ -129,9 +114,9 @@ public record LoadBench(int rows, int rounds) implements Scenario {
       throws IOException, InterruptedException {
     String address = "--api-addr=" + node.api();
     Duration before = node.cpu();
-    Cost cost = time(VerdigrisNode.command("load", address, table, file.toString()));
+    Cost cost = time(Programs.verdigris("load", address, table, file.toString()));
     double nodeCpu = node.cpu().minus(before).toNanos() / 1e9;
-    String digest = output(VerdigrisNode.command("query", address, DIGEST + table));
+    String digest = output(Programs.verdigris("query", address, DIGEST + table));
     if (!digest.equals(expectedDigest)) {
       throw new IllegalStateException(
           "the node's table has the digest " + digest + ", but sqlite3's has " + expectedDigest);
@@ -160,11 +145,7 @@ public record LoadBench(int rows, int rounds) implements Scenario {
   private static String output(List<String> command) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException("the command failed: " + String.join(" ", command));
-    }
-    return output.strip();
+    return Programs.output(process, command).strip();
   }
 
   private static Measurement seconds(
@@ -179,7 +160,6 @@ public record LoadBench(int rows, int rounds) implements Scenario {
   }
 
   private static double median(List<Round> results, ToDoubleFunction<Round> value) {
-    double[] sorted = results.stream().mapToDouble(value).sorted().toArray();
-    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    return Rounds.median(results.stream().map(value::applyAsDouble).toList());
   }
 }

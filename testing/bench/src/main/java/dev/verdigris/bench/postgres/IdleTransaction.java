@@ -7,6 +7,8 @@ import dev.verdigris.bench.harness.TempDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,8 +79,7 @@ public final class IdleTransaction {
   }
 
   /// Runs one warm-up round followed by the measured rounds.
-  private Result run(int rows, int rounds, Consumer<String> progress)
-      throws IOException, InterruptedException {
+  private Result run(int rows, int rounds, Consumer<String> progress) throws InterruptedException {
     var without = new ArrayList<long[]>();
     var with = new ArrayList<long[]>();
     for (int round = 0; round <= rounds; round++) {
@@ -100,12 +101,19 @@ public final class IdleTransaction {
   /// Measures while a client has a transaction open.
   ///
   /// @throws IllegalStateException if the transaction cannot commit after the replicated writes
-  private long[] measureWithOpenTransaction(int round) throws IOException, InterruptedException {
-    try (var client = new WireSession(node)) {
-      client.run("BEGIN; INSERT INTO thoughts VALUES (" + round + ", 'hm')");
+  private long[] measureWithOpenTransaction(int round) throws InterruptedException {
+    String url =
+        "jdbc:postgresql://%s:%d/%s?user=bench"
+            .formatted(Server.HOST, node.port(), node.database());
+    try (var client = DriverManager.getConnection(url);
+        var statement = client.createStatement()) {
+      client.setAutoCommit(false);
+      statement.execute("INSERT INTO thoughts VALUES (" + round + ", 'hm')");
       long[] withTransaction = latencyProbe.measure();
-      client.run("COMMIT");
+      client.commit();
       return withTransaction;
+    } catch (SQLException failure) {
+      throw new IllegalStateException("the open transaction failed", failure);
     }
   }
 

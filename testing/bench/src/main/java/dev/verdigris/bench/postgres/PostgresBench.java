@@ -1,6 +1,5 @@
 package dev.verdigris.bench.postgres;
 
-import dev.verdigris.bench.cluster.TransactionClient;
 import dev.verdigris.bench.harness.Rounds;
 import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.bench.postgres.Pgbench.Workload;
@@ -12,14 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs `pgbench` alternately against a node and PostgreSQL for a few seconds each, and runs the
-/// same writes through the node's HTTP API.
+/// Runs `pgbench` alternately against a node and PostgreSQL for a few seconds each.
 public final class PostgresBench {
   /// One row of the report, with the transactions per second of each round.
-  ///
-  /// @param other the name of what the node's PostgreSQL interface is compared with
-  private record ResultRow(
-      String workload, String other, List<Double> verdigris, List<Double> otherValues) {}
+  private record ResultRow(String workload, List<Double> verdigris, List<Double> postgres) {}
 
   private final Pgbench pgbench;
   private final Duration duration;
@@ -49,78 +44,50 @@ public final class PostgresBench {
   private String run(String dialect) throws IOException, InterruptedException {
     Path verdigris = Files.createDirectory(pgbench.directory().resolve("verdigris"));
     try (VerdigrisNode node = VerdigrisNode.startWithDialect(verdigris, Pgbench.TABLE, dialect);
-        Server peer = RealPostgres.start(pgbench.programs())) {
+        RealPostgres peer = RealPostgres.start(pgbench.programs())) {
       pgbench.execute(peer, Pgbench.TABLE);
       pgbench.fill(node);
       pgbench.fill(peer);
       var lines = new ArrayList<ResultRow>();
-      String name = peer.name().replaceAll(" \\(.*", "");
       for (int clients : Pgbench.CLIENTS) {
         for (Workload workload : Workload.values()) {
-          lines.add(
-              compare(
-                  workload.label(clients),
-                  name,
-                  () -> rate(node, workload, clients),
-                  () -> rate(peer, workload, clients)));
+          lines.add(compare(workload, clients, node, peer));
         }
-        lines.add(
-            compare(
-                Workload.UPDATES.label(clients),
-                "Verdigris HTTP API",
-                () -> rate(node, Workload.UPDATES, clients),
-                () -> httpRate(node, clients)));
       }
-      return table(dialect, lines);
+      return table(dialect, peer.name().replaceAll(" \\(.*", ""), lines);
     }
   }
 
-  private interface Measured {
-    double rate() throws IOException, InterruptedException;
-  }
-
   /// Runs one warm-up round followed by the measured rounds.
-  private ResultRow compare(String workload, String other, Measured verdigris, Measured otherValues)
+  private ResultRow compare(Workload workload, int clients, Server node, Server peer)
       throws IOException, InterruptedException {
-    var line = new ResultRow(workload, other, new ArrayList<>(), new ArrayList<>());
+    var line = new ResultRow(workload.label(clients), new ArrayList<>(), new ArrayList<>());
     for (int round = 0; round <= rounds; round++) {
-      double verdigrisRate = verdigris.rate();
-      double otherRate = otherValues.rate();
+      double nodeRate = pgbench.run(node, workload, clients, duration).rate();
+      double peerRate = pgbench.run(peer, workload, clients, duration).rate();
       progress.accept(
-          "%s: %.0f per second, %s %.0f".formatted(workload, verdigrisRate, other, otherRate));
+          "%s: %.0f per second, PostgreSQL %.0f".formatted(line.workload(), nodeRate, peerRate));
       if (round > 0) {
-        line.verdigris().add(verdigrisRate);
-        line.otherValues().add(otherRate);
+        line.verdigris().add(nodeRate);
+        line.postgres().add(peerRate);
       }
     }
     return line;
   }
 
-  private double rate(Server server, Workload workload, int clients)
-      throws IOException, InterruptedException {
-    return pgbench.run(server, workload, clients, duration).rate();
-  }
-
-  private double httpRate(VerdigrisNode node, int clients) throws InterruptedException {
-    try (var api = new TransactionClient("")) {
-      return new HttpWrites(api, node.api(), Pgbench.ROWS).rate(clients, duration);
-    }
-  }
-
-  private static String table(String dialect, List<ResultRow> lines) {
+  private static String table(String dialect, String peer, List<ResultRow> lines) {
     var table =
         new StringBuilder(
-            "transactions per second, medians%n%-42s %8s %8s  %-18s %6s%n"
-                .formatted(dialect + " dialect", "a node", "", "compared with", "ratio"));
+            "transactions per second, medians%n%-42s %8s %18s %6s%n"
+                .formatted(dialect + " dialect", "a node", peer, "ratio"));
     for (ResultRow line : lines) {
       table.append(
-          "%-42s %8.0f %8.0f  %-18s %6.2f%n"
+          "%-42s %8.0f %18.0f %6.2f%n"
               .formatted(
                   line.workload(),
                   Rounds.median(line.verdigris()),
-                  Rounds.median(line.otherValues()),
-                  line.other(),
-                  Rounds.median(Rounds.ratios(line.verdigris(), line.otherValues()))));
+                  Rounds.median(line.postgres()),
+                  Rounds.median(Rounds.ratios(line.verdigris(), line.postgres()))));
     }
     return table.toString();
   }

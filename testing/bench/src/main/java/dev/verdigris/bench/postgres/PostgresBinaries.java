@@ -1,9 +1,9 @@
 package dev.verdigris.bench.postgres;
 
+import dev.verdigris.bench.harness.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,12 +65,6 @@ public record PostgresBinaries(Path directory) {
     var command = new ArrayList<>(commandPrefix);
     command.add(directory.resolve(program).toString());
     command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IllegalStateException(String.join(" ", command) + " failed:\n" + printed);
-    }
-    return printed;
+    return Programs.output(new ProcessBuilder(command).redirectErrorStream(true).start(), command);
   }
 }

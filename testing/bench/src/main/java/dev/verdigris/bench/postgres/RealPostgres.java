@@ -92,16 +92,12 @@ public final class RealPostgres implements Server {
     return "postgres";
   }
 
-  @Override
-  public String name() {
-    try {
-      return programs
-          .run("postgres", "--version")
-          .strip()
-          .replace("postgres (PostgreSQL)", "PostgreSQL");
-    } catch (IOException | InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+  /// Returns the product name and version.
+  String name() throws IOException, InterruptedException {
+    return programs
+        .run("postgres", "--version")
+        .strip()
+        .replace("postgres (PostgreSQL)", "PostgreSQL");
   }
 
   @Override

@@ -13,9 +13,6 @@ interface Server extends AutoCloseable {
 
   String database();
 
-  /// Returns the product name and version.
-  String name();
-
   @Override
   void close() throws IOException;
 

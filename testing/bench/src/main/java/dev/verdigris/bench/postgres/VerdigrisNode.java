@@ -1,6 +1,8 @@
 package dev.verdigris.bench.postgres;
 
-import dev.verdigris.cli.nodes.JavaCommand;
+import dev.verdigris.bench.harness.Programs;
+import dev.verdigris.bench.harness.ServerProcess;
+import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,23 +13,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// A Verdigris node with default settings, started the way users start it.
 public final class VerdigrisNode implements Server {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Path directory;
   private final int port;
   private final int httpPort;
   private final int gossipPort;
-  private final Process process;
+  private final ServerProcess process;
 
-  private VerdigrisNode(Path directory, int port, int httpPort, int gossipPort, Process process) {
+  private VerdigrisNode(
+      Path directory, int port, int httpPort, int gossipPort, ServerProcess process) {
     this.directory = directory;
     this.port = port;
     this.httpPort = httpPort;
@@ -41,13 +41,14 @@ public final class VerdigrisNode implements Server {
   /// @param peers the nodes whose cluster it joins
   public static VerdigrisNode start(Path directory, String schema, List<VerdigrisNode> peers)
       throws IOException, InterruptedException {
-    return start(directory, schema, peers, command(), "");
+    return start(directory, schema, peers, Programs.verdigris(), "");
   }
 
   /// Starts a single node whose PostgreSQL sessions use the given SQL dialect.
   static VerdigrisNode startWithDialect(Path directory, String schema, String dialect)
       throws IOException, InterruptedException {
-    return start(directory, schema, List.of(), command(), "dialect = \"" + dialect + '"');
+    return start(
+        directory, schema, List.of(), Programs.verdigris(), "dialect = \"" + dialect + '"');
   }
 
   /// Starts a single node of another build.
@@ -89,31 +90,16 @@ public final class VerdigrisNode implements Server {
             .formatted(directory, HOST, gossipPort, httpPort, port, bootstrap, listenerSettings));
     var command = new ArrayList<>(launcher);
     command.addAll(List.of("agent", "--config", config.toString()));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
+    var process = new ServerProcess(directory.resolve("log"), "TERM", command);
+    process.start();
     var node = new VerdigrisNode(directory, port, httpPort, gossipPort, process);
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!node.acceptsConnections()) {
-      if (!process.isAlive() || System.nanoTime() - deadline > 0) {
-        node.close();
-        throw new IllegalStateException(
-            "the node failed to start:\n" + Files.readString(directory.resolve("log")));
-      }
-      Thread.sleep(POLL_INTERVAL);
+    Polling.until(
+        () -> !process.isRunning() || node.acceptsConnections(), POLL_INTERVAL, START_TIMEOUT);
+    if (!node.acceptsConnections()) {
+      node.close();
+      throw process.failed("did not start");
     }
     return node;
-  }
-
-  /// Returns the command line. Unlike auxiliary test nodes, measured nodes run with the C2 JIT
-  /// compiler.
-  public static List<String> command(String... arguments) {
-    String launcher = System.getProperty(JavaCommand.LAUNCHER);
-    return launcher == null
-        ? JavaCommand.with(List.of(arguments))
-        : Stream.concat(Stream.of(launcher), Stream.of(arguments)).toList();
   }
 
   private boolean acceptsConnections() {
@@ -132,7 +118,7 @@ public final class VerdigrisNode implements Server {
 
   /// Returns the CPU time that the node has used.
   public Duration cpu() {
-    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    return process.handle().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   public URI api() {
@@ -150,20 +136,7 @@ public final class VerdigrisNode implements Server {
   }
 
   @Override
-  public String name() {
-    return "Verdigris";
-  }
-
-  @Override
   public void close() {
-    process.destroy();
-    try {
-      if (process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        return;
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    process.destroyForcibly();
+    process.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.scale;
 
+import dev.verdigris.bench.harness.Rounds;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ final class Results {
 
   void add(Phase phase, String name, double value) {
     values.put(new Metric(phase, name), value);
-    progress.accept(phase + ": " + name + " " + ScaleReport.format(value));
+    progress.accept(phase + ": " + name + " " + Rounds.format(value));
   }
 
   /// Reports progress that is not a measurement.

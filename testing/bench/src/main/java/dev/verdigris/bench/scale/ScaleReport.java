@@ -1,15 +1,18 @@
 package dev.verdigris.bench.scale;
 
-import dev.verdigris.bench.harness.Machine;
+import static dev.verdigris.bench.harness.Rounds.format;
+
+import dev.verdigris.bench.harness.Json;
+import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
 import dev.verdigris.sim.stats.Distribution;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import tools.jackson.core.JsonGenerator;
 
 /// The measurements of the real nodes beside those of the simulated runs, as a table or as JSON.
-public final class ScaleReport {
+public final class ScaleReport implements Report {
   private static final String LINE = "  %-46s %10s %10s  %s";
 
   private final ReportHeader header;
@@ -25,11 +28,9 @@ public final class ScaleReport {
   }
 
   /// Returns one block per phase. The simulator's column is the median of its runs.
+  @Override
   public String table() {
-    Machine machine = header.machine();
-    var text = new StringBuilder();
-    text.append(
-        "%d x %s, %s%n".formatted(machine.processors(), machine.processor(), machine.java()));
+    var text = new StringBuilder(header.machine().summary() + "\n");
     text.append(
         "%d nodes, %s writes per second, time dilation %s; all replicas ended equal%n"
             .formatted(settings.nodes(), format(settings.rate()), format(settings.dilation())));
@@ -60,32 +61,35 @@ public final class ScaleReport {
     return text.append('\n').toString();
   }
 
-  /// Returns a JSON object with the machine, the settings and the value of every run.
+  @Override
   public String json() {
     return header.json(
-        json -> {
-          json.writeObjectPropertyStart("settings");
-          json.writeNumberProperty("nodes", settings.nodes());
-          json.writeNumberProperty("rate", settings.rate());
-          json.writeNumberProperty("dilation", settings.dilation());
-          json.writeNumberProperty("cores_per_node", settings.coresPerNode());
-          json.writeNumberProperty("seconds", settings.window().toSeconds());
-          json.writeEndObject();
-          json.writeArrayPropertyStart("results");
-          real.metrics().forEach(metric -> write(json, metric));
-          json.writeEndArray();
-        });
+        "settings",
+        Json.object(
+            "nodes",
+            settings.nodes(),
+            "rate",
+            settings.rate(),
+            "dilation",
+            settings.dilation(),
+            "cores_per_node",
+            settings.coresPerNode(),
+            "seconds",
+            settings.window().toSeconds()),
+        "results",
+        real.metrics().stream().map(this::toJson).toList());
   }
 
-  private void write(JsonGenerator json, Results.Metric metric) {
-    json.writeStartObject();
-    json.writeStringProperty("phase", metric.phase().toString());
-    json.writeStringProperty("name", metric.name());
-    json.writeNumberProperty("real", Objects.requireNonNull(real.get(metric)).doubleValue());
-    json.writeName("simulated");
-    double[] runs = simulated(metric).sorted();
-    json.writeArray(runs, 0, runs.length);
-    json.writeEndObject();
+  private Map<String, Object> toJson(Results.Metric metric) {
+    return Json.object(
+        "phase",
+        metric.phase().toString(),
+        "name",
+        metric.name(),
+        "real",
+        real.get(metric),
+        "simulated",
+        Arrays.stream(simulated(metric).sorted()).boxed().toList());
   }
 
   private Distribution simulated(Results.Metric metric) {
@@ -95,11 +99,5 @@ public final class ScaleReport {
             .filter(Objects::nonNull)
             .mapToDouble(value -> value)
             .toArray());
-  }
-
-  /// Formats a value with about three significant digits, or as a whole number if it is one.
-  static String format(double value) {
-    int decimals = value >= 100 || value == Math.rint(value) ? 0 : value >= 10 ? 1 : 2;
-    return String.format(Locale.ROOT, "%,." + decimals + "f", value);
   }
 }

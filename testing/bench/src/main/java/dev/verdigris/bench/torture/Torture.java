@@ -1,16 +1,14 @@
 package dev.verdigris.bench.torture;
 
+import dev.verdigris.bench.harness.TempDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Repeatedly starts a victim process, kills it with SIGKILL and checks its database.
@@ -114,7 +112,7 @@ public final class Torture {
       }
       if (last) {
         total = total.plus(acknowledged.counts());
-        delete(directory);
+        TempDirectory.delete(directory);
         directory = parent.resolve(Integer.toString(kill));
         acknowledged = new AcknowledgedWrites();
         if (kill < settings.kills()) {
@@ -197,20 +195,5 @@ public final class Torture {
   /// output.
   private static void kill(Process victim) {
     victim.toHandle().destroyForcibly();
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files
-          .sorted(Comparator.reverseOrder())
-          .forEach(
-              path -> {
-                try {
-                  Files.delete(path);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
-    }
   }
 }

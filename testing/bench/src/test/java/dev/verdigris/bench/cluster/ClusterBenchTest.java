@@ -63,9 +63,7 @@ class ClusterBenchTest {
   }
 
   @Test
-  void rejectsUnknownScenarioAndTotalPacketLoss() {
-    assertThatThrownBy(() -> new ClusterSettings(List.of("none"), 1, NetworkSettings.NONE))
-        .hasMessageContaining("three");
+  void rejectsTotalPacketLoss() {
     assertThatThrownBy(() -> new NetworkSettings(Duration.ZERO, 1, 1))
         .isInstanceOf(IllegalArgumentException.class);
   }

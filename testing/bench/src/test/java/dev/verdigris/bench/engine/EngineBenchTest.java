@@ -28,7 +28,8 @@ class EngineBenchTest {
   void everyBenchmarkRunsAndAppearsInJson() throws IOException {
     var progress = new ArrayList<String>();
     EngineReport report =
-        EngineBench.run(new EngineSettings(List.of(), 2, 0.0003, directory), progress::add);
+        EngineBench.run(
+            new EngineSettings(List.of(), 2, new Scale(0.0003), directory), progress::add);
 
     var results = new ArrayList<Map<String, Object>>();
     Map<String, Object> json = parse(report.json(), results);
@@ -65,7 +66,7 @@ class EngineBenchTest {
 
   @Test
   void runDeletesItsTemporaryFiles() throws IOException {
-    EngineBench.run(new EngineSettings(List.of("file*"), 1, 0.0003, directory), _ -> {});
+    EngineBench.run(new EngineSettings(List.of("file*"), 1, new Scale(0.0003), directory), _ -> {});
     try (var left = Files.list(directory)) {
       assertThat(left).isEmpty();
     }
@@ -74,13 +75,13 @@ class EngineBenchTest {
   @Test
   @Tag("long")
   void runsOnlySelectedBenchmarks() throws IOException {
-    var settings = new EngineSettings(List.of("delete", "file*"), 1, 0.0003, directory);
+    var settings = new EngineSettings(List.of("delete", "file*"), 1, new Scale(0.0003), directory);
     var results = new ArrayList<Map<String, Object>>();
     parse(EngineBench.run(settings, _ -> {}).json(), results);
     assertThat(results)
         .extracting(result -> result.get("work"))
         .containsExactly("delete", "file", "file-rowid");
-    assertThatThrownBy(() -> new EngineSettings(List.of("nonesuch"), 1, 1, directory))
+    assertThatThrownBy(() -> new EngineSettings(List.of("nonesuch"), 1, new Scale(1), directory))
         .hasMessageContaining("nonesuch");
   }
 

@@ -2,8 +2,8 @@ package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ServerProcess;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.cli.nodes.Polling;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -301,7 +301,7 @@ final class EtcdCluster implements Cluster {
       }
     }
     await(members.addMember(List.of(URI.create(spare.peerUrl()))));
-    ProductSandbox.delete(spare.data());
+    TempDirectory.delete(spare.data());
     spare.configure("existing", nodes);
     spare.process().start();
     isJoining = true;

@@ -2,8 +2,8 @@ package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ServerProcess;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.cli.nodes.Polling;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
@@ -268,7 +268,7 @@ final class NatsCluster implements Cluster {
 
   @Override
   public void replaceSpare() throws IOException {
-    ProductSandbox.delete(nodes.getLast().data());
+    TempDirectory.delete(nodes.getLast().data());
     nodes.getLast().process().start();
   }
 

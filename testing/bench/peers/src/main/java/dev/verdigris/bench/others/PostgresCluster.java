@@ -2,8 +2,8 @@ package dev.verdigris.bench.others;
 
 import dev.verdigris.bench.comparison.Cluster;
 import dev.verdigris.bench.comparison.Session;
-import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ServerProcess;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.bench.postgres.PostgresBinaries;
 import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
@@ -301,7 +301,7 @@ final class PostgresCluster implements Cluster {
 
   @Override
   public void replaceSpare() throws IOException, InterruptedException {
-    ProductSandbox.delete(nodes.getLast().data());
+    TempDirectory.delete(nodes.getLast().data());
     copyTo(nodes.getLast());
   }
 
