@@ -86,7 +86,9 @@ final class ClassRules {
               "Only modules with network listeners use Netty; use their types instead."),
           new ClassRule(
               // The chaos run uses a JDBC driver as a real PostgreSQL client.
-              bytecode -> !List.of("sqlite", "bench.chaos").contains(bytecode.packageName()),
+              bytecode ->
+                  !List.of("sqlite", "bench.chaos", "bench.postgres")
+                      .contains(bytecode.packageName()),
               Pattern.compile("java/sql/.*|javax/sql/.*"),
               "Verdigris does not use JDBC; use dev.verdigris.sqlite."));
 
