@@ -81,11 +81,11 @@ record CsvLayout(
             ? ";"
             : CsvDialect.detect(text, delimiters).separator().substring(0, 1);
     CsvDialect best = new CsvDialect(structural, firstFullLine(text, structural));
-    if (!options.columns.isEmpty() || options.headerLine != null && options.headerLine == 0) {
+    if (options.headerLine != null && options.headerLine == 0) {
       return best;
     }
     long mostNames = 0;
-    for (String delimiter : delimiters) {
+    for (String delimiter : options.columns.isEmpty() ? delimiters : List.<String>of()) {
       for (CsvRecord record : CsvDialect.sample(text, delimiter)) {
         long names = record.getFields().stream().filter(isColumn).count();
         boolean breaksTie =
@@ -99,7 +99,55 @@ record CsvLayout(
         }
       }
     }
-    return best;
+    return mostNames > 0 || options.headerLine != null
+        ? best
+        : new CsvDialect(
+            structural, checkTitle(CsvDialect.sample(text, structural), best.headerLine()));
+  }
+
+  /// Keeps a header with unnamed columns from being skipped as a title, with the rows below it.
+  ///
+  /// @param line that of the first record that fills the table's width
+  /// @return the line of the header
+  /// @throws LoadException if an earlier record is as likely to be the header
+  private static long checkTitle(List<CsvRecord> records, long line) {
+    int at = (int) records.stream().filter(each -> each.getStartingLineNumber() < line).count();
+    for (int i = 0; i < at && at < records.size(); i++) {
+      CsvRecord record = records.get(i);
+      int columns = width(records.get(at));
+      long names = record.getFields().stream().filter(field -> !field.isBlank()).count();
+      boolean namesMost = 2 * names > columns;
+      boolean hasGap = followsGap(records, at);
+      boolean mayBeHeader =
+          !hasNumber(record)
+              && !followsGap(records, i + 1)
+              && (names == 1
+                  ? columns == 2
+                      && record.getFieldCount() == 2
+                      && !hasGap
+                      && !precedesNumbers(records, at)
+                  : record.getFieldCount() >= columns - 1
+                      && (namesMost || !hasGap && names == width(record)));
+      if (mayBeHeader && namesMost && !hasGap && record.getFieldCount() >= columns) {
+        return record.getStartingLineNumber();
+      }
+      if (mayBeHeader) {
+        throw LoadException.inLine(
+            record.getStartingLineNumber(),
+            "this may be a title, or a header that lacks some names; specify --header-line %d or --header-line %d"
+                .formatted(record.getStartingLineNumber(), line));
+      }
+    }
+    return line;
+  }
+
+  private static boolean followsGap(List<CsvRecord> records, int i) {
+    return i > 0
+        && records.get(i).getStartingLineNumber() > records.get(i - 1).getStartingLineNumber() + 1;
+  }
+
+  private static boolean precedesNumbers(List<CsvRecord> records, int i) {
+    return i + 1 < records.size() && hasNumber(records.get(i + 1));
   }
 
   /// Returns whether the text is one name above numbers, some of which have an unquoted comma.
@@ -126,12 +174,10 @@ record CsvLayout(
     int widest = 0;
     for (int i = 0; i + 1 < records.size(); i++) {
       CsvRecord record = records.get(i);
-      boolean followsGap =
-          i > 0 && record.getStartingLineNumber() > records.get(i - 1).getStartingLineNumber() + 1;
       if (width(record) > widest
           && record.getStartingLineNumber() >= line
           && !hasNumber(record)
-          && (followsGap || hasNumber(records.get(i + 1)))
+          && (followsGap(records, i) || precedesNumbers(records, i))
           && records.get(i + 1).getFieldCount() >= width(record)) {
         return record.getStartingLineNumber();
       }

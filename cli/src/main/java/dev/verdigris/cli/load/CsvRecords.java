@@ -84,6 +84,7 @@ final class CsvRecords implements RecordReader {
         named = i + 1;
       } else if (layout.hasValues(i)) {
         names.set(i, "column_" + (i + 1));
+        notices.accept("field " + (i + 1) + " has no name, and is read as " + names.get(i));
         named = i + 1;
       } else {
         names.set(i, "");
@@ -109,7 +110,10 @@ final class CsvRecords implements RecordReader {
     }
     namesLine = record.line();
     if (hasTitle && options.headerLine == null) {
-      notices.accept("skipped the text above the header in line " + namesLine);
+      notices.accept(
+          "skipped the text above the header in line "
+              + namesLine
+              + "; if the header is elsewhere, specify --header-line");
     }
     for (int i = 0; i < record.size(); i++) {
       header.add(name(record.field(i)));

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads the numbers of one column, and determines their decimal mark.
 ///
 /// A number such as `1,5` or `1,234.5` is valid with only one mark, which the column must then use
-/// throughout. An ambiguous number such as `1.234` follows the column, or else the other columns if
-/// they agree. Without such evidence it is an error, unless the format implies a point.
+/// throughout. An ambiguous number such as `1.234` follows its own column only, because `1.1` in another one may be an item number. Without such evidence it is an error, unless the format implies a point and no column contradicts that.
 final class NumberReader {
   /// What is known about the input as a whole.
   ///
@@ -28,10 +27,7 @@ final class NumberReader {
     ///
     /// @param isInteger whether the column holds integers, in which case `1.000` is rarely 1
     DecimalMark resolve(String text, boolean isInteger) {
-      if (seen.size() == 1) {
-        return seen.iterator().next();
-      }
-      if (seen.isEmpty() && impliesPoint && !isInteger && text.contains(".")) {
+      if (!seen.contains(DecimalMark.COMMA) && impliesPoint && !isInteger && text.contains(".")) {
         return DecimalMark.POINT;
       }
       throw new LoadException(
@@ -47,7 +43,7 @@ final class NumberReader {
   private static final int LONG_DIGITS = 18;
 
   /// Integers with this many digits are always exact as a double.
-  private static final int DOUBLE_DIGITS = 15;
+  static final int DOUBLE_DIGITS = 15;
 
   private final Context context;
   private @Nullable DecimalMark mark;

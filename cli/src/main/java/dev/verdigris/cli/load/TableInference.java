@@ -5,12 +5,14 @@ import dev.verdigris.cli.load.InputRecord.Json;
 import dev.verdigris.cli.load.TargetTable.Column;
 import dev.verdigris.sql.Name;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.LongConsumer;
@@ -25,10 +27,16 @@ final class TableInference {
 
   /// Matches telephone numbers and IPv4 addresses, which can look like signed or grouped numbers.
   private static final Pattern IDENTIFIER =
-      Pattern.compile("\\+[\\d ]{7,}|\\d+( \\d+)+|\\d+(\\.\\d+){3}");
+      Pattern.compile("\\+[\\d ]+|\\d+( \\d+)+|\\d+(\\.\\d+){3}");
 
-  /// The digits that identify a double. A number with more is not the output of one.
-  private static final int REAL_DIGITS_MAX = 17;
+  /// Matches a telephone number, whose sign must be kept whatever the other values are.
+  private static final Pattern TELEPHONE = Pattern.compile("\\+[\\d ]{7,}");
+
+  /// Matches a number with a currency or unit, or with the sign as accountants write it.
+  private static final Pattern AMOUNT =
+      Pattern.compile(
+          "[(+\u2212-]?(\\p{Lu}{0,2}\\p{Sc}\\h?|\\p{L}{2,3}\\.?\\h)?[(\u2212-]?\\d[\\d.,'\u2019\\h]{0,40}"
+              + "[\\p{Sc}\\p{L}%°]{0,3}[)-]?");
 
   /// The number of leading values that show whether a column consists mostly of numbers.
   private static final int SAMPLE_VALUES = 1_000;
@@ -101,6 +109,7 @@ final class TableInference {
     var marks = new HashMap<String, DecimalMark>();
     for (Values each : all) {
       DecimalMark mark = each.isNumeric() ? each.mark() : null;
+      each.checkDigits(mark == null ? DecimalMark.POINT : mark);
       if (mark != null) {
         marks.put(each.name, mark);
       }
@@ -110,17 +119,9 @@ final class TableInference {
         new TargetTable(name, defined, List.of()), sql(name, defined, keyNames), marks);
   }
 
-  /// Explains why columns that consist mostly of numbers are text.
+  /// Explains why columns that look like numbers are text, and which columns drop trailing zeros.
   List<String> notices() {
-    return columns.values().stream()
-        .filter(Values::isUnexpectedText)
-        .map(
-            each ->
-                "column "
-                    + LoadException.quote(each.name)
-                    + " is TEXT because "
-                    + each.reasonForText)
-        .toList();
+    return columns.values().stream().map(Values::notice).filter(Objects::nonNull).toList();
   }
 
   private static Column column(String name, String declaration, boolean isKey) {
@@ -147,6 +148,37 @@ final class TableInference {
     return sql.toString();
   }
 
+  /// The fractions of a column's numbers, when they are read with one decimal mark.
+  private static final class Fractions {
+    private int digitsMin = Integer.MAX_VALUE;
+
+    /// The longest fraction that ends with a zero, other than `.0`, and where it is.
+    private int paddedDigits;
+
+    private String padded = "";
+
+    void add(String number, String written, long line) {
+      int point = number.indexOf('.');
+      if (point >= 0 && !NumberReader.hasExponent(number)) {
+        int digits = number.length() - point - 1;
+        digitsMin = Math.min(digitsMin, digits);
+        if (number.endsWith("0") && digits > Math.max(1, paddedDigits)) {
+          paddedDigits = digits;
+          padded = locate(line, written);
+        }
+      }
+    }
+
+    /// Returns whether a trailing zero does more than pad, as in the versions 3.1 and 3.10.
+    boolean hasSignificantZero() {
+      return paddedDigits > digitsMin;
+    }
+  }
+
+  private static String locate(long line, String value) {
+    return "line " + line + " has " + LoadException.quote(value);
+  }
+
   /// A summary of one column's values.
   private final class Values {
     private final String name;
@@ -157,7 +189,15 @@ final class TableInference {
     private long sampledNumbers;
     private boolean hasText;
     private String reasonForText = "";
-    private boolean hasRoundedInteger;
+
+    /// Where the first integer is that a `REAL` would round, or null.
+    private @Nullable String roundedInteger;
+
+    private final Map<DecimalMark, Fractions> fractions =
+        Map.of(DecimalMark.POINT, new Fractions(), DecimalMark.COMMA, new Fractions());
+
+    /// Where a number is whose trailing zero the column drops, or an empty string.
+    private String droppedZero = "";
 
     /// The marks with which every value is a number, and with which some value is not an integer.
     private final Set<DecimalMark> possible;
@@ -177,18 +217,49 @@ final class TableInference {
         return;
       }
       String text = field instanceof Json json ? json.text() : (String) field;
-      if (++count <= SAMPLE_VALUES && DecimalMark.isNumber(text.strip())) {
+      if (++count <= SAMPLE_VALUES
+          && (DecimalMark.isNumber(text.strip()) || AMOUNT.matcher(text.strip()).matches())) {
         sampledNumbers++;
       }
       if (!hasText) {
         addValue(field, line);
-        reasonForText = hasText ? "line " + line + " has " + LoadException.quote(text) : "";
+        if (hasText || count == 1) { // If all values are identifiers, the first is the example.
+          reasonForText = locate(line, text);
+        }
       }
     }
 
-    /// Returns whether a user is likely to expect a numeric type, although the column is text.
-    boolean isUnexpectedText() {
-      return hasText && specified == null && 2 * sampledNumbers >= Math.min(count, SAMPLE_VALUES);
+    /// Makes the column text if a `REAL` would lose digits that distinguish its values.
+    void checkDigits(DecimalMark mark) {
+      if (specified != null || !isNumeric() || !fractional.contains(mark)) {
+        return;
+      }
+      Fractions seen = Objects.requireNonNull(fractions.get(mark));
+      hasText = roundedInteger != null || seen.hasSignificantZero();
+      reasonForText =
+          roundedInteger != null
+              ? roundedInteger + ", which a REAL would round"
+              : seen.padded + ", and other rows have fewer decimals";
+      droppedZero = seen.padded;
+    }
+
+    @Nullable String notice() {
+      String column = "column " + LoadException.quote(name);
+      if (specified != null) {
+        return null;
+      }
+      if (isNumeric()) {
+        return droppedZero.isEmpty()
+            ? null
+            : column
+                + " is REAL, which drops trailing zeros: "
+                + droppedZero
+                + "; specify --type COLUMN=TEXT to keep them"
+                + (possible.size() > 1 ? ", or --decimal comma if the point groups thousands" : "");
+      }
+      return count > 0 && booleans < count && 2 * sampledNumbers >= Math.min(count, SAMPLE_VALUES)
+          ? column + " is TEXT because " + reasonForText + "; it will not sort or add up as numbers"
+          : null;
     }
 
     private void addValue(Object field, long line) {
@@ -197,7 +268,7 @@ final class TableInference {
           case BOOLEAN -> booleans++;
           case NUMBER -> {
             for (DecimalMark mark : DecimalMark.values()) {
-              addNumber(text, mark);
+              addNumber(text, mark, line);
             }
           }
           case STRUCTURE -> hasText = true;
@@ -211,7 +282,7 @@ final class TableInference {
 
     private void addText(String text, long line) {
       if (NumberReader.isPlainInteger(text)) {
-        hasRoundedInteger |= NumberReader.isRoundedInteger(text);
+        checkRounding(text, line);
         return;
       }
       if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
@@ -223,10 +294,11 @@ final class TableInference {
         if (number == null) {
           possible.remove(mark);
         } else {
-          addNumber(number, mark);
+          addNumber(number, mark, line);
+          Objects.requireNonNull(fractions.get(mark)).add(number, text, line);
         }
       }
-      hasText |= possible.isEmpty();
+      hasText |= possible.isEmpty() || text.startsWith("+") && TELEPHONE.matcher(text).matches();
       if (identifiers == count - 1 && IDENTIFIER.matcher(text).matches()) {
         identifiers++;
       }
@@ -236,26 +308,37 @@ final class TableInference {
       }
     }
 
-    private void addNumber(String number, DecimalMark mark) {
+    private void checkRounding(String integer, long line) {
+      if (roundedInteger == null && NumberReader.isRoundedInteger(integer)) {
+        roundedInteger = locate(line, integer);
+      }
+    }
+
+    private void addNumber(String number, DecimalMark mark, long line) {
       hasText |= NumberReader.hasLeadingZero(number);
       if (NumberReader.hasOnlyDigits(number)) {
         hasText |= NumberReader.toLong(number) == null;
-        hasRoundedInteger |= NumberReader.isRoundedInteger(number);
+        checkRounding(number, line);
       } else {
         fractional.add(mark);
         // Codes such as 12E34 have neither a fraction nor a signed exponent.
         boolean hasExponent = NumberReader.hasExponent(number);
         hasText |= hasExponent && !numbers.isJson() && number.matches("\\d+[eE]\\d+");
-        hasText |= (hasExponent || number.length() > REAL_DIGITS_MAX) && !fitsReal(number);
+        hasText |=
+            (hasExponent || number.length() > NumberReader.DOUBLE_DIGITS) && !fitsReal(number);
       }
     }
 
+    /// Returns whether the nearest double, printed with as many digits, is the same number.
     private static boolean fitsReal(String number) {
       double value = Double.parseDouble(number);
       if (Double.isInfinite(value) || value == 0) {
         return number.matches("-?[0.]+([eE].*)?");
       }
-      return new BigDecimal(number).stripTrailingZeros().precision() <= REAL_DIGITS_MAX;
+      BigDecimal written = new BigDecimal(number).stripTrailingZeros();
+      return BigDecimal.valueOf(value).compareTo(written) == 0
+          || new BigDecimal(value).round(new MathContext(written.precision())).compareTo(written)
+              == 0;
     }
 
     boolean isNumeric() {
@@ -289,10 +372,7 @@ final class TableInference {
       if (!isNumeric()) {
         return !hasText && booleans > 0 && booleans == count ? "BOOLEAN" : "TEXT";
       }
-      if (!fractional.contains(mark == null ? DecimalMark.POINT : mark)) {
-        return "INTEGER";
-      }
-      return hasRoundedInteger ? "TEXT" : "REAL";
+      return fractional.contains(mark == null ? DecimalMark.POINT : mark) ? "REAL" : "INTEGER";
     }
   }
 }

@@ -39,7 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests `load` against an in-process node. Each test has its own table.
 class LoadCommandTest {
@@ -218,6 +220,63 @@ class LoadCommandTest {
   }
 
   @Test
+  void headerWithUnnamedLastColumnKeepsAllRows() {
+    loadText("name,city,\r\nIda,Berlin,new\r\nMax,Paris,3\r\n", "--create", "--key=name");
+    assertThat(rows()).containsExactly("'Ida'|'Berlin'|'new'", "'Max'|'Paris'|'3'");
+    assertThat(cli.err()).contains("field 3 has no name, and is read as column_3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "name,\nIda,new\nMax,old\n",
+        "name,city\nIda,Berlin,new\nMax,Paris,3\n",
+        "name,city,,\nIda,Berlin,new,x\nMax,Paris,3,y\n",
+        "name,city,\nIda,Berlin,\n\nMax,Paris,new\nAna,Rome,old\n"
+      })
+  void recordThatMayBeTitleOrHeaderNeedsADecision(String input) {
+    assertFails(input, "line 1: this may be a title, or a header", "--create");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          3.1                | 3.10               | '3.1'       | is TEXT because line 3 has "3.10"
+          $1,234.50          | $89.50             | '$1,234.50' | is TEXT because line 2 has "$1,
+          12,5 %             | 7 %                | '12,5 %'    | is TEXT because line 2
+          (12.50)            | 3,00 €             | '(12.50)'   | is TEXT because line 2
+          +49                | +1                 | '+49'       | is TEXT because line 2
+          4930123456         | +4930123456        | '4930123456'| is TEXT because line 3
+          0.5                | 9007199254740993   | '0.5'       | which a REAL would round
+          0.5                | 9999999999999999.5 | '0.5'       | is TEXT because line 3
+          89.50              | 1.25               | 89.5        | drops trailing zeros: line 2
+          1.200              | 800                | 1.2         | --decimal comma
+          """)
+  void createKeepsTextOrReportsWhatItDrops(String a, String b, String stored, String notice) {
+    loadText("id,v\n1,\"" + a + "\"\n2,\"" + b + "\"\n", "--create");
+    assertThat(rows().getFirst()).isEqualTo("1|" + stored);
+    assertThat(cli.err()).contains("column \"v\"", notice);
+  }
+
+  @Test
+  void createDecidesTheDecimalMarkPerColumn() {
+    String input = "item;quantity\n1.1;1.200\n1.2;800\n";
+    assertFails(input, "column \"quantity\": \"1.200\" is ambiguous", "--create");
+    loadText(input, "--create", "--key=item", "--decimal=comma");
+    assertThat(rows()).containsExactly("'1.1'|1200", "'1.2'|800");
+  }
+
+  @Test
+  void createIsSilentAboutOrdinaryNumbersAndText() {
+    loadText("id,a,b\n1,1.0,B52\n2,0.10000000000000001,Main St 5\n", "--create");
+    assertThat(cli.out()).contains("\"a\" REAL");
+    assertThat(cli.err()).doesNotContain("column \"");
+  }
+
+  @Test
   void lastRowThatIsLabeledAsATotalNeedsADecision() {
     create("name TEXT PRIMARY KEY, n INTEGER");
     String file = "name,n\nSum,1\nb,2\n\nTotal:,3\n\n";
@@ -236,9 +295,10 @@ class LoadCommandTest {
   }
 
   @Test
-  void ambiguousNumberFollowsOtherNumbersOrTheOption() {
+  void ambiguousNumberFollowsItsOwnColumnOrTheOption() {
     create("id INTEGER PRIMARY KEY, a REAL, b REAL");
-    loadText("id;a;b\n1;1.234;1,234\n2;0,5;7\n");
+    assertFails("id;a;b\n1;1.234;1,234\n2;0,5;7\n", "column \"b\": \"1,234\" is ambiguous");
+    loadText("id;a;b\n1;1.234;1,234\n2;0,5;7,0\n");
     loadText("id;a;b\n3;1.234;1,234\n", "--decimal=point");
     loadText("id,a,b\n4,1.234,\n");
     assertThat(rows())
