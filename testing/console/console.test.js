@@ -312,6 +312,30 @@ browserTest("the live mode of the editor highlights inserts, updates and deletes
   await see(page, "Live mode needs a SELECT");
 });
 
+browserTest("a live result keeps its order, and never shows half of a transaction", async (page) => {
+  await fra.write("INSERT INTO events VALUES (-1, 'b'), (-2, 'd')");
+  await open(page, fra, "data");
+  await page.getByRole("switch", { name: "Live" }).check();
+  await runSql(page, "SELECT id FROM events WHERE id < 0 ORDER BY kind");
+  await seeAll(rows(page), /^-1$/, /^-2$/);
+  await fra.write("INSERT INTO events VALUES (-3, 'c')", "UPDATE events SET kind = 'e' WHERE id = -1");
+  await seeAll(rows(page), /^-3$/, /^-2$/, /^-1$/);
+
+  const lines = [
+    { columns: ["n"] },
+    { row: [1, [100]] },
+    { eoq: { time: 0, change_id: 0 } },
+    { change: ["update", 1, [90], 1] },
+    { eob: { change_id: 1 } },
+    { change: ["update", 1, [70], 2] },
+  ];
+  const body = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+  await page.route("**/v1/subscriptions?*", (route) => route.fulfill({ body }));
+  await runSql(page, "SELECT 'interrupted'");
+  await see(page, "Reconnecting");
+  await seeAll(rows(page), /^90$/);
+});
+
 browserTest("the editor reports errors, limits its rows, and writes only after confirmation", async (page) => {
   await open(page, fra, "data");
   await runSql(page, "SELECT nothing_here FROM orders");
@@ -329,6 +353,7 @@ browserTest("the editor reports errors, limits its rows, and writes only after c
   assert.doesNotMatch(await fra.query("SELECT item FROM orders WHERE id = 1"), /Brass lamp/);
   await runSql(page, "CREATE VIEW open_orders AS SELECT * FROM orders WHERE status = 'open'");
   await press(page, "Run as a transaction");
+  await see(page, "view open_orders exists only on this node");
   await follow(page, "open_orders");
   await see(page, "Copper kettle");
 });

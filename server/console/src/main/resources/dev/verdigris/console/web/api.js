@@ -9,9 +9,10 @@
  * One line of a query result or subscription.
  * @typedef {object} Line
  * @property {string[]} [columns]
- * @property {[number, Value[]]} [row]
+ * @property {[id: number, values: Value[], sortKey?: string]} [row]
  * @property {{ time: number }} [eoq]
- * @property {["insert" | "update" | "delete", number, Value[], number]} [change]
+ * @property {["insert" | "update" | "delete", number, Value[], number, string?]} [change]
+ * @property {{ change_id: number }} [eob] ends a batch of whole transactions
  * @property {ErrorBody} [error]
  */
 /** @typedef {{ user: string, role: "read" | "write" | "admin", version: string }} Session */
@@ -78,7 +79,8 @@ export async function call(route) {
  */
 export async function write(sql, signal) {
   const response = await post("../v1/transactions?values=lossless", [sql], signal);
-  return parse(await response.text()).results[0];
+  const { results, notices } = parse(await response.text());
+  return { ...results[0], notices };
 }
 
 /**
@@ -90,7 +92,7 @@ export async function write(sql, signal) {
  */
 export async function* stream(sql, isLive, signal) {
   const url = isLive
-    ? `../v1/subscriptions?values=lossless&heartbeat=${HEARTBEAT_SECONDS}`
+    ? `../v1/subscriptions?values=lossless&batches=true&heartbeat=${HEARTBEAT_SECONDS}`
     : "../v1/queries?values=lossless";
   const { body } = await post(url, sql, signal);
   if (!body) return;

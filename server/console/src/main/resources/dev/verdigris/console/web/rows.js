@@ -36,11 +36,11 @@ const RENDER_PAUSE_MS = 100;
 const HIGHLIGHT_MS = 3000;
 const RECONNECT_PAUSE_MS = 2000;
 
-/** The rows of one response. Inserted rows come first, so that they appear on the first page. */
+/** The rows of one response. Without `ORDER BY`, inserted rows come first, so that they appear on the first page. */
 class RowSet {
   /** @type {string[]} */
   columns = [];
-  /** @type {Map<number, Row & { position: number }>} */
+  /** @type {Map<number, Row & { position: number, sortKey: string }>} */
   rows = new Map();
   /** @type {Map<number, number>} the time at which each highlight ends, by row ID */
   highlights = new Map();
@@ -53,18 +53,19 @@ class RowSet {
   /** @param {import("./api.js").Line} line */
   apply({ columns, row, eoq, change }) {
     if (columns) this.columns = columns;
-    if (row) this.rows.set(row[0], { id: row[0], values: row[1], position: this.rows.size });
+    if (row) this.rows.set(row[0], { id: row[0], values: row[1], position: this.rows.size, sortKey: row[2] ?? "" });
     if (row || change?.[0] === "insert") this.size++;
     if (change?.[0] === "delete") this.size--;
     if (eoq) this.seconds = eoq.time;
     if (!change) return;
-    const [kind, id, values] = change;
+    const [kind, id, values, , sortKey = ""] = change;
     const old = this.rows.get(id);
     this.changes++;
     this.rows.set(id, {
       id,
       values,
       position: old?.position ?? -this.changes,
+      sortKey,
       change: kind,
       changedColumns: values.map(
         (value, i) =>
@@ -82,14 +83,16 @@ class RowSet {
       if (!row || end > performance.now()) continue;
       this.highlights.delete(id);
       if (row.change === "delete") this.rows.delete(id);
-      else this.rows.set(id, { id, values: row.values, position: row.position });
+      else this.rows.set(id, { id, values: row.values, position: row.position, sortKey: row.sortKey });
     }
     return this.highlights.size < before;
   }
 
   /** @returns {Result} */
   toResult() {
-    const rows = [...this.rows.values()].sort((a, b) => a.position - b.position);
+    const rows = [...this.rows.values()].sort((a, b) =>
+      a.sortKey === b.sortKey ? a.position - b.position : a.sortKey < b.sortKey ? -1 : 1,
+    );
     return { columns: this.columns, rows, seconds: this.seconds, changes: this.changes };
   }
 }
@@ -103,6 +106,10 @@ class RowSet {
 async function read({ sql, isLive, rowsMax }, signal, publish) {
   const set = new RowSet();
   let publishedChanges = 0;
+  let hasResult = false;
+  let inserts = 0;
+  /** @type {import("./api.js").Line[]} the changes of the unfinished batch */
+  const batch = [];
   const timer = setInterval(() => {
     if (set.expire() || set.changes > publishedChanges) publish(set.toResult());
     publishedChanges = set.changes;
@@ -110,12 +117,16 @@ async function read({ sql, isLive, rowsMax }, signal, publish) {
   try {
     for await (const line of stream(sql, isLive, signal)) {
       if (line.row && !isLive && set.size === rowsMax) return publish({ ...set.toResult(), isTruncated: true });
-      set.apply(line);
-      if (set.size > rowsMax) {
+      if (line.change) batch.push(line);
+      else set.apply(line);
+      if (line.eob) batch.splice(0).forEach((change) => set.apply(change));
+      inserts = line.eob ? 0 : inserts + Number(line.change?.[0] === "insert");
+      if (Math.max(set.size, inserts) > rowsMax) {
         throw new ApiError(413, `The live result has more than ${count(rowsMax)} rows. Narrow it with WHERE or LIMIT.`);
       }
-      if (line.eoq) publish(set.toResult());
-      if (line.eoq && !isLive) return;
+      if (line.eoq && !isLive) return publish(set.toResult());
+      if (line.eob && !hasResult) publish(set.toResult());
+      hasResult ||= !!line.eob;
     }
     throw new ApiError(UNREACHABLE, "The connection to the node was lost.");
   } finally {
