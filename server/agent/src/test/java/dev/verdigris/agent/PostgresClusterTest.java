@@ -63,7 +63,8 @@ class PostgresClusterTest {
             admin.uds_path = '%1$s/%2$s/admin.sock'
             telemetry.prometheus.addr = '127.0.0.1:0'
             access.users = [
-                { name = 'reader', role = 'read' }, { name = 'writer', role = 'write' }]
+                { name = 'reader', role = 'read' }, { name = 'writer', role = 'write' },
+                { name = 'admin', role = 'admin' }]
             """
                 .formatted(directory, name, peers),
             name,
@@ -101,6 +102,20 @@ class PostgresClusterTest {
                 assertThat(rows.next() ? rows.getString(1) : "none").isEqualTo(expected);
               }
             });
+  }
+
+  @Test
+  void replicasAlsoApplyToRepeatedWritesAndRuleOutLocalTables() throws SQLException {
+    String insert = "INSERT INTO t VALUES (9002, 'once') ON CONFLICT DO NOTHING";
+    try (Connection admin = logIn(one, "admin");
+        var writes = admin.createStatement()) {
+      writes.execute("CREATE TABLE scratch (line TEXT)");
+      writes.execute(insert);
+      writes.execute("SET verdigris.replicas = 2; SET statement_timeout = '2s'");
+      assertThatThrownBy(() -> writes.execute(insert)).hasMessageContaining("of 2 other nodes");
+      assertThatThrownBy(() -> writes.execute("INSERT INTO scratch VALUES ('a')"))
+          .hasMessageContaining("table scratch exists only on this node");
+    }
   }
 
   @Test
