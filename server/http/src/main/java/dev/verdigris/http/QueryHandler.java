@@ -36,6 +36,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,12 @@ final class QueryHandler implements Route.InlineHandler {
 
   /// The query timeout if the request specifies none.
   static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+
+  /// The size limit of a result that an event loop reads.
+  private static final int INLINE_BYTES_MAX = 16 << 10;
+
+  /// The size limit of a result that may pass long queries; see [ClientSql#queryOrTrial].
+  private static final int TRIAL_BYTES_MAX = 1 << 20;
 
   private static final Logger LOG = System.getLogger(QueryHandler.class.getName());
 
@@ -125,7 +132,7 @@ final class QueryHandler implements Route.InlineHandler {
           store.tryQueryInline(
               session -> {
                 session.restrictTables(exchange.principal().tablePolicy());
-                var lines = new ShortResult();
+                var lines = new ShortResult(INLINE_BYTES_MAX);
                 readInline(session, query, lines);
                 byte[] end = RowJson.end(System.nanoTime() - started);
                 lines.append(end, end.length);
@@ -234,13 +241,19 @@ final class QueryHandler implements Route.InlineHandler {
       ErrorFormat errorFormat,
       long started) {
     try {
-      store.query(
-          deadline.orWhen(spool::isAbandoned),
-          session -> {
-            session.restrictTables(policy);
-            read(session, request, spool);
-            return true;
-          });
+      byte[] buffered =
+          store.queryOrTrial(
+              deadline.orWhen(spool::isAbandoned),
+              session -> {
+                session.restrictTables(policy);
+                read(session, request, spool);
+                return new byte[0];
+              },
+              session -> {
+                session.restrictTables(policy);
+                return readIfSmall(session, request);
+              });
+      spool.appendLines(buffered);
       spool.end(RowJson.end(System.nanoTime() - started));
       return true;
     } catch (SqlFailureException failure) {
@@ -280,6 +293,16 @@ final class QueryHandler implements Route.InlineHandler {
       }
     } catch (SqliteException failure) {
       throw SqlFailureException.ofQuery(failure, request.sql(), session.denialReason());
+    }
+  }
+
+  private static Optional<byte[]> readIfSmall(QuerySession session, Query query) {
+    var lines = new ShortResult(TRIAL_BYTES_MAX);
+    try {
+      read(session, query, lines);
+      return Optional.of(lines.toByteArray());
+    } catch (ShortResult.TooLongException _) {
+      return Optional.empty();
     }
   }
 

@@ -80,6 +80,22 @@ class StatementLimitsTest {
   }
 
   @Test
+  void shortQueriesPassEndlessOnesOfTheSameUser() throws IOException {
+    String path = QueryHandler.PATH + "?timeout=0";
+    try (RawClient _ = send(path, '"' + ENDLESS + '"');
+        RawClient _ = send(path, '"' + ENDLESS + '"')) {
+      await().until(() -> statements.list().size() == 2);
+      String patient = QueryHandler.PATH + "?timeout=30";
+      String rows = "\"SELECT value FROM generate_series(1, 5000)\"";
+      assertThat(node.post(patient, rows).body().lines())
+          .hasSize(5002)
+          .contains("{\"row\":[5000,[5000]]}");
+      assertThat(node.post(patient, "\"SELECT nothing_at_all\"").statusCode()).isEqualTo(400);
+      assertThat(statements.list()).hasSizeGreaterThanOrEqualTo(2); // Neither has been ended.
+    }
+  }
+
+  @Test
   void endlessWriteFailsAtTheLimitWhileAQueuedWriteSucceeds() throws IOException {
     try (RawClient endless = send(TransactionHandler.PATH, ENDLESS_WRITE)) {
       awaitStates(State.WRITING);

@@ -2,6 +2,7 @@ package dev.verdigris.store.concurrent;
 
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StoreException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +32,18 @@ public final class BlockingResult<T extends @Nullable Object> {
   public void fail(Throwable failure) {
     thrown = failure;
     done.countDown();
+  }
+
+  /// Waits for the result for a limited time, and then withdraws the work unless it has started.
+  ///
+  /// @return whether it was withdrawn, and so will never run
+  public boolean withdrawAfter(Duration patience) {
+    try {
+      return !done.await(patience.toNanos(), TimeUnit.NANOSECONDS) && tryStart();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /// Waits for the result, and rethrows the work's exception unchanged. Work that has started is

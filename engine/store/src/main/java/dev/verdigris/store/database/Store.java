@@ -78,6 +78,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -253,6 +254,14 @@ public final class Store
   public <T extends @Nullable Object, X extends Exception> T query(
       Deadline deadline, QueryWork<T, X> work) throws X {
     return reads.query(deadline, work);
+  }
+
+  @Override
+  public <T> T queryOrTrial(
+      Deadline deadline,
+      QueryWork<T, RuntimeException> work,
+      QueryWork<Optional<T>, RuntimeException> trial) {
+    return reads.queryOrTrial(deadline, work, trial);
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -85,6 +86,15 @@ public final class ReadService implements AutoCloseable {
       Deadline deadline, QueryWork<T, X> work) throws X {
     return clientPool.call(
         deadline, reader -> WrappedCheckedException.run(() -> runAsClient(reader, work)));
+  }
+
+  /// See [dev.verdigris.store.QueryExecutor#queryOrTrial].
+  public <T> T queryOrTrial(
+      Deadline deadline,
+      QueryWork<T, RuntimeException> work,
+      QueryWork<Optional<T>, RuntimeException> trial) {
+    return clientPool.callOrTrial(
+        deadline, reader -> runAsClient(reader, work), reader -> runAsClient(reader, trial));
   }
 
   private static <T extends @Nullable Object, X extends Exception> T runAsClient(

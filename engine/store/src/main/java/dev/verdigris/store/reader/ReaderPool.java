@@ -16,12 +16,17 @@ import dev.verdigris.store.concurrent.Threads;
 import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +36,14 @@ import org.jspecify.annotations.Nullable;
 public final class ReaderPool implements AutoCloseable {
   /// The number of jobs that one user may have queued. Further ones are rejected as busy.
   static final int WAITING_PER_USER_MAX = 1_024;
+
+  /// How long a query waits for a reader before it is tried on a spare one.
+  private static final Duration TRIAL_AFTER = Duration.ofMillis(100);
+
+  /// The time limits of successive trials. As in a multilevel feedback queue, each has its own
+  /// share of the readers, so that a trial waits only for those with the same limit.
+  private static final List<Duration> TRIAL_LIMITS =
+      List.of(Duration.ofMillis(50), Duration.ofSeconds(1));
 
   /// The owner of the node's own reads, which are never rejected: each has a waiting node thread.
   private static final Object NODE = new Object();
@@ -43,10 +56,9 @@ public final class ReaderPool implements AutoCloseable {
     private final BlockingResult<T> result = new BlockingResult<>();
     private volatile boolean isQueued = true;
 
-    Job(Deadline deadline, Function<Reader, T> work) {
-      TrackedStatement statement = deadline.statement();
+    Job(Deadline deadline, Object owner, Function<Reader, T> work) {
       this.deadline = deadline;
-      this.owner = statement == null ? NODE : statement.origin().shareKey();
+      this.owner = owner;
       this.work = work;
     }
 
@@ -141,10 +153,52 @@ public final class ReaderPool implements AutoCloseable {
   /// is interrupted.
   <T extends @Nullable Object, X extends Exception> T call(
       Deadline deadline, Function<Reader, T> work) throws X {
-    var job = new Job<>(deadline, work);
-    add(job);
+    return this.<T, X>await(add(new Job<>(deadline, ownerOf(deadline), work)));
+  }
+
+  /// See [dev.verdigris.store.QueryExecutor#queryOrTrial].
+  <T> T callOrTrial(
+      Deadline deadline, Function<Reader, T> work, Function<Reader, Optional<T>> trial) {
+    Job<T> job = add(new Job<>(deadline, ownerOf(deadline), work));
+    if (!job.result.withdrawAfter(TRIAL_AFTER)) {
+      return await(job);
+    }
+    remove(job);
+    return runTrials(deadline, trial).orElseGet(() -> call(deadline, work));
+  }
+
+  /// @return nothing if the trial gave up or exceeded all limits
+  private <T> Optional<T> runTrials(Deadline deadline, Function<Reader, Optional<T>> trial) {
+    for (Duration limit : TRIAL_LIMITS) {
+      var end = new AtomicReference<>(Deadline.NONE);
+      BooleanSupplier isOver = () -> Objects.requireNonNull(end.get()).hasPassed();
+      var job =
+          new Job<Optional<T>>(
+              deadline.orWhen(isOver),
+              List.of(ownerOf(deadline), limit),
+              reader -> {
+                end.set(Deadline.after(limit));
+                return trial.apply(reader);
+              });
+      try {
+        return await(add(job));
+      } catch (RuntimeException failure) {
+        if (!isOver.getAsBoolean() || deadline.hasPassed()) {
+          throw failure;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Object ownerOf(Deadline deadline) {
+    TrackedStatement statement = deadline.statement();
+    return statement == null ? NODE : statement.origin().shareKey();
+  }
+
+  private <T extends @Nullable Object, X extends Exception> T await(Job<T> job) throws X {
     try {
-      return job.result.<X>get(deadline);
+      return job.result.<X>get(job.deadline);
     } finally {
       if (job.isQueued) {
         remove(job);
@@ -152,7 +206,7 @@ public final class ReaderPool implements AutoCloseable {
     }
   }
 
-  private void add(Job<?> job) {
+  private <T extends @Nullable Object> Job<T> add(Job<T> job) {
     lock.lock();
     try {
       if (closed) {
@@ -165,6 +219,7 @@ public final class ReaderPool implements AutoCloseable {
       }
       jobs.add(job.owner, job);
       wakeReader();
+      return job;
     } finally {
       lock.unlock();
     }

@@ -81,6 +81,14 @@ public final class Spool implements LineSink, AutoCloseable {
     append(bytes, length, false);
   }
 
+  /// Appends any number of complete lines.
+  public void appendLines(byte[] lines) {
+    for (int from = 0; from < lines.length; from += CHUNK_BYTES) {
+      int to = Math.min(from + CHUNK_BYTES, lines.length);
+      append(Arrays.copyOfRange(lines, from, to), to - from, to == lines.length);
+    }
+  }
+
   private void append(byte[] bytes, int length, boolean endsLine) {
     lock.lock();
     try {
