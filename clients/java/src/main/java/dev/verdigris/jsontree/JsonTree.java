@@ -140,22 +140,24 @@ public final class JsonTree {
   }
 
   private static void write(JsonGenerator out, @Nullable Object value) {
-    switch (value) {
-      case null -> out.writeNull();
-      case Map<?, ?> map -> {
-        out.writeStartObject();
-        map.forEach((name, each) -> write(out.writeName(String.valueOf(name)), each));
-        out.writeEndObject();
-      }
-      case Iterable<?> list -> {
-        out.writeStartArray();
-        list.forEach(each -> write(out, each));
-        out.writeEndArray();
-      }
-      case Boolean flag -> out.writeBoolean(flag);
-      case Double number -> out.writeNumber(number);
-      case Number number -> out.writeNumber(number.toString());
-      default -> out.writeString(value.toString());
+    if (value == null) {
+      out.writeNull();
+    } else if (value instanceof Map<?, ?> map) {
+      out.writeStartObject();
+      map.forEach((name, each) -> write(out.writeName(String.valueOf(name)), each));
+      out.writeEndObject();
+    } else if (value instanceof Iterable<?> list) {
+      out.writeStartArray();
+      list.forEach(each -> write(out, each));
+      out.writeEndArray();
+    } else if (value instanceof Boolean flag) {
+      out.writeBoolean(flag);
+    } else if (value instanceof Double number) {
+      out.writeNumber(number);
+    } else if (value instanceof Number number) {
+      out.writeNumber(number.toString());
+    } else {
+      out.writeString(value.toString());
     }
   }
 }
