@@ -1,6 +1,8 @@
-"""Clients with their default TLS settings, and the certificates that `verdigris tls` generates."""
+"""Clients with their default TLS settings, and the certificates that Verdigris generates."""
 
+import shutil
 import subprocess
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -14,13 +16,24 @@ from test_xds import GUIDE, envoy
 pytestmark = pytest.mark.verdigris_only
 
 
-def generate(directory: Path, *commands: str) -> None:
-    for command in commands:
+def with_tls_command(directory: Path) -> None:
+    for command in "ca generate", "server generate 127.0.0.1", "client generate":
         subprocess.run([tools.verdigris(), "tls", *command.split()], cwd=directory, check=True)
 
 
-def test_envoy_and_the_consul_command_connect(own_cluster: Cluster, tmp_path: Path) -> None:
-    generate(tmp_path, "ca generate", "server generate 127.0.0.1", "client generate")
+def with_init_command(directory: Path) -> None:
+    options = ["--config", "config.toml", "--no-start", "--name", "a", "--advertise", "127.0.0.1"]
+    subprocess.run([tools.verdigris(), "init", *options], cwd=directory, check=True)
+    shutil.copy(directory / "data/pki/ca.pem", directory / "ca_cert.pem")
+    for name in "server_cert", "server_key", "client_cert", "client_key":
+        shutil.copy(directory / "data/pki/node.pem", directory / f"{name}.pem")
+
+
+@pytest.mark.parametrize("generate", [with_tls_command, with_init_command])
+def test_envoy_and_the_consul_command_connect(
+    own_cluster: Cluster, tmp_path: Path, generate: Callable[[Path], None]
+) -> None:
+    generate(tmp_path)
     own_cluster.start(("first",))
     agent = own_cluster.first
     assert isinstance(agent, VerdigrisAgent)

@@ -54,7 +54,7 @@ public final class Enrollment {
     var self = new NodeSubject(first.name(), Digests.random(Signer.ID_BYTES));
     var signer = new Signer(pki, self, InstantSource.system(), () -> {});
     pki.keys().createIntermediate(pki.keys().requireRoot(), self);
-    KeyPair keys = CertificateAuthority.newKeys();
+    KeyPair keys = CertificateAuthority.newLeafKeys();
     CertificateFiles.writeChainAndKey(
         files.node(), signer.certifySelf(first.endpoint(), keys.getPublic()), keys.getPrivate());
     return signer.createToken(first.endpoint(), limits, null);
@@ -131,14 +131,13 @@ public final class Enrollment {
     if (!isSameCluster(files, token)) {
       throw new PkiException("the token belongs to another cluster than " + files.authority());
     }
-    KeyPair keys = CertificateAuthority.newKeys();
-    KeyPair signerKeys = CertificateAuthority.newKeys();
+    var keys = NodeKeys.generate();
     SignerClient.Response response =
         SignerClient.of(token)
             .send(
                 token.signers(),
                 new SignerProtocol.Request.Join(
-                    token.secret(), applicant, keys.getPublic(), signerKeys.getPublic()));
+                    token.secret(), applicant, keys.p256().getPublic(), keys.p384().getPublic()));
     Grant grant = response.grant();
     if (Files.exists(files.node())) {
       // The node retires the previous roots when it runs, after its database has seen the new ones.
@@ -153,9 +152,9 @@ public final class Enrollment {
     delete(files.signer());
     if (!grant.signerChain().isEmpty()) {
       CertificateFiles.writeChainAndKey(
-          files.signer(), grant.signerChain(), signerKeys.getPrivate());
+          files.signer(), grant.signerChain(), keys.p384().getPrivate());
     }
-    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.getPrivate());
+    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.with(grant.chain()).key());
     return new Admission(response.signer(), grant.peers(), grant.clusterId());
   }
 

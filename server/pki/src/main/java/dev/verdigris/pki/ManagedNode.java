@@ -321,19 +321,21 @@ final class ManagedNode implements AutoCloseable {
       if (isRevoked()) {
         throw new PkiException(REVOKED);
       }
-      KeyPair keys = CertificateAuthority.newKeys();
+      var keys = NodeKeys.generate();
       Optional<Signer> local = signer();
       boolean canSign =
           pki.keys().issuer().filter(each -> each.root().equals(pki.trust().current())).isPresent();
       List<X509Certificate> chain =
           local.isPresent() && canSign
-              ? local.get().certifySelf(endpoint(), keys.getPublic())
+              ? local.get().certifySelf(endpoint(), keys.p256().getPublic())
               : send(
-                      new SignerProtocol.Request.Renew(endpoint().port(), keys.getPublic()),
+                      new SignerProtocol.Request.Renew(
+                          endpoint().port(), keys.p256().getPublic(), keys.p384().getPublic()),
                       List.of())
                   .chain();
-      CertificateFiles.writeChainAndKey(pki.files().node(), chain, keys.getPrivate());
-      own = new Credentials(keys.getPrivate(), chain);
+      Credentials renewed = keys.with(chain);
+      CertificateFiles.writeChainAndKey(pki.files().node(), chain, renewed.key());
+      own = renewed;
       node.reloadCertificates();
       sync.request();
       LOG.log(

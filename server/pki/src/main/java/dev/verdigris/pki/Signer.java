@@ -102,7 +102,7 @@ final class Signer {
       throws PkiException, TlsException {
     return switch (request) {
       case SignerProtocol.Request.Join join -> join(join);
-      case SignerProtocol.Request.Renew(int port, PublicKey key) ->
+      case SignerProtocol.Request.Renew(int port, PublicKey key, _) ->
           grant(renew(client, port, key, isLegacy), List.of(), List.of(), List.of());
       case SignerProtocol.Request.Status _ -> status(client, isLegacy);
       case SignerProtocol.Request.Promote promote ->

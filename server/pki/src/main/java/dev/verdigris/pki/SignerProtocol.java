@@ -17,6 +17,7 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -31,11 +32,13 @@ final class SignerProtocol {
 
   /// Except in a join, the connection's client certificate identifies the node.
   sealed interface Request {
-    /// @param signerKey is certified as an intermediate CA if the token allows it
+    /// @param signerKey is certified as an intermediate CA if the token allows it. It has the curve
+    ///     P-384, so a legacy signer gets it instead of `key`
     record Join(String secret, Applicant applicant, PublicKey key, @Nullable PublicKey signerKey)
         implements Request {}
 
-    record Renew(int port, PublicKey key) implements Request {}
+    /// @param legacyKey a P-384 key, which a legacy signer gets instead of `key`
+    record Renew(int port, PublicKey key, @Nullable PublicKey legacyKey) implements Request {}
 
     /// Asks for the CA's rotations, and whether the node was revoked.
     record Status() implements Request {}
@@ -57,7 +60,7 @@ final class SignerProtocol {
   private static final int REJECTED = 0;
   private static final int GRANTED = 1;
   private static final int DEFERRED = 2;
-  private static final int KEY_BITS = 384;
+  private static final Set<Integer> KEY_BITS = Set.of(256, 384);
 
   private SignerProtocol() {}
 
@@ -85,15 +88,15 @@ final class SignerProtocol {
         out.writeUTF(join.secret());
         out.writeUTF(join.applicant().name());
         out.writeUTF(join.applicant().endpoint().toString());
-        writeBytes(out, join.key().getEncoded());
         if (!isLegacy) {
-          writeBytes(out, Objects.requireNonNull(join.signerKey()).getEncoded());
+          writeBytes(out, join.key().getEncoded());
         }
+        writeBytes(out, Objects.requireNonNull(join.signerKey()).getEncoded());
       }
-      case Request.Renew(int port, PublicKey key) -> {
+      case Request.Renew(int port, PublicKey key, PublicKey legacyKey) -> {
         out.writeByte(RENEW);
         out.writeShort(port);
-        writeBytes(out, key.getEncoded());
+        writeBytes(out, (isLegacy ? Objects.requireNonNull(legacyKey) : key).getEncoded());
       }
       case Request.Status _ -> out.writeByte(STATUS);
       case Request.Promote(String secret, String proof, PublicKey key) -> {
@@ -126,7 +129,7 @@ final class SignerProtocol {
             new Request.Revoke(new Applicant(in.readUTF(), Endpoint.parse("localhost")).name());
         case RENEW ->
             new Request.Renew(
-                new Endpoint("localhost", in.readUnsignedShort()).port(), readKey(in));
+                new Endpoint("localhost", in.readUnsignedShort()).port(), readKey(in), null);
         case STATUS -> new Request.Status();
         default ->
             throw new PkiException("the signer does not know this kind of request; upgrade it");
@@ -141,8 +144,8 @@ final class SignerProtocol {
     var key =
         (ECPublicKey)
             KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(readBytes(in)));
-    if (key.getParams().getOrder().bitLength() != KEY_BITS) {
-      throw new IllegalArgumentException("not a P-384 key");
+    if (!KEY_BITS.contains(key.getParams().getOrder().bitLength())) {
+      throw new IllegalArgumentException("neither a P-256 nor a P-384 key");
     }
     return key;
   }

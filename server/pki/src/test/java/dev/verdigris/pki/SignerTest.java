@@ -429,7 +429,8 @@ class SignerTest {
 
   private X509Certificate renew(@Nullable Credentials own) throws Exception {
     var request =
-        new SignerProtocol.Request.Renew(8787, CertificateAuthority.newKeys().getPublic());
+        new SignerProtocol.Request.Renew(
+            8787, CertificateAuthority.newLeafKeys().getPublic(), null);
     return send(own, request).chain().getFirst();
   }
 

@@ -49,7 +49,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// A certificate authority (CA) for one cluster, with ECDSA P-384 keys and SHA-384 signatures.
+/// A certificate authority (CA) for one cluster, with an ECDSA P-384 key and SHA-384 signatures.
 ///
 /// Anyone with its key can join the cluster, so store the key on one host only.
 public final class CertificateAuthority {
@@ -315,7 +315,7 @@ public final class CertificateAuthority {
       KeyPurposeId purpose,
       @Nullable GeneralNames alternativeNames,
       Instant now) {
-    KeyPair keys = newKeys(LEAF_CURVE);
+    KeyPair keys = newLeafKeys();
     X509Certificate certificate =
         certify(subject, keys.getPublic(), new ExtendedKeyUsage(purpose), alternativeNames, now);
     return new Credentials(keys.getPrivate(), List.of(certificate));
@@ -398,7 +398,12 @@ public final class CertificateAuthority {
     }
   }
 
-  /// Generates a key pair of the type that this CA issues certificates for.
+  /// Generates a key pair for a node, a server or a client.
+  public static KeyPair newLeafKeys() {
+    return newKeys(LEAF_CURVE);
+  }
+
+  /// Generates a key pair for a CA.
   public static KeyPair newKeys() {
     return newKeys(CURVE);
   }
