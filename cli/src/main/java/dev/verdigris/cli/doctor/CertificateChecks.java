@@ -17,7 +17,6 @@ import dev.verdigris.pki.PkiFiles;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the TLS files that the configuration refers to.
 public final class CertificateChecks {
-  private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
-
   private static final String REPLACE_FILE =
       "generate a new certificate with `verdigris tls` and replace the file; a running node"
           + " reloads it automatically (docs/operations/certificates.md)";
@@ -157,7 +154,7 @@ public final class CertificateChecks {
           Finding.fault(
               subject + " expired at " + until + ", so new connections are rejected",
               remedies.expired()));
-    } else if (until.isBefore(now.plus(EXPIRY_WARNING))) {
+    } else if (CertificateValidator.expiresSoon(certificate, now)) {
       findings.add(Finding.notice(subject + " expires at " + until, remedies.expiring()));
     }
   }

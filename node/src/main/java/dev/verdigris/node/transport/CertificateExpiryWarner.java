@@ -1,11 +1,11 @@
 package dev.verdigris.node.transport;
 
+import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -13,9 +13,6 @@ import java.util.List;
 /// together, which stops a whole cluster: existing connections continue, but no new ones can be
 /// established.
 public final class CertificateExpiryWarner {
-  /// How long before expiry the daily warnings begin.
-  static final Duration WARNING_PERIOD = Duration.ofDays(30);
-
   private static final System.Logger LOG =
       System.getLogger(CertificateExpiryWarner.class.getName());
 
@@ -71,8 +68,7 @@ public final class CertificateExpiryWarner {
   /// Returns the node and CA certificates that have expired or will expire soon.
   static List<X509Certificate> expiring(TlsIdentity identity, Instant now) {
     return identity.certificates().stream()
-        .filter(
-            certificate -> certificate.getNotAfter().toInstant().isBefore(now.plus(WARNING_PERIOD)))
+        .filter(certificate -> CertificateValidator.expiresSoon(certificate, now))
         .toList();
   }
 }

@@ -51,7 +51,7 @@ public final class Enrollment {
     CertificateFiles.writeRevocations(
         files.revocations(), authority.issuingFor(AUTHORITY_LIFETIME).revoke(null, List.of(), now));
     NodePki pki = NodePki.open(files, new Cluster.Unstarted(first.endpoint()));
-    var self = new NodeSubject(first.name(), Digests.random(Signer.ID_BYTES));
+    var self = new NodeSubject(first.name(), Lifetimes.newNodeId(false));
     var signer = new Signer(pki, self, InstantSource.system(), () -> {});
     pki.keys().createIntermediate(pki.keys().requireRoot(), self);
     KeyPair keys = CertificateAuthority.newLeafKeys();

@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +51,7 @@ final class RecordSync {
     this.node = node;
     this.pki = pki;
     this.owner = owner;
-    this.exchange = new RevocationExchange(pki.cluster(), pki.trust(), pki.revocations());
+    this.exchange = new RevocationExchange(pki, InstantSource.system());
     this.appliedRoots = pki.trust().roots();
     this.appliedRevocations = pki.revocations().byId().keySet();
   }
@@ -135,9 +136,7 @@ final class RecordSync {
     if (signer != null) {
       signer.synchronize(obsolete);
     }
-    if (!obsolete.isEmpty()) {
-      pki.revocations().remove(obsolete);
-    }
+    exchange.prune(obsolete, signer != null && pki.roster().unreported().isEmpty());
     exchange.publish(signer == null ? null : signer.issuer());
   }
 

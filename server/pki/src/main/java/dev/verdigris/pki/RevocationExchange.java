@@ -7,10 +7,12 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,16 +27,21 @@ import org.jspecify.annotations.Nullable;
 /// changed or deleted, or whose root was retired. A value is a CRL in Base64 and, unless the first
 /// root has signed it, a space and the chain of its issuer. Not thread-safe.
 final class RevocationExchange {
+  /// A record outlasts its revocation by this much, or a node with a slower clock would restore it.
+  private static final Duration RECORD_MARGIN = Duration.ofDays(1);
+
+  private final InstantSource clock;
   private final Cluster cluster;
   private final TrustStore trust;
   private final RevocationStore known;
   private final Map<String, String> verified = new HashMap<>(); // at most one value per known ID
   private List<X509Certificate> verifiedWith = List.of();
 
-  RevocationExchange(Cluster cluster, TrustStore trust, RevocationStore known) {
-    this.cluster = cluster;
-    this.trust = trust;
-    this.known = known;
+  RevocationExchange(NodePki pki, InstantSource clock) {
+    this.cluster = pki.cluster();
+    this.trust = pki.trust();
+    this.known = pki.revocations();
+    this.clock = clock;
   }
 
   /// Stores the authentic revocations that this node did not know.
@@ -44,11 +51,44 @@ final class RevocationExchange {
         .read(Cluster.REVOCATIONS)
         .forEach(
             (id, value) -> {
-              if (!known.isRevoked(id)) {
+              if (!known.isRevoked(id) && !hasEnded(value, clock.instant())) {
                 authenticate(id, value).ifPresent(received::add);
               }
             });
     known.add(received);
+  }
+
+  /// Discards the revocations that are no longer needed.
+  ///
+  /// @param obsolete see [#obsoleteIds]
+  /// @param deletesRecords false unless this is a signer and no member runs version 0.2.0, which
+  ///     would restore them
+  void prune(Set<String> obsolete, boolean deletesRecords) throws TlsException {
+    if (deletesRecords) {
+      Instant limit = clock.instant().minus(RECORD_MARGIN);
+      var ids = new HashSet<>(obsolete);
+      cluster
+          .read(Cluster.REVOCATIONS)
+          .forEach(
+              (id, value) -> {
+                if (!known.isRevoked(id) && hasEnded(value, limit)) {
+                  ids.add(id);
+                }
+              });
+      if (!ids.isEmpty()) {
+        cluster.update(Cluster.REVOCATIONS, all -> all.keySet().removeAll(ids));
+      }
+    }
+    var ids = new HashSet<>(obsolete);
+    ids.addAll(known.endedIds(clock.instant()));
+    if (!ids.isEmpty()) {
+      known.remove(ids);
+      verified.keySet().removeAll(ids);
+    }
+  }
+
+  private static boolean hasEnded(String value, Instant now) {
+    return decode(value).filter(list -> RevocationStore.hasEnded(list, now)).isPresent();
   }
 
   /// Writes the known revocations that have no authentic record.
@@ -74,7 +114,13 @@ final class RevocationExchange {
         missing.put(id, own);
       } else if (issuer != null) {
         X509CRL list =
-            issuer.authority().revokeNode(id, null, each.getValue().getThisUpdate().toInstant());
+            issuer
+                .authority()
+                .revokeNode(
+                    id,
+                    null,
+                    each.getValue().getThisUpdate().toInstant(),
+                    each.getValue().getNextUpdate().toInstant());
         missing.put(id, encode(list, issuer.path()));
       }
     }
@@ -88,6 +134,15 @@ final class RevocationExchange {
         .strip();
   }
 
+  private static Optional<X509CRL> decode(String value) {
+    try {
+      return Optional.ofNullable(
+          SignerProtocol.revocationList(Base64.getDecoder().decode(value.split(" ", 2)[0])));
+    } catch (GeneralSecurityException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
   /// Returns the list in `value`, or empty unless a trusted CA has signed it to revoke `id`.
   Optional<X509CRL> authenticate(String id, String value) {
     String[] parts = value.split(" ", 2);
@@ -97,10 +152,7 @@ final class RevocationExchange {
       issuers = Chains.isAuthority(chain, issuers) ? chain.subList(0, 1) : List.of();
     }
     try {
-      X509CRL list =
-          value.isEmpty()
-              ? null
-              : SignerProtocol.revocationList(Base64.getDecoder().decode(parts[0]));
+      X509CRL list = decode(value).orElse(null);
       for (X509Certificate issuer : issuers) {
         if (list != null
             && list.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
@@ -125,7 +177,7 @@ final class RevocationExchange {
     Instant retired =
         known.listsFor(List.of(trust.retirementId())).getFirst().getThisUpdate().toInstant();
     Instant limit =
-        Collections.min(List.of(rotated, retired, Instant.now())).minus(Duration.ofDays(1));
+        Collections.min(List.of(rotated, retired, clock.instant())).minus(Duration.ofDays(1));
     return known.byId().entrySet().stream()
         .filter(each -> each.getValue().getThisUpdate().toInstant().isBefore(limit))
         .map(Map.Entry::getKey)

@@ -6,17 +6,20 @@ import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import java.nio.file.Path;
 import java.security.cert.X509CRL;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The revocations that this node knows, in a file that `gossip.tls.crl_file` also specifies.
 ///
 /// Each revoked ID has its own CRL, which any signer may sign. An ID is that of a node, an unlimited
-/// token or a [retirement of roots][TrustStore#retirementId]. Until the CA is replaced the set only
-/// grows, so it does not matter in which order, how often or from whom a node receives the lists.
+/// token or a [retirement of roots][TrustStore#retirementId]. A list is discarded only when it
+/// [ends][Lifetimes] or the CA is replaced, so it does not matter in which order, how often or from
+/// whom a node receives the lists.
 /// Thread-safe.
 final class RevocationStore {
   /// Signers revoke no more IDs than this.
@@ -52,6 +55,18 @@ final class RevocationStore {
 
   boolean isRevoked(String id) {
     return byId.containsKey(id);
+  }
+
+  /// Returns the IDs whose revocations have outlasted the certificates or tokens that they cover.
+  Set<String> endedIds(Instant now) {
+    return byId.entrySet().stream()
+        .filter(each -> hasEnded(each.getValue(), now))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  static boolean hasEnded(X509CRL list, Instant now) {
+    return list.getNextUpdate() != null && list.getNextUpdate().toInstant().isBefore(now);
   }
 
   /// Returns the lists that revoke any of `ids`.

@@ -14,13 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +25,12 @@ final class Signer {
   /// The common name of the certificate that identifies a signer. No node can have this name.
   static final String SERVICE_NAME = "Verdigris signer";
 
-  static final int ID_BYTES = 8;
   static final String REJOIN = "; run `verdigris join --force` with a new token";
 
   private static final int TOKEN_ADDRESSES = 5;
-  private static final Pattern NODE_ID = Pattern.compile("[0-9a-f]{" + 2 * ID_BYTES + "}");
+
+  /// @param serial see [CertificateAuthority#revokeNode]
+  private record Revocation(String id, @Nullable BigInteger serial, Instant until) {}
 
   private final NodePki pki;
   private final NodeSubject self;
@@ -223,7 +220,9 @@ final class Signer {
                     new PkiException(
                         "no active join token has this ID; see `verdigris join-token list`"));
     if (token.isUnlimited()) {
-      revoke(Collections.singletonMap(Registry.revocationId(token), null));
+      revoke(
+          List.of(
+              new Revocation(Registry.revocationId(token), null, Lifetimes.revocationEnd(token))));
     }
     registry.remove(token);
   }
@@ -263,7 +262,8 @@ final class Signer {
       throws PkiException, TlsException {
     Ledger.Token token = token(request.secret());
     Applicant applicant = request.applicant();
-    var subject = new NodeSubject(applicant.name(), Digests.random(ID_BYTES));
+    boolean isUnattended = token.isUnlimited() && token.authority().isEmpty();
+    var subject = new NodeSubject(applicant.name(), Lifetimes.newNodeId(isUnattended));
     List<X509Certificate> signerChain = List.of();
     if (!token.authority().isEmpty()) {
       PublicKey key = request.signerKey();
@@ -304,7 +304,7 @@ final class Signer {
       }
     }
     if (replaces && !holders.isEmpty()) {
-      revoke(serialsOf(holders));
+      revoke(revocationsOf(holders));
       holders.forEach(each -> pki.cluster().remove(each.actor()));
     }
   }
@@ -338,7 +338,7 @@ final class Signer {
     X509Certificate issued =
         issuer
             .authority()
-            .issuingFor(lifetime)
+            .issuingFor(Lifetimes.ofCertificate(subject.id(), lifetime))
             .certifyNode(subject, endpoint.certificateNames(), key, clock.instant());
     return Chains.concat(List.of(issued), issuer.path());
   }
@@ -388,15 +388,16 @@ final class Signer {
                 each ->
                     each.subject().name().equalsIgnoreCase(nameOrId) || each.id().equals(nameOrId))
             .toList();
-    Map<String, @Nullable BigInteger> serials = serialsOf(matches);
-    if (serials.isEmpty() && requester.equals(self) && NODE_ID.matcher(nameOrId).matches()) {
-      serials.put(nameOrId, null);
-    }
-    if (serials.isEmpty()) {
+    List<Revocation> revocations =
+        matches.isEmpty() && requester.equals(self) && Lifetimes.isNodeId(nameOrId)
+            ? List.of(new Revocation(nameOrId, null, Lifetimes.FOREVER))
+            : revocationsOf(matches);
+    List<String> ids = revocations.stream().map(Revocation::id).toList();
+    if (ids.isEmpty()) {
       throw new PkiException(
           "no node has the name or ID " + nameOrId + "; see `verdigris node list`");
     }
-    if (serials.containsKey(self.id())) {
+    if (ids.contains(self.id())) {
       throw new PkiException("a signer cannot revoke itself; run the command on another signer");
     }
     if (!requester.equals(self)) {
@@ -411,39 +412,48 @@ final class Signer {
         }
       }
     }
-    revoke(serials);
-    return List.copyOf(serials.keySet());
+    revoke(revocations);
+    return ids;
   }
 
-  private static Map<String, @Nullable BigInteger> serialsOf(List<Ledger.Entry> nodes) {
-    var serials = new LinkedHashMap<String, @Nullable BigInteger>();
-    nodes.forEach(each -> serials.put(each.id(), each.serial()));
-    return serials;
+  private List<Revocation> revocationsOf(List<Ledger.Entry> nodes) {
+    return nodes.stream()
+        .map(
+            each ->
+                new Revocation(
+                    each.id(),
+                    each.serial(),
+                    Lifetimes.revocationEnd(each, lifetime, clock.instant())))
+        .toList();
   }
 
-  private void revoke(Map<String, @Nullable BigInteger> serials) throws PkiException, TlsException {
-    if (pki.revocations().byId().size() + serials.size() > RevocationStore.NODES_MAX) {
+  private void revoke(List<Revocation> revocations) throws PkiException, TlsException {
+    Instant now = clock.instant();
+    RevocationStore known = pki.revocations();
+    List<Revocation> added =
+        revocations.stream().filter(each -> !known.isRevoked(each.id())).toList();
+    if (!added.isEmpty()
+        && known.byId().size() - known.endedIds(now).size() + added.size()
+            > RevocationStore.NODES_MAX) {
       throw new PkiException(
           RevocationStore.NODES_MAX
               + " nodes are revoked, which is the limit; run `verdigris ca rotate`");
     }
     CertificateAuthority authority = issuer().authority();
-    var lists = new ArrayList<X509CRL>();
-    serials.forEach((id, serial) -> lists.add(authority.revokeNode(id, serial, clock.instant())));
-    pki.revocations().add(lists);
+    known.add(
+        added.stream()
+            .map(each -> authority.revokeNode(each.id(), each.serial(), now, each.until()))
+            .toList());
     onRevocation.run();
   }
 
   /// Exchanges tokens and nodes with the records, and ends a rotation once every running member has
   /// switched to the new root.
   ///
-  /// @param obsolete see [RevocationExchange#obsoleteIds]
+  /// @param obsolete the nodes to discard; see [RevocationExchange#obsoleteIds]
   synchronized void synchronize(Set<String> obsolete) throws PkiException, TlsException {
     Issuer issuer = issuer();
     registry.synchronize(issuer.credentials(), obsolete);
-    if (!obsolete.isEmpty()) {
-      pki.cluster().update(Cluster.REVOCATIONS, all -> all.keySet().removeAll(obsolete));
-    }
     if (pki.trust().isRotating() && registry.roster().haveAllSwitchedTo(pki.currentPin())) {
       pki.revocations()
           .add(

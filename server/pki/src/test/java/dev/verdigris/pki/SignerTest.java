@@ -175,7 +175,7 @@ class SignerTest {
 
   @Test
   void acceptsOnlyRevocationsThatASignerHasSignedForThatNode() throws Exception {
-    var exchange = new RevocationExchange(cluster, pki.trust(), pki.revocations());
+    var exchange = new RevocationExchange(pki, InstantSource.system());
     Credentials intermediate = pki.keys().intermediate().orElseThrow().credentials();
     Credentials foreign = CertificateAuthority.create(Instant.now()).credentials();
     Credentials root = pki.keys().requireRoot().credentials();
@@ -351,7 +351,7 @@ class SignerTest {
     List<String> ids = signer.revoke("gone", self());
     clockOffset = Duration.ZERO;
     signer.revoke("recent", self());
-    var exchange = new RevocationExchange(cluster, pki.trust(), pki.revocations());
+    var exchange = new RevocationExchange(pki, InstantSource.system());
     pki.keys().rotate(pki.keys().requireRoot(), self(), Instant.now());
     pki.revocations()
         .add(

@@ -211,17 +211,24 @@ public final class CertificateAuthority {
     return issue(commonName(name), KeyPurposeId.id_kp_serverAuth, null, now);
   }
 
+  /// Creates a CRL that revokes every certificate of a node for as long as this CA is valid.
+  public X509CRL revokeNode(String id, @Nullable BigInteger serial, Instant now) {
+    return revokeNode(id, serial, now, Instant.MAX);
+  }
+
   /// Creates a CRL that revokes every certificate of a node, and never needs renewal.
   ///
   /// @param id see [NodeSubject#id]
   /// @param serial the node's latest certificate, for programs that know only serial numbers; null
   ///     if it is unknown
-  public X509CRL revokeNode(String id, @Nullable BigInteger serial, Instant now) {
+  /// @param until when the list may be discarded, which is stored as its `nextUpdate`
+  public X509CRL revokeNode(String id, @Nullable BigInteger serial, Instant now, Instant until) {
     X509Certificate authority = credentials.certificate();
     var builder =
         new X509v2CRLBuilder(
             X500Name.getInstance(authority.getSubjectX500Principal().getEncoded()), Date.from(now));
-    builder.setNextUpdate(authority.getNotAfter());
+    Instant authorityEnd = authority.getNotAfter().toInstant();
+    builder.setNextUpdate(Date.from(until.isBefore(authorityEnd) ? until : authorityEnd));
     if (serial != null) {
       builder.addCRLEntry(serial, Date.from(now), CRLReason.unspecified);
     }

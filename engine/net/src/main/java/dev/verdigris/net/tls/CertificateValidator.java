@@ -12,6 +12,7 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ public final class CertificateValidator {
   /// The authentication type of a TLS 1.3 handshake, in which the certificate does not depend on
   /// the cipher suite.
   private static final String ANY_CIPHER = "UNKNOWN";
+
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
 
   private CertificateValidator() {}
 
@@ -50,6 +53,14 @@ public final class CertificateValidator {
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("the JDK cannot check certificates", e);
     }
+  }
+
+  /// Returns whether less than 30 days, and less than half of its lifetime, are left of a certificate.
+  public static boolean expiresSoon(X509Certificate certificate, Instant now) {
+    Instant end = certificate.getNotAfter().toInstant();
+    Duration left = Duration.between(now, end);
+    return left.compareTo(EXPIRY_WARNING) < 0
+        && left.compareTo(Duration.between(certificate.getNotBefore().toInstant(), now)) < 0;
   }
 
   /// Describes why a certificate was rejected.

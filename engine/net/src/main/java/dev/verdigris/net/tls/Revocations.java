@@ -37,16 +37,23 @@ public record Revocations(List<RevocationList> lists) {
   private static final String DELTA = "2.5.29.27";
 
   /// @param file the file that contains the CRL
-  public record RevocationList(Path file, X509CRL content) {
+  /// @param nodeId see [NodeSubject#idRevokedBy]. Any signer may revoke a node, whichever issued its
+  ///     certificate. The signature of such a list is checked before it is stored, and not again
+  public record RevocationList(Path file, X509CRL content, @Nullable String nodeId) {
+    public RevocationList(Path file, X509CRL content) {
+      this(file, content, NodeSubject.idRevokedBy(content).orElse(null));
+    }
+
     /// Returns the CRL's `nextUpdate` time, or null if it has none.
     public @Nullable Instant nextUpdate() {
       Date next = content.getNextUpdate();
       return next == null ? null : next.toInstant();
     }
 
+    /// Returns whether the CRL is overdue for renewal. That of a node is discarded instead.
     public boolean isExpired(Instant now) {
       Instant nextUpdate = nextUpdate();
-      return nextUpdate != null && nextUpdate.isBefore(now);
+      return nodeId == null && nextUpdate != null && nextUpdate.isBefore(now);
     }
 
     private boolean isSignedBy(X509Certificate authority) {
@@ -122,7 +129,9 @@ public record Revocations(List<RevocationList> lists) {
                           .getSubjectX500Principal()
                           .equals(list.content().getIssuerX500Principal()))
               .toList();
-      if (!matchingIssuers.isEmpty() && matchingIssuers.stream().noneMatch(list::isSignedBy)) {
+      if (list.nodeId() == null
+          && !matchingIssuers.isEmpty()
+          && matchingIssuers.stream().noneMatch(list::isSignedBy)) {
         throw new TlsException(
             Code.MISMATCH,
             "the revocation list in "
@@ -147,19 +156,17 @@ public record Revocations(List<RevocationList> lists) {
   ///
   /// @param issuers the CAs that may have signed the certificate and the CRL
   Optional<String> findRevocation(X509Certificate certificate, List<X509Certificate> issuers) {
-    Optional<String> node = NodeSubject.of(certificate).map(NodeSubject::id);
+    String node = NodeSubject.of(certificate).map(NodeSubject::id).orElse("");
     for (RevocationList list : lists) {
-      // Any signer may revoke a node, whichever issued its certificate. The signature of such a
-      // list
-      // is checked before it is stored.
-      if (node.isPresent() && node.equals(NodeSubject.idRevokedBy(list.content()))) {
+      if (!node.isEmpty() && node.equals(list.nodeId())) {
         return Optional.of(
             "its node was revoked at "
                 + list.content().getThisUpdate().toInstant()
                 + ", according to "
                 + list.file());
       }
-      X509CRLEntry entry = list.content().getRevokedCertificate(certificate);
+      X509CRLEntry entry =
+          list.nodeId() == null ? list.content().getRevokedCertificate(certificate) : null;
       if (entry != null && issuers.stream().anyMatch(list::isSignedBy)) {
         return Optional.of(
             "it was revoked at "
