@@ -18,6 +18,7 @@ import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +47,17 @@ public record NodeLauncher(
   /// @throws AgentException if the node cannot start or fails later
   public void run(Config config, PrintWriter out)
       throws AgentException, IOException, InterruptedException {
+    run(config, out, _ -> {});
+  }
+
+  /// @param onStart receives the running node, and must not block
+  public void run(Config config, PrintWriter out, Consumer<Agent> onStart)
+      throws AgentException, IOException, InterruptedException {
     var manager = ServiceManager.fromEnvironment(System.getenv());
     try {
       Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
       var running = new RunningAgent(agent, manager);
+      onStart.accept(agent);
       if (untilEof) {
         RunningAgent.exitOnEof(System.in);
       }

@@ -16,7 +16,6 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.node.health.ProblemCode;
-import dev.verdigris.pki.PkiRequest;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.database.DatabaseCheck;
 import dev.verdigris.templates.component.TemplatesComponent;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -122,7 +120,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
       findings.addAll(
           PeerChecks.examine(
-              stats, send(admin, BasicCommand.CLUSTER_LAG), unreachablePeers(admin)));
+              stats,
+              send(admin, BasicCommand.CLUSTER_LAG),
+              send(admin, BasicCommand.UNREACHABLE_PEERS)));
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       findings.addAll(
           DataChecks.examine(
@@ -151,23 +151,6 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
           "run `verdigris doctor` from the same release as the node");
       return true;
     }
-  }
-
-  /// Omits addresses that only revoked nodes have had. A rollback discards the removal of a member,
-  /// but keeps its revocation and its entry in `gossip.bootstrap`.
-  private static List<AdminResponse> unreachablePeers(AdminClient admin) {
-    List<AdminResponse> peers = send(admin, BasicCommand.UNREACHABLE_PEERS);
-    var isRevoked = new HashMap<String, Boolean>();
-    try {
-      for (AdminResponse node : send(admin, new PkiRequest.ListNodes())) {
-        isRevoked.merge(node.text("addr"), node.flag("revoked"), Boolean::logicalAnd);
-      }
-    } catch (ClientException _) {
-      return peers; // The node does not use [pki].
-    }
-    return peers.stream()
-        .filter(peer -> !isRevoked.getOrDefault(peer.text("addr"), false))
-        .toList();
   }
 
   private static List<AdminResponse> problems(AdminClient admin) {

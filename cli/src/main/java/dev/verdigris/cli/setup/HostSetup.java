@@ -1,6 +1,7 @@
 package dev.verdigris.cli.setup;
 
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.support.ApiAddress;
@@ -286,16 +287,24 @@ final class HostSetup {
               + agent);
     } else {
       report("Running the node. Press Ctrl-C to stop it, and start it again with: " + agent);
-      Thread.startVirtualThread(
-          () -> {
-            try {
-              confirmation.run();
-            } catch (CommandFailedException failure) {
-              report("verdigris: " + failure.getMessage());
-            }
-          });
       var node = new NodeLauncher(target, false, false, null);
-      node.run(node.config(), spec.commandLine().getOut());
+      node.run(
+          node.config(),
+          spec.commandLine().getOut(),
+          running -> Thread.startVirtualThread(() -> confirm(running, confirmation)));
+    }
+  }
+
+  /// Stops a revoked node. Any other keeps running, because it may still meet a peer.
+  private void confirm(Agent running, Runnable confirmation) {
+    try {
+      confirmation.run();
+    } catch (CommandFailedException failure) {
+      if (JoinCommand.REVOKED.equals(failure.getMessage())) {
+        running.fail(JoinCommand.REVOKED);
+      } else {
+        report("verdigris: " + failure.getMessage());
+      }
     }
   }
 

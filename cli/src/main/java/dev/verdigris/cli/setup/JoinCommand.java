@@ -43,9 +43,9 @@ import picocli.CommandLine.Spec;
     description =
         "Join a cluster with a token, unless this host is already a member, and start the node.")
 public final class JoinCommand implements Callable<Integer> {
+  static final String REVOKED = "this host's node was revoked; add --force to join as a new node";
+
   private static final String TOKEN_VARIABLE = "VERDIGRIS_JOIN_TOKEN";
-  private static final String REVOKED =
-      "this host's node was revoked; add --force to join as a new node";
   private static final long RETRY_MILLIS_MIN = 500;
   private static final long RETRY_MILLIS_MAX = 8_000;
 

@@ -313,7 +313,7 @@ class JoinCommandTest {
 
     run("a", "node", "revoke", "gone");
 
-    assertThat(doctor("a")).doesNotContain(gone + " has been unreachable");
+    await().until(() -> !doctor("a").contains(gone + " has been unreachable"));
   }
 
   @Test

@@ -68,6 +68,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -97,6 +98,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final Certificates certificates;
   private final SnapshotReceiver snapshotReceiver;
   private final Bootstrap bootstrap;
+  private final Driver driver;
   private final ChangeApplier applier;
   private final Positions positions;
   private final Loop loop;
@@ -168,7 +170,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, catchUp, termination::fail);
     positions = resources.add("positions", new Positions(store, inbox));
-    var driver =
+    driver =
         resources.add(
             "driver",
             new Driver(
@@ -454,6 +456,13 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     }
     submit(new Input.RemoveMember(member));
     store().saveGcState(inspect(machine -> machine.stability().state()));
+  }
+
+  @Override
+  public void retireBootstrapPeers(Set<String> retired, List<String> substitutes) {
+    if (bootstrap.retire(retired, substitutes)) {
+      driver.resolveBootstrap();
+    }
   }
 
   @Override

@@ -83,8 +83,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.GrantSyncCredit(var id, var bytes) -> sessions.grant(id, bytes);
       case Effect.CloseSync(var id, var end) -> sessions.close(id, end);
       case Effect.Rebroadcast(var version) -> publisher.republishLastChunk(version);
-      case Effect.ResolveBootstrap _ ->
-          Thread.ofVirtual().name("bootstrap").start(() -> submit(bootstrap.resolve()));
+      case Effect.ResolveBootstrap _ -> resolveBootstrap();
       case Effect.SaveMembers(var members) ->
           Thread.ofVirtual().name("save-members").start(() -> saveMembers(members));
       case Effect.SaveGcState(var gcState) ->
@@ -144,6 +143,11 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     if (compressor != null) {
       compressor.close();
     }
+  }
+
+  /// May be called on any thread.
+  void resolveBootstrap() {
+    Thread.ofVirtual().name("bootstrap").start(() -> submit(bootstrap.resolve()));
   }
 
   private void saveMembers(List<PersistedMember> members) {

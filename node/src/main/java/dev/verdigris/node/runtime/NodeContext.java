@@ -24,6 +24,7 @@ import dev.verdigris.sync.LagView;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,11 @@ public interface NodeContext {
   ///
   /// @throws IllegalArgumentException if the actor is this node, is not down, or is unknown
   void removeMember(ActorId member) throws InterruptedException;
+
+  /// Stops using the configured bootstrap peers that are in `retired`. Replaces an earlier call.
+  ///
+  /// @param substitutes the bootstrap peers to use if all configured ones are retired
+  void retireBootstrapPeers(Set<String> retired, List<String> substitutes);
 
   /// Stores a new cluster ID and moves this node to that cluster.
   void moveToCluster(int clusterId) throws InterruptedException;

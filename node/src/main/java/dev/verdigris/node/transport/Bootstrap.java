@@ -10,6 +10,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +27,35 @@ public final class Bootstrap {
   private static final System.Logger LOG = System.getLogger(Bootstrap.class.getName());
 
   private final InetSocketAddress self;
-  private volatile List<String> peers;
+  private List<String> configured; // guarded by this, like the next two fields
+  private Set<String> retired = Set.of();
+  private List<String> substitutes = List.of();
 
   /// @param peers entries in the syntax of [BootstrapPeer]
   /// @param self this node's address, which is excluded, as are addresses of the other IP family
   public Bootstrap(List<String> peers, InetSocketAddress self) {
-    this.peers = peers;
+    this.configured = peers;
     this.self = self;
   }
 
   /// Replaces the list of bootstrap peers.
-  public void setPeers(List<String> newPeers) {
-    peers = newPeers;
+  public synchronized void setPeers(List<String> newPeers) {
+    configured = newPeers;
+  }
+
+  /// Skips the entries in `gone`, and uses `others` if that leaves none.
+  ///
+  /// @return whether the effective peers have changed
+  public synchronized boolean retire(Set<String> gone, List<String> others) {
+    List<String> before = peers();
+    retired = gone;
+    substitutes = others;
+    return !before.equals(peers());
+  }
+
+  private synchronized List<String> peers() {
+    List<String> remaining = configured.stream().filter(peer -> !retired.contains(peer)).toList();
+    return remaining.isEmpty() && !configured.isEmpty() ? substitutes : remaining;
   }
 
   /// Returns the distinct addresses that the entries currently resolve to, and the reason for each
@@ -46,7 +64,7 @@ public final class Bootstrap {
   public Input.BootstrapResolved resolve() {
     var found = new LinkedHashSet<NodeAddress>();
     var unresolved = new TreeMap<String, String>();
-    for (String peer : peers) {
+    for (String peer : peers()) {
       try {
         List<InetSocketAddress> resolved = resolve(BootstrapPeer.parse(peer));
         List<InetSocketAddress> sameFamily =

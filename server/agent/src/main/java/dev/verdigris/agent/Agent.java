@@ -140,6 +140,11 @@ public final class Agent implements AutoCloseable {
     }
   }
 
+  /// Makes the node fail, with a message for the operator.
+  public void fail(String reason) {
+    supervisor.fail(new NodeException(reason));
+  }
+
   /// Returns why the node has failed, as a message for the operator, or null if it has not.
   public @Nullable String failure() {
     return supervisor.failure();

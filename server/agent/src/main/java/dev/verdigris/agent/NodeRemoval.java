@@ -7,6 +7,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.swim.MemberView;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// Retires a host: removes its actors from the membership, and then lets each component remove what
 /// it keeps about the host. Every step is idempotent, so a removal that fails can be repeated.
 record NodeRemoval(ComponentSet components) {
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
   void remove(String nameOrActor, Replies replies) throws IOException, InterruptedException {
     Map<ActorId, String> names = components.readNodeNames();
     ActorId actor = find(nameOrActor, names);
     boolean isKnown = actor != null;
     if (actor != null) {
-      removeActors(actor, nameOrActor, replies);
+      removeActors(actor, nameOrActor, names.containsKey(actor), replies);
     }
     String name = actor == null ? nameOrActor : names.get(actor);
     if (name == null) {
@@ -28,14 +32,7 @@ record NodeRemoval(ComponentSet components) {
       return;
     }
     for (Component<?> component : components.inStartOrder()) {
-      Optional<String> done;
-      try {
-        done = component.removeNode(name);
-      } catch (IOException failure) {
-        throw new IllegalStateException(
-            name + " is not completely removed; repeat the command later: " + failure.getMessage(),
-            failure);
-      }
+      Optional<String> done = removeFrom(component, name);
       if (done.isPresent()) {
         replies.log(done.get());
         isKnown = true;
@@ -46,6 +43,27 @@ record NodeRemoval(ComponentSet components) {
           "there is no node named "
               + name
               + "; `verdigris cluster membership-states` lists the members");
+    }
+  }
+
+  /// A node that has been waiting for the host becomes ready only because of the earlier steps.
+  private Optional<String> removeFrom(Component<?> component, String name)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
+    while (true) {
+      boolean wasReady = components.isReady();
+      try {
+        return component.removeNode(name);
+      } catch (IOException failure) {
+        if (wasReady || System.nanoTime() - deadline > 0) {
+          throw new IllegalStateException(
+              name
+                  + " is not completely removed; repeat the command later: "
+                  + failure.getMessage(),
+              failure);
+        }
+      }
+      Thread.sleep(RETRY_DELAY);
     }
   }
 
@@ -63,19 +81,22 @@ record NodeRemoval(ComponentSet components) {
   }
 
   /// Also removes the host's earlier actors, which are down at the same address.
-  private void removeActors(ActorId latest, String host, Replies replies)
+  private void removeActors(ActorId latest, String host, boolean isInCatalog, Replies replies)
       throws IOException, InterruptedException {
     NodeContext node = components.node();
     Optional<String> objection = node.inspect(machine -> machine.objectionToRemoving(latest));
-    if (objection.isPresent()) {
-      throw new IllegalArgumentException("cannot remove " + host + ": " + objection.get());
-    }
     List<MemberView> members = node.members();
     List<NodeAddress> address =
         members.stream()
             .filter(member -> member.identity().actor().equals(latest))
             .map(member -> member.identity().address())
             .toList();
+    if (objection.isPresent()) {
+      if (isInCatalog && address.isEmpty() && !latest.equals(node.actor())) {
+        return; // a reseed has discarded the member, but not its rows
+      }
+      throw new IllegalArgumentException("cannot remove " + host + ": " + objection.get());
+    }
     for (MemberView member : members) {
       if (address.contains(member.identity().address())
           && !member.liveness().isActive()

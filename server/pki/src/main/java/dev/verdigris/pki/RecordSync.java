@@ -109,6 +109,10 @@ final class RecordSync {
     } finally { // a failing database must not keep a revoked node connected
       apply();
     }
+    // Unlike the removal of a member, a revocation survives a rollback and reaches later nodes.
+    Roster roster = pki.roster();
+    node.retireBootstrapPeers(
+        roster.retiredAddresses(), roster.substitutePeers(owner.subject().id()));
     if (!pki.trust().isRotating()
         || !pki.revocations().isRevoked(pki.trust().retirementId())
         || !owner.hasCurrentCertificate()) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,11 +20,15 @@ final class Roster {
   private final Map<String, Ledger.Entry> byActor = new HashMap<>();
   private final Set<String> runningActors;
   private final Set<Endpoint> unreported;
+  private final Set<String> retired;
 
   /// @param running see [Cluster#running]
   Roster(List<Ledger.Entry> nodes, List<Cluster.Member> running, RevocationStore revocations) {
     this.nodes = nodes.stream().filter(each -> !revocations.isRevoked(each.id())).toList();
     this.running = running;
+    this.retired = new HashSet<>();
+    nodes.forEach(each -> retired.add(each.endpoint().toString()));
+    this.nodes.forEach(each -> retired.remove(each.endpoint().toString()));
     // A host that has joined again has two entries with the same actor.
     this.nodes.forEach(
         each ->
@@ -48,6 +53,23 @@ final class Roster {
   /// they run version 0.2.0 or have just started.
   Set<Endpoint> unreported() {
     return unreported;
+  }
+
+  /// Returns the addresses that only revoked nodes have had, as `join` writes bootstrap peers.
+  Set<String> retiredAddresses() {
+    return retired;
+  }
+
+  /// Returns the addresses of a few other nodes that have run, signers first, in a stable order.
+  List<String> substitutePeers(String ownId) {
+    return nodes.stream()
+        .filter(each -> !each.actor().isEmpty() && !each.id().equals(ownId))
+        .sorted(
+            Comparator.comparing((Ledger.Entry each) -> each.signer() == null)
+                .thenComparing(Ledger.Entry::id))
+        .map(each -> each.endpoint().toString())
+        .limit(BOOTSTRAP_PEERS)
+        .toList();
   }
 
   /// Returns whether a node is running. May block for a DNS query.
