@@ -17,10 +17,11 @@ final class RestoreOptions {
   @Option(
       names = "--unverified-users",
       paramLabel = "ACTION",
+      defaultValue = "${env:VERDIGRIS_UNVERIFIED_USERS}",
       description =
           "`keep` or `remove` the backup's users if the node's database cannot tell whether they"
-              + " were removed later (default: list them and fail). Removal affects the whole"
-              + " cluster.")
+              + " were removed later (default: the variable VERDIGRIS_UNVERIFIED_USERS, or else"
+              + " list them and fail). Removal affects the whole cluster.")
   private @Nullable Decision decision;
 
   @Option(

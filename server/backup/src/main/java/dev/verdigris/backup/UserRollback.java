@@ -30,6 +30,7 @@ final class UserRollback {
   private final Set<String> removed = new HashSet<>();
   private final Map<String, String> replaced = new HashMap<>();
   private final Set<String> affectedUsers = new TreeSet<>();
+  private final Set<String> keptUsers = new TreeSet<>();
   private final Path database;
   private final Map<String, String> current;
 
@@ -105,6 +106,8 @@ final class UserRollback {
               removed.add(record);
             }
           });
+    } else {
+      keptUsers.addAll(unverified);
     }
   }
 
@@ -139,6 +142,12 @@ final class UserRollback {
       notes.add(
           "these users did not get the backup's access back, because it was removed or changed: "
               + String.join(", ", affectedUsers));
+    }
+    if (!keptUsers.isEmpty()) {
+      notes.add(
+          "these users have the backup's access, even if it was removed later, unless a peer knows"
+              + " of that: "
+              + String.join(", ", keptUsers));
     }
   }
 }

@@ -100,7 +100,8 @@ class RestoreAccessTest {
     TestNode.populate(database, Snapshots.newActor());
     assertNeedsDecision("ann, bob, cat");
 
-    restore(new Identity.Fresh(), users(UnverifiedUsers.KEEP));
+    assertThat(restore(new Identity.Fresh(), users(UnverifiedUsers.KEEP)))
+        .anyMatch(note -> note.endsWith("a peer knows of that: ann, bob, cat"));
     assertThat(records()).isEqualTo(BACKED_UP);
     Files.delete(database);
     restore(new Identity.Fresh(), users(UnverifiedUsers.REMOVE));
