@@ -317,6 +317,36 @@ class JoinCommandTest {
   }
 
   @Test
+  void nodeThatWaitsForItsOnlyBootstrapPeerCanRemoveItAlsoAfterARollback() throws Exception {
+    String token = setUp("a", "init").strip().replace("verdigris join ", "");
+    start("a");
+    setUp("gone", "join", token);
+    start("gone");
+    String bootstrap =
+        "bootstrap = [\"127.0.0.1" + port("gone") + "]\ncatch_up_timeout_secs = 3600";
+    await().until(() -> run("a", "query", "SELECT name FROM discovery_nodes").contains("gone"));
+    String backup = directory.resolve("backup.db").toString();
+    run("a", "backup", backup);
+    stop("gone");
+    await().until(() -> run("a", "cluster", "members").isBlank());
+    Files.writeString(
+        config("a"), Files.readString(config("a")).replace("bootstrap = []", bootstrap));
+
+    for (boolean rollsBack : List.of(false, true)) {
+      stop("a");
+      if (rollsBack) {
+        run("a", "reseed", backup);
+      }
+      start("a");
+      if (rollsBack) { // only the revocation remains of the removal
+        await().until(() -> !problems("a").contains("not_caught_up"));
+      }
+      assertThat(run("a", "node", "remove", "gone")).contains("revoked gone", "from the catalog");
+      assertThat(doctor("a")).doesNotContain("has been unreachable");
+    }
+  }
+
+  @Test
   void newCaKeepsTheOtherSettings() throws Exception {
     setUp("a", "init", "--datacenter", "ams");
     String edited =

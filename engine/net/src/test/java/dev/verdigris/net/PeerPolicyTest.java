@@ -122,7 +122,8 @@ class PeerPolicyTest {
   private static TlsIdentity revoking(String id) {
     var list =
         new Revocations.RevocationList(
-            Path.of("revoked.pem"), Nodes.AUTHORITY.revokeNode(id, null, Instant.now()));
+            Path.of("revoked.pem"),
+            Nodes.AUTHORITY.revokeNode(id, null, Instant.now(), Instant.MAX));
     TlsIdentity base = Nodes.MUTUAL_TLS;
     return new TlsIdentity(
         base.server(), base.authorities(), new Revocations(List.of(list)), base.client());

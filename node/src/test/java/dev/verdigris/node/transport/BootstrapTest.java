@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class BootstrapTest {
@@ -25,6 +26,20 @@ class BootstrapTest {
         .containsExactly("10.0.0.1:8787", "10.0.0.2:4001");
     assertThat(resolve("::1", 1, "[2001:db8::1]:9", "2001:db8::2"))
         .containsExactly("[2001:db8:0:0:0:0:0:1]:9", "[2001:db8:0:0:0:0:0:2]:4001");
+  }
+
+  @Test
+  void skipsRetiredPeersAndUsesSubstitutesOnlyIfNoneRemains() {
+    var self = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    var bootstrap = new Bootstrap(List.of("127.0.0.1:2", "127.0.0.1:3"), self);
+    List<String> substitutes = List.of("127.0.0.1:4");
+    assertThat(bootstrap.retire(Set.of("127.0.0.1:9"), substitutes)).isFalse();
+    assertThat(bootstrap.retire(Set.of("127.0.0.1:2"), substitutes)).isTrue();
+    assertThat(bootstrap.resolve().addresses()).hasToString("[127.0.0.1:3]");
+    bootstrap.setPeers(List.of("127.0.0.1:2"));
+    assertThat(bootstrap.resolve().addresses()).hasToString("[127.0.0.1:4]");
+    bootstrap.setPeers(List.of());
+    assertThat(bootstrap.resolve().addresses()).isEmpty();
   }
 
   @Test

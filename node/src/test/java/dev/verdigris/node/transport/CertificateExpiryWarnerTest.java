@@ -33,6 +33,19 @@ class CertificateExpiryWarnerTest {
   }
 
   @Test
+  void reportsAShortLivedCertificateOnlyInTheSecondHalfOfItsLifetime() {
+    Instant issuedAt = Instant.parse("2026-01-01T00:00:00Z");
+    var authority = CertificateAuthority.create(issuedAt).issuingFor(Duration.ofDays(7));
+    var own = authority.issueClient(issuedAt);
+    var identity = new TlsIdentity(own, List.of(authority.credentials().certificate()), null);
+
+    assertThat(CertificateExpiryWarner.expiring(identity, issuedAt.plus(Duration.ofDays(3))))
+        .isEmpty();
+    assertThat(CertificateExpiryWarner.expiring(identity, issuedAt.plus(Duration.ofDays(4))))
+        .containsExactly(own.certificate());
+  }
+
+  @Test
   void reportsCertificatesThatAreNotValidYet() {
     Instant issuedAt = Instant.parse("2026-01-01T00:00:00Z");
     CertificateAuthority authority = CertificateAuthority.create(issuedAt);

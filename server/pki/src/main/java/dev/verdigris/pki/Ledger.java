@@ -156,11 +156,14 @@ record Ledger(List<Token> tokens, List<Entry> nodes) {
     var tokens = new ArrayList<Token>();
     var nodes = new ArrayList<Entry>();
     try {
-      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-        int number = tokens.size() + nodes.size() + 1;
+      int number = 0;
+      for (String text : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        String line = text.replace("\ufeff", "");
+        int before = tokens.size() + nodes.size();
+        number++;
         Token.parse(line).ifPresent(tokens::add);
         Entry.parse(line).ifPresent(nodes::add);
-        if (tokens.size() + nodes.size() < number) {
+        if (tokens.size() + nodes.size() == before && !line.isBlank()) {
           throw new PkiException(
               file
                   + " is damaged in line "

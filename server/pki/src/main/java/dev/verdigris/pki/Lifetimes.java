@@ -18,18 +18,12 @@ final class Lifetimes {
 
   private static final Duration UNATTENDED = Duration.ofDays(7);
   private static final String UNATTENDED_PREFIX = "u";
-  private static final int ID_BYTES = 8;
-  private static final Pattern ID =
-      Pattern.compile(UNATTENDED_PREFIX + "?[0-9a-f]{" + 2 * ID_BYTES + "}");
+  static final Pattern NODE_ID = Pattern.compile(UNATTENDED_PREFIX + "?[0-9a-f]{16}");
 
   private Lifetimes() {}
 
   static String newNodeId(boolean isUnattended) {
-    return (isUnattended ? UNATTENDED_PREFIX : "") + Digests.random(ID_BYTES);
-  }
-
-  static boolean isNodeId(String text) {
-    return ID.matcher(text).matches();
+    return (isUnattended ? UNATTENDED_PREFIX : "") + Digests.random(8);
   }
 
   static Duration ofCertificate(String nodeId, Duration configured) {

@@ -66,17 +66,13 @@ final class RevocationExchange {
   void prune(Set<String> obsolete, boolean deletesRecords) throws TlsException {
     if (deletesRecords) {
       Instant limit = clock.instant().minus(RECORD_MARGIN);
-      var ids = new HashSet<>(obsolete);
-      cluster
-          .read(Cluster.REVOCATIONS)
-          .forEach(
-              (id, value) -> {
-                if (!known.isRevoked(id) && hasEnded(value, limit)) {
-                  ids.add(id);
-                }
-              });
-      if (!ids.isEmpty()) {
-        cluster.update(Cluster.REVOCATIONS, all -> all.keySet().removeAll(ids));
+      var records = new HashMap<>(cluster.read(Cluster.REVOCATIONS));
+      records
+          .entrySet()
+          .removeIf(e -> known.isRevoked(e.getKey()) || !hasEnded(e.getValue(), limit));
+      obsolete.forEach(id -> records.put(id, ""));
+      if (!records.isEmpty()) {
+        cluster.update(Cluster.REVOCATIONS, all -> all.keySet().removeAll(records.keySet()));
       }
     }
     var ids = new HashSet<>(obsolete);
@@ -113,14 +109,9 @@ final class RevocationExchange {
       } else if (authenticate(id, own).isPresent()) {
         missing.put(id, own);
       } else if (issuer != null) {
-        X509CRL list =
-            issuer
-                .authority()
-                .revokeNode(
-                    id,
-                    null,
-                    each.getValue().getThisUpdate().toInstant(),
-                    each.getValue().getNextUpdate().toInstant());
+        Instant from = each.getValue().getThisUpdate().toInstant();
+        Instant until = each.getValue().getNextUpdate().toInstant();
+        X509CRL list = issuer.authority().revokeNode(id, null, from, until);
         missing.put(id, encode(list, issuer.path()));
       }
     }
@@ -146,11 +137,10 @@ final class RevocationExchange {
   /// Returns the list in `value`, or empty unless a trusted CA has signed it to revoke `id`.
   Optional<X509CRL> authenticate(String id, String value) {
     String[] parts = value.split(" ", 2);
-    List<X509Certificate> issuers = trust.roots();
-    if (parts.length == 2) {
-      List<X509Certificate> chain = Chains.decode(parts[1]);
-      issuers = Chains.isAuthority(chain, issuers) ? chain.subList(0, 1) : List.of();
-    }
+    List<X509Certificate> chain = parts.length == 2 ? Chains.decode(parts[1]) : List.of();
+    // A later root is followed by its cross-certificate, whose issuer may have been retired.
+    List<X509Certificate> issuers =
+        Chains.isAuthority(chain, trust.roots()) ? chain.subList(0, 1) : trust.roots();
     try {
       X509CRL list = decode(value).orElse(null);
       for (X509Certificate issuer : issuers) {

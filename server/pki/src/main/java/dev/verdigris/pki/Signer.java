@@ -389,7 +389,7 @@ final class Signer {
                     each.subject().name().equalsIgnoreCase(nameOrId) || each.id().equals(nameOrId))
             .toList();
     List<Revocation> revocations =
-        matches.isEmpty() && requester.equals(self) && Lifetimes.isNodeId(nameOrId)
+        matches.isEmpty() && requester.equals(self) && Lifetimes.NODE_ID.matcher(nameOrId).matches()
             ? List.of(new Revocation(nameOrId, null, Lifetimes.FOREVER))
             : revocationsOf(matches);
     List<String> ids = revocations.stream().map(Revocation::id).toList();
@@ -417,13 +417,9 @@ final class Signer {
   }
 
   private List<Revocation> revocationsOf(List<Ledger.Entry> nodes) {
+    Instant now = clock.instant();
     return nodes.stream()
-        .map(
-            each ->
-                new Revocation(
-                    each.id(),
-                    each.serial(),
-                    Lifetimes.revocationEnd(each, lifetime, clock.instant())))
+        .map(n -> new Revocation(n.id(), n.serial(), Lifetimes.revocationEnd(n, lifetime, now)))
         .toList();
   }
 
@@ -455,12 +451,11 @@ final class Signer {
     Issuer issuer = issuer();
     registry.synchronize(issuer.credentials(), obsolete);
     if (pki.trust().isRotating() && registry.roster().haveAllSwitchedTo(pki.currentPin())) {
-      pki.revocations()
-          .add(
-              List.of(
-                  issuer
-                      .authority()
-                      .revokeNode(pki.trust().retirementId(), null, clock.instant())));
+      X509CRL retirement =
+          issuer
+              .authority()
+              .revokeNode(pki.trust().retirementId(), null, clock.instant(), Lifetimes.FOREVER);
+      pki.revocations().add(List.of(retirement));
     }
   }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -130,6 +131,40 @@ class SignerTest {
   }
 
   @Test
+  void initAndJoinCreateP256Keys() throws Exception {
+    Enrollment.join(host("second"), applicant("second", 2), token(1));
+    for (PkiFiles each : List.of(files, host("second"))) {
+      assertThat(((ECKey) each.loadNode().key()).getParams().getOrder().bitLength()).isEqualTo(256);
+    }
+  }
+
+  @Test
+  void clientSkipsAnUnreachableSignerAndReportsTheRejection() throws Exception {
+    Endpoint stopped = address();
+    var next = new SignerServer(ANY_PORT, signer, new LongAdder());
+    server.close();
+    server = next;
+    JoinToken token = token(1);
+    var both = new JoinToken(List.of(stopped, address()), token.pin(), token.secret());
+
+    assertThat(Enrollment.join(host("second"), applicant("second", 2), both).signer())
+        .isEqualTo(address());
+    assertRejected(both, "is used up");
+  }
+
+  @Test
+  void clientSendsNothingToARevokedSigner() throws Exception {
+    Signer revoked = signerOf(joinSigner("second"));
+    signer.revoke("second", self());
+    server.close();
+    server = new SignerServer(ANY_PORT, revoked, new LongAdder());
+    var client = new SignerClient(pki.trust().roots(), "", null, pki.revocations()::isRevoked);
+
+    assertThatThrownBy(() -> client.send(List.of(address()), new SignerProtocol.Request.Status()))
+        .hasMessageContaining("that signer was revoked");
+  }
+
+  @Test
   void takenNameDoesNotUseTheToken() throws Exception {
     JoinToken token = token(1);
     assertThatThrownBy(() -> Enrollment.join(host("second"), applicant("FIRST", 2), token))
@@ -195,7 +230,8 @@ class SignerTest {
   private static String revocationOfA(Credentials issuer, List<X509Certificate> chain)
       throws Exception {
     return RevocationExchange.encode(
-        CertificateAuthority.of(issuer).revokeNode("a", null, Instant.now()), chain);
+        CertificateAuthority.of(issuer).revokeNode("a", null, Instant.now(), Lifetimes.FOREVER),
+        chain);
   }
 
   @Test
@@ -359,7 +395,8 @@ class SignerTest {
                 signer
                     .issuer()
                     .authority()
-                    .revokeNode(pki.trust().retirementId(), null, Instant.now())));
+                    .revokeNode(
+                        pki.trust().retirementId(), null, Instant.now(), Lifetimes.FOREVER)));
     assertThat(exchange.obsoleteIds()).isEmpty();
 
     pki.trust().retireReplacedRoots();

@@ -211,11 +211,6 @@ public final class CertificateAuthority {
     return issue(commonName(name), KeyPurposeId.id_kp_serverAuth, null, now);
   }
 
-  /// Creates a CRL that revokes every certificate of a node for as long as this CA is valid.
-  public X509CRL revokeNode(String id, @Nullable BigInteger serial, Instant now) {
-    return revokeNode(id, serial, now, Instant.MAX);
-  }
-
   /// Creates a CRL that revokes every certificate of a node, and never needs renewal.
   ///
   /// @param id see [NodeSubject#id]

@@ -1,0 +1,124 @@
+package dev.verdigris.pki;
+
+import static dev.verdigris.pki.Fleet.ONCE;
+import static dev.verdigris.pki.Fleet.SIGNER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.Revocations;
+import dev.verdigris.pki.Fleet.Host;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RotationTest {
+  private Fleet fleet;
+  private Host first;
+
+  @BeforeEach
+  void createCluster(@TempDir Path directory) throws Exception {
+    fleet = new Fleet(directory);
+    first = fleet.first;
+  }
+
+  @Test
+  void peerThatKnowsOnlyTheOldRootAcceptsANewCertificate() throws Exception {
+    Host web = fleet.join("web", ONCE);
+    List<X509Certificate> old = first.pki.trust().roots();
+    rotate(first);
+    web.renewAt(first);
+
+    assertThat(first.pki.trust().isCurrent(web.chain())).isTrue();
+    CertificateValidator.trustManager(old, Revocations.NONE)
+        .checkClientTrusted(web.chain().toArray(X509Certificate[]::new), "UNKNOWN");
+  }
+
+  @Test
+  void oldRootIsRetiredOnlyWhenEveryRunningMemberHasSwitched() throws Exception {
+    Host web = fleet.join("web", ONCE).start();
+    fleet.join("down", ONCE).start().stop();
+    rotate(first);
+    first.renewAt(first);
+    first.report(line -> line);
+    assertThat(first.sync()).isEmpty();
+
+    web.pki.trust().adopt(first.pki.trust().rotations());
+    web.renewAt(first);
+    web.report(line -> line);
+
+    assertThat(first.sync()).containsOnly(first.pki.trust().retirementId());
+    assertThat(web.sync()).containsOnly(web.pki.trust().retirementId());
+    web.pki.trust().retireReplacedRoots();
+    var restarted = new TrustStore(web.files);
+    assertThat(restarted.roots()).containsExactly(first.pki.trust().current());
+    assertThat(restarted.allRoots()).hasSize(2);
+  }
+
+  @Test
+  void nodesChooseTheSameOfTwoConcurrentRotationsInAnyOrder() throws Exception {
+    Host second = fleet.join("second", SIGNER);
+    SigningKeys.Issuer root = first.pki.keys().requireRoot();
+    first.pki.keys().rotate(root, first.subject, fleet.now);
+    second.pki.keys().rotate(root, second.subject, fleet.now);
+    List<String> ofFirst = first.pki.trust().rotations();
+
+    first.pki.trust().adopt(second.pki.trust().rotations());
+    second.pki.trust().adopt(ofFirst);
+
+    assertThat(first.pki.trust().current()).isEqualTo(second.pki.trust().current());
+    assertThat(TrustStore.generation(first.pki.trust().current())).isEqualTo(2);
+  }
+
+  @Test
+  void nodeFollowsSeveralMissedRotationsButNoGap() throws Exception {
+    TrustStore trust = fleet.join("web", ONCE).pki.trust();
+    for (int i = 0; i < 2; i++) {
+      rotate(first);
+      first.pki.trust().retireReplacedRoots();
+    }
+    List<String> rotations = first.pki.trust().rotations();
+    trust.adopt(rotations.subList(1, 2));
+    assertThat(trust.roots()).hasSize(1);
+    trust.adopt(rotations.reversed());
+    assertThat(trust.current()).isEqualTo(first.pki.trust().current());
+  }
+
+  @Test
+  void foreignAlteredAndMalformedRotationsAreIgnored(@TempDir Path elsewhere) throws Exception {
+    TrustStore trust = fleet.join("web", ONCE).pki.trust();
+    Host foreign = new Fleet(elsewhere).first;
+    rotate(foreign);
+    rotate(first);
+    var altered = new ArrayList<>(Chains.decode(first.pki.trust().rotations().getFirst()));
+    altered.set(0, foreign.pki.trust().current());
+
+    trust.adopt(
+        List.of(foreign.pki.trust().rotations().getFirst(), Chains.encode(altered), "", "x,y,z"));
+
+    assertThat(trust.roots()).hasSize(1);
+  }
+
+  @Test
+  void signerThatMissedARotationStopsSigning() throws Exception {
+    Host second = fleet.join("second", SIGNER);
+    rotate(first);
+    first.renewAt(first);
+    first.report(line -> line);
+    first.sync();
+    second.pki.trust().adopt(first.pki.trust().rotations());
+    second.exchange.receive();
+
+    assertThatThrownBy(second.signer::serviceCredentials).hasMessageContaining("was retired");
+    second.pki.trust().retireReplacedRoots();
+    assertThatThrownBy(second.signer::issuer).hasMessageContaining("ca add-signer");
+  }
+
+  private void rotate(Host signer) throws Exception {
+    signer.pki.keys().rotate(signer.pki.keys().requireRoot(), signer.subject, fleet.now);
+  }
+}
