@@ -8,14 +8,14 @@ from harness.waiting import await_equal, await_true
 ITEMS = "SELECT name FROM items ORDER BY id"
 
 
-def test_recover_undoes_a_wrong_delete_but_not_the_removal_of_a_user(cluster: Cluster) -> None:
+def test_recover_and_restore_after_a_disk_loss_revive_no_user(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b")
     a.execute("INSERT INTO items VALUES (1, 'one'), (2, 'two')")
     a.consul("PUT", "/v1/kv/color", "green").ok()
-    token = a.add_user("ann")
+    kept, removed = a.add_user("ann"), a.add_user("bob")
     backup = cluster.directory / "backup.db"
     a.run("backup", backup)
-    a.run("user", "remove", "ann")
+    a.run("user", "remove", "bob")
     a.execute(
         "DELETE FROM items", "DELETE FROM discovery_kv", "INSERT INTO items VALUES (3, 'new')"
     )
@@ -30,7 +30,20 @@ def test_recover_undoes_a_wrong_delete_but_not_the_removal_of_a_user(cluster: Cl
     cluster.await_column(ITEMS, ["two", "new"])
     await_equal(a.rendered.read_text, "two new ")
     await_equal(lambda: a.consul("GET", "/v1/kv/color?raw").text, '"green"')
-    await_equal(partial(b.accepts, token), False)
+    await_equal(partial(b.accepts, removed), False)
+    cluster.await_healthy()
+
+    b.kill()
+    for file in b.data.glob("state.db*"):
+        file.unlink()
+    assert "removed later: ann, bob" in b.run_rejected("restore", backup)
+    b.variables["VERDIGRIS_UNVERIFIED_USERS"] = "keep"
+    assert "ann, bob" in b.run("restore", backup)
+    b.start()
+    b.register(SERVICE)
+
+    cluster.await_column(ITEMS, ["two", "new"])
+    await_equal(lambda: (b.accepts(kept), b.accepts(removed)), (True, False))
     cluster.await_healthy()
 
 
@@ -45,6 +58,7 @@ def test_restored_node_catches_up_and_revives_no_user(cluster: Cluster) -> None:
     cluster.await_column(ITEMS, ["old", "later"])
     await_equal(partial(b.accepts, removed), False)
     assert "stop it first" in b.run_rejected("restore", backup)
+    scheduled = await_true("a backup", lambda: next(b.scheduled_backups.glob("state-*.db"), None))
 
     # Without a peer, only the restore can have kept the user out.
     cluster.stop()
@@ -53,34 +67,12 @@ def test_restored_node_catches_up_and_revives_no_user(cluster: Cluster) -> None:
     a.start()
     assert (a.column(ITEMS), a.accepts(kept), a.accepts(removed)) == (["old"], True, False)
 
-    scheduled = next(b.scheduled_backups.glob("state-*.db"))
     b.run("restore", "--self-actor-id", backup)
     cluster.start(b)
     b.stop()
     b.run("restore", scheduled)
     cluster.start(b)
     assert (b.accepts(kept), b.accepts(removed)) == (True, False)
-
-
-def test_restore_after_a_disk_loss_requires_a_decision_about_users(cluster: Cluster) -> None:
-    a, b = cluster.create("a", "b")
-    kept, removed = a.add_user("ann"), a.add_user("bob")
-    backup = cluster.directory / "backup.db"
-    a.run("backup", backup)
-    a.run("user", "remove", "bob")
-    a.execute("INSERT INTO items VALUES (1, 'later')")
-
-    b.kill()
-    for file in b.data.glob("state.db*"):
-        file.unlink()
-    assert "removed later: ann, bob" in b.run_rejected("restore", backup)
-    b.run("restore", "--unverified-users", "keep", backup)
-    b.start()
-    b.register(SERVICE)
-
-    cluster.await_column(ITEMS, ["later"])
-    await_equal(lambda: (b.accepts(kept), b.accepts(removed)), (True, False))
-    cluster.await_healthy()
 
 
 def test_reseed_discards_writes_but_revives_no_access(cluster: Cluster) -> None:

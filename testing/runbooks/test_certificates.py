@@ -39,7 +39,7 @@ class Load:
             self._hosts.remove(host)
 
     def run(self, stop: Event) -> None:
-        while not stop.wait(0.1):
+        while not stop.wait(0.2):
             with self._lock:
                 row = len(self.acknowledged)
                 host = self._hosts[row % len(self._hosts)]
@@ -133,8 +133,9 @@ def test_replace_every_host_and_then_the_ca_under_load(cluster: Cluster) -> None
         await_rotation(cluster, previous)
         cluster.await_healthy()
 
-    assert names(signer, "signers") == ["signer-1", "signer-2"]
-    assert names(signer, "behind") == []
+    final = status(signer)
+    assert sorted(each["name"] for each in final["signers"]) == ["signer-1", "signer-2"]
+    assert final["behind"] == []
     assert signer.run("node", "list").count('"revoked": true') == 5
 
 

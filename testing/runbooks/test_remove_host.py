@@ -11,10 +11,12 @@ from harness.waiting import await_equal, await_true
 def traces(host: Host, gone: Host) -> list[str]:
     """Returns the reports of `host` that still mention a host that is gone."""
     stats = json.loads(host.run("cluster", "stats"))
+    # The commands are slow, so they run only when the removal has arrived.
+    if stats["membership"]["down"] > 0:
+        return ["down count"]
     findings = host.try_run("doctor").stdout
     found = {
         "membership": gone.address in host.run("cluster", "membership-states"),
-        "down count": stats["membership"]["down"] > 0,
         "tombstones": stats["deletions"]["waits_why"] == "away",
         "doctor": any(each in findings for each in (gone.ip, "is down", "are down")),
         "catalog": gone.name in host.column("SELECT name FROM discovery_nodes"),
@@ -39,12 +41,17 @@ def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
     assert "no node named typo" in last.run_rejected("node", "remove", "typo")
 
     lost.kill()
+    await_equal(lambda: last.health()["members"], 1)
     await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)
 
     for host in signer, last:
         await_equal(partial(traces, host, lost), [])
     cluster.await_column("SELECT name FROM items", ["kept"])
 
+    boot = lost.try_run("join")  # It learns of its revocation only after its node has started.
+    assert boot.returncode == 1
+    assert "Running the node" in boot.stderr
+    assert "was revoked; add --force" in boot.stderr
     lost.launch()
     await_true("the revocation", lambda: "certificate_invalid" in str(lost.health()["problems"]))
     lost.kill()

@@ -27,16 +27,9 @@ def switch(cluster: Cluster, host: Host, launcher: Path) -> None:
 
 
 def test_rolling_upgrade_and_downgrade(cluster: Cluster) -> None:
-    a, b = cluster.create("a", "b", launcher=launchers.previous())
+    """Upgraded nodes must return every instance throughout the upgrade."""
+    a, b, c = hosts = cluster.create("a", "b", "c", launcher=launchers.previous())
     token = a.add_user("shop")
-    for launcher in launchers.current(), launchers.previous():
-        for host in b, a:
-            switch(cluster, host, launcher)
-            await_equal(partial(host.accepts, token), True)
-
-
-def test_upgraded_nodes_return_every_instance_during_the_upgrade(cluster: Cluster) -> None:
-    hosts = cluster.create("a", "b", "c", launcher=launchers.previous())
     addresses = sorted(each.ip for each in hosts)
     upgraded: list[Host] = []
     stop = Event()
@@ -56,17 +49,22 @@ def test_upgraded_nodes_return_every_instance_during_the_upgrade(cluster: Cluste
             await_equal(partial(host.lookup, "shop"), addresses)
         lookups = executor.submit(look_up)
         try:
-            for host in hosts:
+            for host in b, a, c:  # One node runs with each release of the signer.
                 switch(cluster, host, launchers.current())
+                await_equal(partial(host.accepts, token), True)
                 await_equal(partial(host.lookup, "shop"), addresses)
                 upgraded.append(host)
         finally:
             stop.set()
         lookups.result()
 
-        a, b, c = hosts
         c.consul("PUT", "/v1/agent/leave").ok()
         await_equal(partial(a.lookup, "shop"), sorted([a.ip, b.ip]))
+
+    c.stop()
+    for host in b, a:
+        switch(cluster, host, launchers.previous())
+        await_equal(partial(host.accepts, token), True)
 
 
 def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:

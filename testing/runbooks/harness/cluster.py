@@ -3,6 +3,7 @@
 import re
 import secrets
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
@@ -69,8 +70,8 @@ class Cluster:
         self.await_healthy()
 
     def stop(self) -> None:
-        for host in self.running:
-            host.stop()
+        with ThreadPoolExecutor() as executor:
+            list(executor.map(Host.stop, self.running))
 
     def await_healthy(self) -> None:
         """Waits until the running hosts report no problem, and find exactly each other in DNS.

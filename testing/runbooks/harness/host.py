@@ -24,6 +24,10 @@ DNS_PORT = 18600
 XDS_PORT = 18502
 METRICS_PORT = 19090
 
+# These nodes run too briefly to profit from the C2 compiler, which takes a third of their CPU time.
+_JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:+UseSerialGC"
+_REQUEST_TIMEOUT_SECONDS = 60
+
 SCHEMA = """
 CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '');
 CREATE TABLE consul_services (
@@ -87,6 +91,7 @@ class Host:
             "reaper.retention": "7d",
             "telemetry.prometheus.bind_addr": f"{ip}:{METRICS_PORT}",
         }
+        self.variables = {"VERDIGRIS_JAVA_OPTS": _JAVA_OPTIONS}
         self._process: subprocess.Popen[bytes] | None = None
         self._log_start = 0
         (directory / "schema").mkdir(parents=True)
@@ -141,7 +146,7 @@ class Host:
             name: value
             for name, value in os.environ.items()
             if not name.upper().endswith("_PROXY") and not name.startswith(("VERDIGRIS_", "OTEL_"))
-        }
+        } | self.variables
         if not (self.pki / "admin-token").exists():  # The settings need the files of a member.
             return inherited
         return inherited | {
@@ -214,12 +219,14 @@ class Host:
         """Sends a request to the HTTP API, by default with the host's admin token."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(self.pki / "ca.pem")
-        connection = HTTPSConnection(self.ip, API_PORT, timeout=30, context=context)
+        connection = HTTPSConnection(
+            self.ip, API_PORT, timeout=_REQUEST_TIMEOUT_SECONDS, context=context
+        )
         return _request(connection, method, path, body, token or self.admin_token)
 
     def consul(self, method: str, path: str, body: object = None) -> Response:
         """Sends a request to the Consul API."""
-        connection = HTTPConnection(self.ip, CONSUL_PORT, timeout=30)
+        connection = HTTPConnection(self.ip, CONSUL_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
         return _request(connection, method, path, body, self.admin_token)
 
     def execute(self, *statements: str) -> None:
@@ -256,7 +263,7 @@ class Host:
     def lookup(self, service: str) -> list[str]:
         """Returns the sorted addresses that this host's DNS server has for a service."""
         query = dns.message.make_query(f"{service}.service.consul", "A")
-        response = dns.query.udp(query, self.ip, port=DNS_PORT, timeout=10)
+        response = dns.query.udp(query, self.ip, port=DNS_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
         return sorted(str(record) for records in response.answer for record in records)
 
 

@@ -9,13 +9,14 @@ from dns.exception import Timeout
 
 T = TypeVar("T")
 
-TIMEOUT_SECONDS = 90
+TIMEOUT_SECONDS = 300  # On an overloaded machine, a node has taken 35 s to start.
 _POLL_SECONDS = 0.1
+_POLL_SECONDS_MAX = 1.0
 
 
 def await_true(what: str, probe: Callable[[], T | None]) -> T:
     """Returns the first true result of `probe`. A failed request counts as false."""
-    deadline = time.monotonic() + TIMEOUT_SECONDS
+    start = time.monotonic()
     while True:
         last: object
         try:
@@ -24,9 +25,11 @@ def await_true(what: str, probe: Callable[[], T | None]) -> T:
                 return result
         except (OSError, HTTPException, Timeout) as error:
             last = error
-        if time.monotonic() > deadline:
+        elapsed = time.monotonic() - start
+        if elapsed > TIMEOUT_SECONDS:
             raise AssertionError(f"timed out waiting for {what}; last result: {last!r}")
-        time.sleep(_POLL_SECONDS)
+        # Each probe takes CPU time from the nodes that it waits for.
+        time.sleep(min(_POLL_SECONDS + elapsed / 10, _POLL_SECONDS_MAX))
 
 
 def await_equal(probe: Callable[[], object], expected: object) -> None:
