@@ -131,6 +131,8 @@ class LauncherTest {
   void enablesC2OnlyForLongRunningCommands() throws Exception {
     assertThat(run("query").out()).contains("TieredStopAtLevel=1");
     assertThat(run("agent", "-c", "x").out()).doesNotContain("TieredStopAtLevel=1");
+    assertThat(run("join").out()).doesNotContain("TieredStopAtLevel=1");
+    assertThat(run("join", "--no-start").out()).contains("TieredStopAtLevel=1");
   }
 
   /// The serial collector, which Java would otherwise select, never returns memory.
