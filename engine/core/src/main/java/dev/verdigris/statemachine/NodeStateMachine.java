@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -575,7 +576,11 @@ public final class NodeStateMachine {
 
   /// Returns the nodes that this node tries to reach but cannot.
   public List<UnreachableTarget> unreachableTargets(Moment now) {
-    return reachability.unreachableTargets(swim::isExpectedAt, retiredAddresses(), now);
+    // An address without a member counts only while it is a bootstrap peer.
+    var known = new TreeSet<NodeAddress>();
+    swim.members().forEach(member -> known.add(member.identity().address()));
+    return reachability.unreachableTargets(
+        at -> known.contains(at) && swim.isExpectedAt(at), retiredAddresses(), now);
   }
 
   /// Returns the clock skew between this node and its peers.
