@@ -15,51 +15,38 @@ final class DefinitionFunctions {
     functions.add(
         "format_type",
         2,
-        (arguments, result) -> {
-          if (!arguments.isNull(0)) {
-            int modifier = arguments.isNull(1) ? -1 : (int) arguments.longAt(1);
-            result.setText(typeName(functions, path, arguments.longAt(0), modifier));
-          }
-        });
+        a ->
+            a.isNull(0)
+                ? null
+                : typeName(functions, path, a.longAt(0), a.isNull(1) ? -1 : (int) a.longAt(1)));
     functions.add(
         "pg_get_indexdef",
         1,
         3,
-        (arguments, result) -> {
-          long column = arguments.count() == 1 ? 0 : arguments.longAt(1);
-          result.setText(
-              functions.text(DEFINITION, arguments.longAt(0), column, style(path, arguments, 2)));
-        });
+        a ->
+            functions.text(
+                DEFINITION, a.longAt(0), a.count() == 1 ? 0 : a.longAt(1), style(path, a, 2)));
     for (String name : List.of("pg_get_constraintdef", "pg_get_triggerdef")) {
-      functions.add(
-          name,
-          1,
-          2,
-          (arguments, result) ->
-              result.setText(
-                  functions.text(DEFINITION, arguments.longAt(0), 0, style(path, arguments, 1))));
+      functions.add(name, 1, 2, a -> functions.text(DEFINITION, a.longAt(0), 0, style(path, a, 1)));
     }
     functions.add(
         "pg_get_viewdef",
         1,
         2,
-        (arguments, result) -> {
+        arguments -> {
           Long view =
               arguments.type(0) == ValueType.TEXT
                   ? functions.number("SELECT regclassin(?1)", arguments.textAt(0))
                   : Long.valueOf(arguments.longAt(0));
-          result.setText(functions.text(DEFINITION, view, 0, style(path, arguments, 1)));
+          return functions.text(DEFINITION, view, 0, style(path, arguments, 1));
         });
     functions.add(
         "pg_get_expr",
         2,
         3,
-        (arguments, result) ->
-            result.setText(
-                functions.text(
-                    "SELECT iif(json_valid(?1), ?1 ->> ?2, ?1)",
-                    arguments.textAt(0),
-                    style(path, arguments, 2))));
+        a ->
+            functions.text(
+                "SELECT iif(json_valid(?1), ?1 ->> ?2, ?1)", a.textAt(0), style(path, a, 2)));
     addFunctionSignatures(functions);
     functions.alwaysNull(
         List.of(
@@ -94,23 +81,22 @@ final class DefinitionFunctions {
     functions.add(
         "pg_get_serial_sequence",
         2,
-        (arguments, result) ->
-            result.setText(
-                functions.text(
-                    """
-                    SELECT pg_quote_ident(nspname) || '.' || pg_quote_ident(relname)
-                    FROM pg_catalog.pg_depend JOIN pg_catalog.pg_class c ON c.oid = objid
-                    JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
-                    JOIN pg_catalog.pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
-                    WHERE refobjid = to_regclass(?1) AND attname = ?2 AND relkind = 'S'\
-                    """,
-                    arguments.textAt(0),
-                    arguments.textAt(1))));
+        a ->
+            functions.text(
+                """
+                SELECT pg_quote_ident(nspname) || '.' || pg_quote_ident(relname)
+                FROM pg_catalog.pg_depend JOIN pg_catalog.pg_class c ON c.oid = objid
+                JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+                JOIN pg_catalog.pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
+                WHERE refobjid = to_regclass(?1) AND attname = ?2 AND relkind = 'S'\
+                """,
+                a.textAt(0),
+                a.textAt(1)));
     // The definition of a sequence is a query for the largest value that is in use.
     functions.add(
         "pg_sequence_last_value",
         1,
-        (arguments, result) -> {
+        arguments -> {
           String query =
               functions.text(
                   """
@@ -119,9 +105,7 @@ final class DefinitionFunctions {
                   """,
                   arguments.textAt(0));
           Long last = query == null ? null : functions.number(query);
-          if (last != null && last > 0) {
-            result.setLong(last);
-          }
+          return last != null && last > 0 ? last : null;
         });
   }
 
@@ -129,23 +113,21 @@ final class DefinitionFunctions {
     functions.add(
         "pg_get_function_result",
         1,
-        (arguments, result) ->
-            result.setText(
-                functions.text(
-                    "SELECT iif(proretset, 'SETOF ', '')"
-                        + " || format_type(prorettype, NULL) FROM pg_catalog.pg_proc"
-                        + " WHERE oid = ?1",
-                    arguments.longAt(0))));
+        a ->
+            functions.text(
+                "SELECT iif(proretset, 'SETOF ', '')"
+                    + " || format_type(prorettype, NULL) FROM pg_catalog.pg_proc"
+                    + " WHERE oid = ?1",
+                a.longAt(0)));
     for (String name : List.of("pg_get_function_arguments", "pg_get_function_identity_arguments")) {
       functions.add(
           name,
           1,
-          (arguments, result) ->
-              result.setText(
-                  functions.text(
-                      "SELECT coalesce(group_concat(format_type(a.value, NULL), ', '), '')"
-                          + " FROM pg_catalog.pg_proc, json_each(proargtypes) a WHERE oid = ?1",
-                      arguments.longAt(0))));
+          a ->
+              functions.text(
+                  "SELECT coalesce(group_concat(format_type(a.value, NULL), ', '), '')"
+                      + " FROM pg_catalog.pg_proc, json_each(proargtypes) a WHERE oid = ?1",
+                  a.longAt(0)));
     }
   }
 }

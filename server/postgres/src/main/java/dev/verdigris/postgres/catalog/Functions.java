@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.catalog;
 
+import dev.verdigris.postgres.functions.SqlFunction;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.ScalarFunction;
@@ -17,27 +18,27 @@ record Functions(Connection connection) {
   private static final Set<FunctionFlag> DETERMINISTIC_FLAGS =
       EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.INNOCUOUS);
 
-  void add(String name, int arguments, ScalarFunction function) {
-    connection.createFunction(name, arguments, DETERMINISTIC_FLAGS, function);
+  void add(String name, int arguments, SqlFunction body) {
+    add(name, arguments, arguments, body);
+  }
+
+  void add(String name, int minArgs, int maxArgs, SqlFunction body) {
+    add(name, minArgs, maxArgs, body.toFunction());
   }
 
   /// Registers a function for every argument count from `minArgs` to `maxArgs`.
   void add(String name, int minArgs, int maxArgs, ScalarFunction function) {
     for (int count = minArgs; count <= maxArgs; count++) {
-      add(name, count, function);
+      connection.createFunction(name, count, DETERMINISTIC_FLAGS, function);
     }
   }
 
-  void constant(String name, int arguments, @Nullable String value) {
-    add(name, arguments, (_, result) -> result.setText(value));
-  }
-
-  void constant(String name, int arguments, long value) {
-    add(name, arguments, (_, result) -> result.setLong(value));
+  void constant(String name, int arguments, @Nullable Object value) {
+    add(name, arguments, _ -> value);
   }
 
   void alwaysNull(List<String> names, int minArgs, int maxArgs) {
-    names.forEach(name -> add(name, minArgs, maxArgs, (_, result) -> result.setNull()));
+    names.forEach(name -> add(name, minArgs, maxArgs, _ -> null));
   }
 
   /// Returns the first value of a query's first row.

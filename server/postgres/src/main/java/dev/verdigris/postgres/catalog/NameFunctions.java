@@ -63,8 +63,8 @@ final class NameFunctions {
   /// Registers a pair such as `to_regclass`, which returns NULL for an unknown name, and
   /// `regclassin`, which fails.
   private void addInputFunctions(String type, String objectKind, OidResolver resolver) {
-    functions.add("to_" + type, 1, inputFunction(resolver, null));
-    functions.add(type + "in", 1, inputFunction(resolver, objectKind));
+    functions.add("to_" + type, 1, 1, inputFunction(resolver, null));
+    functions.add(type + "in", 1, 1, inputFunction(resolver, objectKind));
   }
 
   /// @param objectKind the kind of object to mention in the error for an unknown name; null to
@@ -160,51 +160,35 @@ final class NameFunctions {
     functions.add(
         "regtypeout",
         1,
-        (arguments, result) -> {
-          if (!arguments.isNull(0)) {
-            result.setText(DefinitionFunctions.typeName(functions, path, arguments.longAt(0), -1));
-          }
-        });
+        a -> a.isNull(0) ? null : DefinitionFunctions.typeName(functions, path, a.longAt(0), -1));
   }
 
   /// @param sql a query that returns the name, and the schema if the name must be qualified
   private void addOutputFunction(String function, String sql) {
-    functions.add(
-        function,
-        1,
-        (arguments, result) -> {
-          if (arguments.isNull(0)) {
-            return;
-          }
-          long oid = arguments.longAt(0);
-          try (Statement row = functions.connection().cached(sql)) {
-            if (row.bindLong(1, oid).step()) {
-              String schema = row.columnText(1);
-              String name = String.valueOf(row.columnText(0));
-              result.setText(
-                  schema == null
-                      ? Identifiers.quoted(name)
-                      : path.style(false).name(new ObjectName(schema, name)));
-            } else {
-              result.setText(oid == 0 ? "-" : Long.toString(oid));
-            }
-          }
-        });
+    functions.add(function, 1, a -> a.isNull(0) ? null : name(sql, a.longAt(0)));
+  }
+
+  private String name(String sql, long oid) {
+    try (Statement row = functions.connection().cached(sql)) {
+      if (!row.bindLong(1, oid).step()) {
+        return oid == 0 ? "-" : Long.toString(oid);
+      }
+      String schema = row.columnText(1);
+      String name = String.valueOf(row.columnText(0));
+      return schema == null
+          ? Identifiers.quoted(name)
+          : path.style(false).name(new ObjectName(schema, name));
+    }
   }
 
   private void addVisibilityFunctions() {
     functions.add(
         "pg_table_is_visible",
         1,
-        (arguments, result) -> {
-          Long visible =
-              functions.number(
-                  "SELECT relnamespace IN (11, 2200)" + " FROM pg_catalog.pg_class WHERE oid = ?1",
-                  arguments.longAt(0));
-          if (visible != null) {
-            result.setLong(visible);
-          }
-        });
+        a ->
+            functions.number(
+                "SELECT relnamespace IN (11, 2200) FROM pg_catalog.pg_class WHERE oid = ?1",
+                a.longAt(0)));
     // All objects of these kinds are in pg_catalog, which is always on the search path.
     for (String objectKind :
         List.of(

@@ -21,40 +21,36 @@ final class ServerFunctions {
   static void add(Functions functions, SessionInfo session) {
     privileges(functions, session);
     sizes(functions);
-    functions.add(
-        "pg_encoding_to_char",
-        1,
-        (arguments, result) -> result.setText(arguments.longAt(0) == 6 ? "UTF8" : ""));
+    functions.add("pg_encoding_to_char", 1, a -> a.longAt(0) == 6 ? "UTF8" : "");
     functions.constant("pg_char_to_encoding", 1, 6);
     functions.constant("getdatabaseencoding", 0, "UTF8");
     functions.constant("pg_relation_is_publishable", 1, 0);
     functions.add(
         "pg_relation_is_updatable",
         2,
-        (arguments, result) -> {
+        arguments -> {
           Long table =
               functions.number(
                   "SELECT relkind = 'r' FROM pg_catalog.pg_class" + " WHERE oid = ?1",
                   arguments.longAt(0));
           // the bits for insert, update and delete
-          result.setLong(table != null && table != 0 ? 28 : 0);
+          return table != null && table != 0 ? 28 : 0;
         });
     functions.constant("pg_tablespace_location", 1, "");
     functions.alwaysNull(List.of("pg_stat_get_numscans"), 1, 1);
     // Only the `sqlite` dialect calls this. A node never generates a key that is already in use.
-    functions.add("setval", 2, 3, (arguments, result) -> result.setLong(arguments.longAt(1)));
+    functions.add("setval", 2, 3, a -> a.longAt(1));
     functions.add(
         "pg_typeof",
         1,
-        (arguments, result) ->
-            result.setText(
-                switch (arguments.type(0)) {
-                  case INTEGER -> "bigint";
-                  case FLOAT -> "double precision";
-                  case TEXT -> "text";
-                  case BLOB -> "bytea";
-                  case NULL -> "unknown";
-                }));
+        a ->
+            switch (a.type(0)) {
+              case INTEGER -> "bigint";
+              case FLOAT -> "double precision";
+              case TEXT -> "text";
+              case BLOB -> "bytea";
+              case NULL -> "unknown";
+            });
   }
 
   private static void privileges(Functions functions, SessionInfo session) {
@@ -74,15 +70,10 @@ final class ServerFunctions {
             "type")) {
       // The arguments are an optional user, the object, an optional column, and the privilege.
       functions.add(
-          "has_" + objectKind + "_privilege",
-          2,
-          4,
-          (arguments, result) ->
-              result.setLong(session.mayWrite() || !requiresWrite(arguments) ? 1 : 0));
+          "has_" + objectKind + "_privilege", 2, 4, a -> session.mayWrite() || !requiresWrite(a));
     }
-    functions.add(
-        "acldefault", 2, (arguments, result) -> result.setText(defaultAcl(arguments.textAt(0))));
-    functions.add("pg_has_role", 2, 3, (_, result) -> result.setLong(1));
+    functions.add("acldefault", 2, a -> defaultAcl(a.textAt(0)));
+    functions.add("pg_has_role", 2, 3, _ -> 1);
   }
 
   /// Returns the privileges of an object that has no ACL of its own.
@@ -128,14 +119,7 @@ final class ServerFunctions {
         List.of("pg_relation_size", "pg_table_size", "pg_total_relation_size", "pg_indexes_size"),
         1,
         2);
-    functions.add(
-        "pg_size_pretty",
-        1,
-        (arguments, result) -> {
-          if (!arguments.isNull(0)) {
-            result.setText(pretty(arguments.longAt(0)));
-          }
-        });
+    functions.add("pg_size_pretty", 1, a -> a.isNull(0) ? null : pretty(a.longAt(0)));
   }
 
   private static String pretty(long bytes) {

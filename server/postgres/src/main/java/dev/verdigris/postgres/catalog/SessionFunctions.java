@@ -46,22 +46,18 @@ final class SessionFunctions {
 
   private void names() {
     for (String name : List.of("current_database", "current_catalog")) {
-      functions.add(name, 0, (_, result) -> result.setText(sessionInfo.database()));
+      functions.add(name, 0, _ -> sessionInfo.database());
     }
     for (String name :
         List.of("current_user", "session_user", "user", "current_role", "system_user")) {
-      functions.add(name, 0, (_, result) -> result.setText(sessionInfo.user()));
+      functions.add(name, 0, _ -> sessionInfo.user());
     }
-    functions.add(
-        "pg_get_userbyid",
-        1,
-        (arguments, result) ->
-            result.setText(arguments.longAt(0) == OWNER_OID ? OWNER : sessionInfo.user()));
+    functions.add("pg_get_userbyid", 1, a -> a.longAt(0) == OWNER_OID ? OWNER : sessionInfo.user());
     functions.constant("current_schema", 0, "public");
     functions.add(
         "current_schemas",
         1,
-        (arguments, result) -> {
+        arguments -> {
           var schemas = new StringJoiner(",", "[", "]");
           if (arguments.longAt(0) != 0) {
             schemas.add("\"pg_catalog\"");
@@ -69,7 +65,7 @@ final class SessionFunctions {
           if (new SearchPath(sessionInfo).hasPublic()) {
             schemas.add("\"public\"");
           }
-          result.setText(schemas.toString());
+          return schemas.toString();
         });
   }
 
@@ -93,6 +89,7 @@ final class SessionFunctions {
     functions.add(
         "set_config",
         3,
+        3,
         (arguments, result) -> {
           String name = arguments.textAt(0);
           String value = arguments.textAt(1);
@@ -114,30 +111,20 @@ final class SessionFunctions {
 
   private void server() {
     functions.constant("version", 0, Settings.VERSION);
-    functions.add("pg_backend_pid", 0, (_, result) -> result.setLong(sessionInfo.processId()));
+    functions.add("pg_backend_pid", 0, _ -> sessionInfo.processId());
     for (String name : List.of("pg_postmaster_start_time", "pg_conf_load_time")) {
-      functions.add(
-          name,
-          0,
-          (_, result) -> result.setText(TIMESTAMP.format(sessionInfo.serverStart()) + "+00"));
+      functions.add(name, 0, _ -> TIMESTAMP.format(sessionInfo.serverStart()) + "+00");
     }
     functions.add(
         "pg_database_size",
         1,
-        (_, result) -> {
-          Long size =
-              functions.number(
-                  "SELECT page_count * page_size"
-                      + " FROM pragma_page_count('main'), pragma_page_size('main')");
-          result.setLong(size == null ? 0 : size);
-        });
+        _ ->
+            functions.number(
+                "SELECT page_count * page_size FROM pragma_page_count('main'),"
+                    + " pragma_page_size('main')"));
+    // changes whenever another connection commits
     functions.add(
-        "txid_current",
-        0,
-        (_, result) -> { // changes whenever another connection commits
-          Long version = functions.number("SELECT * FROM pragma_data_version('main')");
-          result.setLong(version == null ? 0 : version);
-        });
+        "txid_current", 0, _ -> functions.number("SELECT * FROM pragma_data_version('main')"));
     functions.constant("pg_is_in_recovery", 0, 0);
     functions.constant("pg_my_temp_schema", 0, 0);
     functions.constant("pg_is_other_temp_schema", 1, 0);

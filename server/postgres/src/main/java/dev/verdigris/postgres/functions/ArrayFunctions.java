@@ -1,7 +1,8 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.sqlite.Arguments;
-import dev.verdigris.sqlite.FunctionResult;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.IntPredicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// PostgreSQL's array functions. Arrays are stored as JSON text.
@@ -19,74 +21,54 @@ final class ArrayFunctions {
   private ArrayFunctions() {}
 
   static void add(Registrar functions) {
-    functions.strict(
-        "pg_array_to_string", 2, 3, (arguments, result) -> result.setText(joined(arguments)));
+    functions.strict("pg_array_to_string", 2, 3, ArrayFunctions::joined);
     functions.nonStrict("pg_string_to_array", ArrayFunctions::split);
     functions.nonStrict(
         "pg_array_prepend",
-        (arguments, result) -> {
-          var all = new ArrayList<@Nullable Object>();
-          all.add(Json.value(arguments, 0));
-          all.addAll(arguments.isNull(1) ? List.of() : Json.array(arguments, 1));
-          Json.putJson(all, result);
-        });
-    functions.nonStrict(
-        "pg_array_cat",
-        (arguments, result) -> {
-          var all = new ArrayList<@Nullable Object>(concatOperand(arguments, 0));
-          all.addAll(concatOperand(arguments, 1));
-          Json.putJson(all, result);
-        });
-    functions.nonStrict(
-        "pg_array_remove",
-        (arguments, result) -> {
-          if (arguments.isNull(0)) {
-            return;
-          }
-          Object removed = Json.value(arguments, 1);
-          var left = new ArrayList<@Nullable Object>(Json.array(arguments, 0));
-          left.removeIf(element -> areEqual(element, removed));
-          Json.putJson(left, result);
-        });
-    functions.nonStrict("pg_array_position", ArrayFunctions::position);
-    functions.strict(
-        "pg_overlaps",
-        2,
-        2,
-        (arguments, result) -> {
-          List<@Nullable Object> other = Json.array(arguments, 1);
-          Registrar.put(
-              result,
-              Json.array(arguments, 0).stream()
-                  .anyMatch(one -> other.stream().anyMatch(element -> areEqual(one, element))));
-        });
-    functions.nonStrict("pg_any", (arguments, result) -> quantified(arguments, result, true));
-    functions.nonStrict("pg_all", (arguments, result) -> quantified(arguments, result, false));
-    functions.strict(
-        "pg_subscripts",
-        2,
-        2,
-        (arguments, result) -> {
-          var subscripts = new ArrayList<@Nullable Object>();
-          for (int i = 0; i < Json.array(arguments, 0).size(); i++) {
-            subscripts.add(i + arguments.longAt(1));
-          }
-          Json.putJson(subscripts, result);
-        });
-    functions.strict(
-        "pg_expand_array",
-        1,
-        1,
-        (arguments, result) -> {
-          var members = new ArrayList<@Nullable Object>();
-          for (Object element : Json.array(arguments, 0)) {
-            var member = new LinkedHashMap<String, @Nullable Object>();
-            member.put("x", element);
-            member.put("n", members.size() + 1);
-            members.add(member);
-          }
-          Json.putJson(members, result);
-        });
+        a ->
+            concat(
+                Collections.singletonList(Json.value(a, 0)),
+                a.isNull(1) ? List.of() : Json.array(a, 1)));
+    functions.nonStrict("pg_array_cat", a -> concat(concatOperand(a, 0), concatOperand(a, 1)));
+    functions.nonStrict("pg_array_remove", a -> a.isNull(0) ? null : without(a));
+    functions.nonStrict("pg_array_position", a -> a.isNull(0) ? null : position(a));
+    functions.strict("pg_overlaps", 2, a -> overlap(Json.array(a, 0), Json.array(a, 1)));
+    functions.nonStrict("pg_any", a -> quantified(a, true));
+    functions.nonStrict("pg_all", a -> quantified(a, false));
+    functions.strict("pg_subscripts", 2, a -> subscripts(a.longAt(1), Json.array(a, 0).size()));
+    functions.strict("pg_expand_array", 1, a -> numbered(Json.array(a, 0)));
+  }
+
+  private static String concat(
+      List<? extends @Nullable Object> left, List<? extends @Nullable Object> right) {
+    var all = new ArrayList<@Nullable Object>(left);
+    all.addAll(right);
+    return Json.text(all);
+  }
+
+  private static String without(Arguments arguments) {
+    Object removed = Json.value(arguments, 1);
+    return Json.text(
+        Json.array(arguments, 0).stream().filter(each -> !areEqual(each, removed)).toList());
+  }
+
+  private static boolean overlap(List<@Nullable Object> left, List<@Nullable Object> right) {
+    return left.stream().anyMatch(one -> right.stream().anyMatch(other -> areEqual(one, other)));
+  }
+
+  private static String subscripts(long first, int count) {
+    return Json.text(LongStream.range(0, count).mapToObj(i -> first + i).toList());
+  }
+
+  private static String numbered(List<@Nullable Object> elements) {
+    var members = new ArrayList<@Nullable Object>();
+    for (Object element : elements) {
+      var member = new LinkedHashMap<String, @Nullable Object>();
+      member.put("x", element);
+      member.put("n", members.size() + 1);
+      members.add(member);
+    }
+    return Json.text(members);
   }
 
   /// Returns an operand of array concatenation, which may be an array or a single element.
@@ -94,13 +76,13 @@ final class ArrayFunctions {
     if (arguments.isNull(index)) {
       return List.of();
     }
-    String text = Registrar.string(arguments, index);
+    String text = string(arguments, index);
     boolean array = text.startsWith("[") || text.startsWith("{");
     return array ? Json.array(text) : Collections.singletonList(Json.value(arguments, index));
   }
 
   private static String joined(Arguments arguments) {
-    var joined = new StringJoiner(Registrar.string(arguments, 1));
+    var joined = new StringJoiner(string(arguments, 1));
     String nullString = arguments.count() > 2 ? arguments.textAt(2) : null;
     for (Object element : Json.array(arguments, 0)) {
       if (element != null || nullString != null) {
@@ -117,10 +99,10 @@ final class ArrayFunctions {
         : element instanceof String text ? text : Json.text(element);
   }
 
-  private static void split(Arguments arguments, FunctionResult result) {
+  private static @Nullable String split(Arguments arguments) {
     String text = arguments.textAt(0);
     if (text == null) {
-      return;
+      return null;
     }
     String separator = arguments.textAt(1);
     String nullString = arguments.count() > 2 ? arguments.textAt(2) : null;
@@ -138,44 +120,38 @@ final class ArrayFunctions {
       parts.add(text.substring(at));
     }
     parts.replaceAll(part -> Objects.equals(part, nullString) ? null : part);
-    Json.putJson(parts, result);
+    return Json.text(parts);
   }
 
-  private static void position(Arguments arguments, FunctionResult result) {
-    if (arguments.isNull(0)) {
-      return;
-    }
+  private static @Nullable Integer position(Arguments arguments) {
     List<@Nullable Object> array = Json.array(arguments, 0);
     Object target = Json.value(arguments, 1);
     for (int i = 0; i < array.size(); i++) {
       if (areEqual(array.get(i), target)) {
-        result.setLong(i + 1);
-        return;
+        return i + 1;
       }
     }
+    return null;
   }
 
   // Comparisons.
 
   /// Evaluates `x < ANY (array)` or `ALL`. The result is NULL if it depends on a NULL.
-  private static void quantified(Arguments arguments, FunctionResult result, boolean any) {
+  private static @Nullable Boolean quantified(Arguments arguments, boolean any) {
     if (arguments.isNull(2)) {
-      return;
+      return null;
     }
     Object left = Json.value(arguments, 0);
-    String operator = Registrar.string(arguments, 1);
+    String operator = string(arguments, 1);
     boolean unknown = false;
     for (Object element : Json.array(arguments, 2)) {
       if (left == null || element == null) {
         unknown = true;
       } else if (evaluate(left, operator, element) == any) {
-        Registrar.put(result, any);
-        return;
+        return any;
       }
     }
-    if (!unknown) {
-      Registrar.put(result, !any);
-    }
+    return unknown ? null : !any;
   }
 
   private static boolean evaluate(Object left, String operator, Object right) {

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.types.ValueReader;
@@ -14,16 +16,8 @@ final class Casts {
   private Casts() {}
 
   static void add(Registrar functions) {
-    functions.strict(
-        "pg_cast",
-        2,
-        2,
-        (arguments, result) -> cast(arguments, type(Registrar.string(arguments, 1)), result));
-    functions.strict(
-        "pg_text",
-        2,
-        2,
-        (arguments, result) -> result.setText(text(arguments, Registrar.string(arguments, 1))));
+    functions.strict("pg_cast", 2, 2, (a, result) -> cast(a, type(string(a, 1)), result));
+    functions.strict("pg_text", 2, a -> text(a, string(a, 1)));
   }
 
   private static PgType type(String name) {
@@ -40,11 +34,11 @@ final class Casts {
       double rounded = Math.rint(arguments.doubleAt(0));
       put(read(type, Long.toString((long) rounded)), result);
     } else if (stored == ValueType.INTEGER && type == PgType.BOOL) {
-      Registrar.put(result, arguments.longAt(0) != 0);
+      result.setLong(arguments.longAt(0) != 0 ? 1 : 0);
     } else if (stored == ValueType.BLOB && type == PgType.BYTEA) {
       result.setArgument(arguments, 0);
     } else {
-      put(read(type, Registrar.string(arguments, 0)), result);
+      put(read(type, string(arguments, 0)), result);
     }
   }
 
@@ -70,7 +64,7 @@ final class Casts {
 
   /// Formats a value as PostgreSQL's cast to text does.
   private static String text(Arguments arguments, String type) {
-    String text = Registrar.string(arguments, 0);
+    String text = string(arguments, 0);
     if (type.equals("bool")) {
       return read(PgType.BOOL, text).equals(new Value.Int(1)) ? "true" : "false";
     }

@@ -1,9 +1,10 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.FunctionResult;
 import dev.verdigris.sqlite.ValueType;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -42,8 +43,8 @@ final class DateTimeFunctions {
 
   static void add(Registrar functions) {
     var times = new DateTimeFunctions(functions.connection());
-    functions.nonDeterministic("pg_now", (_, result) -> result.setText(times.now()));
-    functions.nonDeterministic("pg_clock", (_, result) -> result.setText(clock()));
+    functions.nonDeterministic("pg_now", _ -> times.now());
+    functions.nonDeterministic("pg_clock", _ -> clock());
     functions.strict(
         "pg_sleep",
         1,
@@ -52,73 +53,47 @@ final class DateTimeFunctions {
           times.sleep(arguments.doubleAt(0));
           result.setText("");
         });
-    functions.text(
+    functions.strict("pg_date_trunc", 2, a -> text(truncated(timestamp(a, 1), string(a, 0))));
+    functions.strict(
         "pg_date_trunc",
-        2,
         3,
-        (field, arguments) ->
-            arguments.count() < 3
-                ? text(truncated(timestamp(arguments, 1), field))
-                : text(
-                    fromZone(
-                        truncated(
-                            toZone(timestamp(arguments, 1), Registrar.string(arguments, 2)), field),
-                        Registrar.string(arguments, 2))));
-    functions.strict("pg_extract", 2, 2, DateTimeFunctions::extract);
-    functions.text(
-        "pg_age",
-        1,
-        2,
-        (_, arguments) ->
-            (arguments.count() == 2
-                    ? IntervalValue.age(timestamp(arguments, 1), timestamp(arguments, 0))
-                    : IntervalValue.age(
-                        timestamp(arguments, 0), LocalDate.now(ZoneOffset.UTC).atStartOfDay()))
-                .toString());
-    functions.text(
+        a ->
+            text(
+                fromZone(
+                    truncated(toZone(timestamp(a, 1), string(a, 2)), string(a, 0)), string(a, 2))));
+    functions.strict("pg_extract", 2, DateTimeFunctions::extract);
+    functions.strict(
+        "pg_age", 1, a -> age(timestamp(a, 0), LocalDate.now(ZoneOffset.UTC).atStartOfDay()));
+    functions.strict("pg_age", 2, a -> age(timestamp(a, 1), timestamp(a, 0)));
+    functions.strict(
         "pg_make_date",
         3,
-        3,
-        (_, arguments) ->
-            LocalDate.of(
-                    Math.toIntExact(arguments.longAt(0)),
-                    Math.toIntExact(arguments.longAt(1)),
-                    Math.toIntExact(arguments.longAt(2)))
-                .toString());
-    functions.text(
-        "pg_to_zone",
-        2,
-        2,
-        (_, arguments) -> text(toZone(timestamp(arguments, 0), Registrar.string(arguments, 1))));
-    functions.text(
-        "pg_from_zone",
-        2,
-        2,
-        (_, arguments) -> text(fromZone(timestamp(arguments, 0), Registrar.string(arguments, 1))));
-    functions.strict("pg_add", 2, 2, (arguments, result) -> add(arguments, 1, result));
-    functions.strict("pg_subtract", 2, 2, (arguments, result) -> add(arguments, -1, result));
+        a -> LocalDate.of(integer(a, 0), integer(a, 1), integer(a, 2)).toString());
+    functions.strict("pg_to_zone", 2, a -> text(toZone(timestamp(a, 0), string(a, 1))));
+    functions.strict("pg_from_zone", 2, a -> text(fromZone(timestamp(a, 0), string(a, 1))));
+    functions.strict("pg_add", 2, a -> add(a, 1));
+    functions.strict("pg_subtract", 2, a -> add(a, -1));
     functions.strict(
         "pg_multiply",
         2,
-        2,
-        (arguments, result) -> {
-          int factor = StringFunctions.isNumber(arguments, 0) ? 0 : 1;
-          result.setText(
-              IntervalValue.of(Registrar.string(arguments, 1 - factor))
-                  .times(arguments.doubleAt(factor))
-                  .toString());
-        });
-    functions.strict(
-        "pg_divide",
-        2,
-        2,
-        (arguments, result) ->
-            result.setText(
-                IntervalValue.of(Registrar.string(arguments, 0))
-                    .times(1 / arguments.doubleAt(1))
-                    .toString()));
-    functions.strict(
-        "pg_series", 2, 3, (arguments, result) -> result.setText(Series.of(arguments)));
+        a ->
+            StringFunctions.isNumber(a, 0)
+                ? scaled(string(a, 1), a.doubleAt(0))
+                : scaled(string(a, 0), a.doubleAt(1)));
+    functions.strict("pg_divide", 2, a -> scaled(string(a, 0), 1 / a.doubleAt(1)));
+    functions.strict("pg_series", 2, 3, Series::of);
+  }
+
+  private static int integer(Arguments arguments, int index) {
+    return Math.toIntExact(arguments.longAt(index));
+  }
+
+  private static String age(LocalDateTime from, LocalDateTime to) {
+    return IntervalValue.age(from, to).toString();
+  }
+
+  private static String scaled(String interval, double factor) {
+    return IntervalValue.of(interval).times(factor).toString();
   }
 
   /// Returns the current time, which stays constant throughout a statement.
@@ -150,7 +125,7 @@ final class DateTimeFunctions {
   // Values.
 
   static LocalDateTime timestamp(Arguments arguments, int index) {
-    return timestamp(Registrar.string(arguments, index));
+    return timestamp(string(arguments, index));
   }
 
   static LocalDateTime timestamp(String text) {
@@ -227,18 +202,17 @@ final class DateTimeFunctions {
     return new IllegalArgumentException("unit \"" + field + "\" not recognized");
   }
 
-  private static void extract(Arguments arguments, FunctionResult result) {
-    String field = Registrar.string(arguments, 0).toLowerCase(Locale.ROOT);
-    String text = Registrar.string(arguments, 1);
+  private static Number extract(Arguments arguments) {
+    String field = string(arguments, 0).toLowerCase(Locale.ROOT);
+    String text = string(arguments, 1);
     double value =
         isTimestamp(text)
             ? timestampField(timestamp(text), field)
             : intervalField(IntervalValue.of(text), field);
     if (value == Math.rint(value)) {
-      result.setLong((long) value);
-    } else {
-      result.setDouble(value);
+      return (long) value;
     }
+    return value;
   }
 
   private static double timestampField(LocalDateTime timestamp, String field) {
@@ -296,33 +270,31 @@ final class DateTimeFunctions {
   /// Adds or subtracts two values. The result type depends on the operands: two numbers give a
   /// number, a date and days give a date, a timestamp and an interval give a timestamp, and the
   /// difference of two timestamps is an interval.
-  private static void add(Arguments arguments, int sign, FunctionResult result) {
+  private static Object add(Arguments arguments, int sign) {
     boolean numberFirst = StringFunctions.isNumber(arguments, 0);
     boolean numberSecond = StringFunctions.isNumber(arguments, 1);
     if (numberFirst && numberSecond) {
       if (arguments.type(0) == ValueType.INTEGER && arguments.type(1) == ValueType.INTEGER) {
-        result.setLong(arguments.longAt(0) + sign * arguments.longAt(1));
-      } else {
-        result.setDouble(arguments.doubleAt(0) + sign * arguments.doubleAt(1));
+        return arguments.longAt(0) + sign * arguments.longAt(1);
       }
-      return;
+      return arguments.doubleAt(0) + sign * arguments.doubleAt(1);
     }
-    String left = Registrar.string(arguments, 0);
-    String right = Registrar.string(arguments, 1);
+    String left = string(arguments, 0);
+    String right = string(arguments, 1);
     if (numberFirst || numberSecond) {
       LocalDate date = timestamp(numberFirst ? right : left).toLocalDate();
       long days = arguments.longAt(numberFirst ? 0 : 1);
-      result.setText(date.plusDays(sign * days).toString());
+      return date.plusDays(sign * days).toString();
     } else if (isDate(left) && isDate(right)) {
-      result.setLong(ChronoUnit.DAYS.between(LocalDate.parse(right), LocalDate.parse(left)));
+      return ChronoUnit.DAYS.between(LocalDate.parse(right), LocalDate.parse(left));
     } else if (isTimestamp(left) && isTimestamp(right)) {
-      result.setText(IntervalValue.between(timestamp(right), timestamp(left)).toString());
+      return IntervalValue.between(timestamp(right), timestamp(left)).toString();
     } else if (isTimestamp(left)) {
-      result.setText(text(IntervalValue.of(right).times(sign).addTo(timestamp(left))));
+      return text(IntervalValue.of(right).times(sign).addTo(timestamp(left)));
     } else if (isTimestamp(right)) {
-      result.setText(text(IntervalValue.of(left).addTo(timestamp(right))));
+      return text(IntervalValue.of(left).addTo(timestamp(right)));
     } else {
-      result.setText(IntervalValue.of(left).plus(IntervalValue.of(right).times(sign)).toString());
+      return IntervalValue.of(left).plus(IntervalValue.of(right).times(sign)).toString();
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.FunctionResult;
 import java.math.BigDecimal;
@@ -20,56 +22,38 @@ final class Formats {
   private Formats() {}
 
   static void add(Registrar functions) {
-    functions.strict(
-        "pg_to_char",
-        2,
-        2,
-        (arguments, result) -> {
-          String format = Registrar.string(arguments, 1);
-          String text = Registrar.string(arguments, 0);
-          result.setText(
-              StringFunctions.isNumber(arguments, 0)
-                  ? NumberFormat.format(new BigDecimal(text), format)
-                  : DateFormat.format(
-                      DateTimeFunctions.isTimestamp(text)
-                          ? DateTimeFunctions.timestamp(text)
-                          : IntervalValue.of(text).addTo(MIDNIGHT),
-                      format));
-        });
-    functions.text(
-        "pg_to_date",
-        2,
-        2,
-        (text, arguments) ->
-            DateFormat.parse(text, Registrar.string(arguments, 1)).toLocalDate().toString());
-    functions.strict(
-        "pg_to_timestamp",
-        1,
-        2,
-        (arguments, result) ->
-            result.setText(
-                DateTimeFunctions.text(
-                    arguments.count() == 1
-                        ? ofEpoch(arguments.doubleAt(0))
-                        : DateFormat.parse(
-                            Registrar.string(arguments, 0), Registrar.string(arguments, 1)))));
-    functions.strict(
-        "pg_to_number",
-        2,
-        2,
-        (arguments, result) -> {
-          BigDecimal number = NumberFormat.parse(Registrar.string(arguments, 0));
-          if (number.stripTrailingZeros().scale() <= 0) {
-            result.setLong(number.longValueExact());
-          } else {
-            result.setDouble(number.doubleValue());
-          }
-        });
-    functions.nonStrict(
-        "pg_format",
-        (arguments, result) -> result.setText(arguments.isNull(0) ? null : format(arguments)));
+    functions.strict("pg_to_char", 2, Formats::toChar);
+    functions.strict("pg_to_date", 2, a -> parse(a).toLocalDate().toString());
+    functions.strict("pg_to_timestamp", 1, a -> DateTimeFunctions.text(ofEpoch(a.doubleAt(0))));
+    functions.strict("pg_to_timestamp", 2, a -> DateTimeFunctions.text(parse(a)));
+    functions.strict("pg_to_number", 2, a -> stored(NumberFormat.parse(string(a, 0))));
+    functions.nonStrict("pg_format", a -> a.isNull(0) ? null : format(a));
     functions.nonStrict("pg_greatest", (arguments, result) -> extreme(arguments, result, 1));
     functions.nonStrict("pg_least", (arguments, result) -> extreme(arguments, result, -1));
+  }
+
+  private static String toChar(Arguments arguments) {
+    String format = string(arguments, 1);
+    String text = string(arguments, 0);
+    if (StringFunctions.isNumber(arguments, 0)) {
+      return NumberFormat.format(new BigDecimal(text), format);
+    }
+    return DateFormat.format(
+        DateTimeFunctions.isTimestamp(text)
+            ? DateTimeFunctions.timestamp(text)
+            : IntervalValue.of(text).addTo(MIDNIGHT),
+        format);
+  }
+
+  private static LocalDateTime parse(Arguments arguments) {
+    return DateFormat.parse(string(arguments, 0), string(arguments, 1));
+  }
+
+  private static Number stored(BigDecimal number) {
+    if (number.stripTrailingZeros().scale() <= 0) {
+      return number.longValueExact();
+    }
+    return number.doubleValue();
   }
 
   private static LocalDateTime ofEpoch(double seconds) {
@@ -82,7 +66,7 @@ final class Formats {
   }
 
   private static String format(Arguments arguments) {
-    Matcher specifier = SPECIFIER.matcher(Registrar.string(arguments, 0));
+    Matcher specifier = SPECIFIER.matcher(string(arguments, 0));
     var text = new StringBuilder();
     int next = 1;
     while (specifier.find()) {

@@ -50,18 +50,13 @@ final class Json {
   static void put(@Nullable Object value, FunctionResult result) {
     switch (value) {
       case null -> result.setNull();
-      case Boolean flag -> Registrar.put(result, flag);
+      case Boolean flag -> result.setLong(flag ? 1 : 0);
       case BigInteger number when number.bitLength() < Long.SIZE ->
           result.setLong(number.longValue());
       case Number number -> result.setDouble(number.doubleValue());
       case String text -> result.setText(text);
       default -> result.setText(text(value));
     }
-  }
-
-  /// Sets the result to the JSON text of a value.
-  static void putJson(@Nullable Object value, FunctionResult result) {
-    result.setText(text(value));
   }
 
   static String text(@Nullable Object value) {

@@ -4,7 +4,6 @@ import dev.verdigris.postgres.sql.typesystem.SqlType.Kind;
 import dev.verdigris.postgres.types.JsonValues;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.postgres.types.Value;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -157,14 +156,14 @@ final class JsonOperators {
     return json;
   }
 
-  static String typeName(Object value) {
+  static String typeName(@Nullable Object value) {
     return switch (value) {
       case Map<?, ?> _ -> "object";
       case List<?> _ -> "array";
       case String _ -> "string";
-      case BigDecimal _ -> "number";
+      case Number _ -> "number";
       case Boolean _ -> "boolean";
-      default -> "null";
+      case null, default -> "null";
     };
   }
 

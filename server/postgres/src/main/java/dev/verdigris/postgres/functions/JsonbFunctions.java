@@ -1,12 +1,14 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.sqlite.Arguments;
-import dev.verdigris.sqlite.FunctionResult;
 import dev.verdigris.sqlite.JsonText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The `jsonb` functions and operators that have no equivalent in SQLite.
@@ -14,92 +16,48 @@ final class JsonbFunctions {
   private JsonbFunctions() {}
 
   static void add(Registrar functions) {
-    functions.strict(
-        "pg_contains",
-        2,
-        2,
-        (arguments, result) ->
-            Registrar.put(result, contains(document(arguments, 0), document(arguments, 1))));
-    functions.strict(
-        "pg_has_key",
-        2,
-        2,
-        (arguments, result) ->
-            Registrar.put(result, hasKey(document(arguments, 0), Registrar.string(arguments, 1))));
-    functions.strict(
-        "pg_path",
-        2,
-        2,
-        (arguments, result) -> {
-          Found found = lookUp(arguments);
-          result.setText(found == null ? null : Json.text(found.value));
-        });
+    functions.strict("pg_contains", 2, a -> contains(document(a, 0), document(a, 1)));
+    functions.strict("pg_has_key", 2, a -> hasKey(document(a, 0), string(a, 1)));
+    functions.strict("pg_path", 2, a -> lookUp(a, Json::text));
     functions.strict(
         "pg_path_text",
         2,
-        2,
-        (arguments, result) -> {
-          Found found = lookUp(arguments);
-          Object value = found == null ? null : found.value;
-          result.setText(
-              value == null || value instanceof String ? (String) value : Json.text(value));
-        });
-    functions.strict(
-        "pg_json_concat",
-        2,
-        2,
-        (arguments, result) ->
-            Json.putJson(joined(document(arguments, 0), document(arguments, 1)), result));
-    functions.strict("pg_json_remove", 2, 2, JsonbFunctions::remove);
-    functions.strict(
-        "pg_json_set",
-        3,
-        4,
-        (arguments, result) -> {
-          boolean create = arguments.count() < 4 || arguments.longAt(3) != 0;
-          Json.putJson(
-              set(document(arguments, 0), path(arguments), 0, document(arguments, 2), create),
-              result);
-        });
-    functions.strict(
-        "pg_json_elements",
-        1,
-        1,
-        (arguments, result) -> {
-          if (!(document(arguments, 0) instanceof List<?> elements)) {
-            throw new IllegalArgumentException("cannot extract elements from a scalar");
-          }
-          Json.putJson(elements.stream().map(Json::text).toList(), result);
-        });
+        a ->
+            lookUp(
+                a,
+                value ->
+                    value == null || value instanceof String ? (String) value : Json.text(value)));
+    functions.strict("pg_json_concat", 2, a -> Json.text(joined(document(a, 0), document(a, 1))));
+    functions.strict("pg_json_remove", 2, JsonbFunctions::remove);
+    functions.strict("pg_json_set", 3, 4, JsonbFunctions::setPath);
+    functions.strict("pg_json_elements", 1, a -> elements(document(a, 0)));
     functions.strict(
         "pg_json_keys",
         1,
-        1,
-        (arguments, result) ->
-            Json.putJson(
-                document(arguments, 0) instanceof Map<?, ?> members
+        a ->
+            Json.text(
+                document(a, 0) instanceof Map<?, ?> members
                     ? List.copyOf(members.keySet())
-                    : List.of(),
-                result));
-    functions.strict(
-        "pg_json_typeof",
-        1,
-        1,
-        (arguments, result) ->
-            result.setText(
-                switch (document(arguments, 0)) {
-                  case null -> "null";
-                  case String _ -> "string";
-                  case Boolean _ -> "boolean";
-                  case List<?> _ -> "array";
-                  case Map<?, ?> _ -> "object";
-                  default -> "number";
-                }));
+                    : List.of()));
+    functions.strict("pg_json_typeof", 1, a -> JsonOperators.typeName(document(a, 0)));
+  }
+
+  private static String setPath(Arguments arguments) {
+    boolean create = arguments.count() < 4 || arguments.longAt(3) != 0;
+    return Json.text(
+        set(document(arguments, 0), path(arguments), 0, document(arguments, 2), create));
+  }
+
+  private static String elements(@Nullable Object document) {
+    if (!(document instanceof List<?> elements)) {
+      throw new IllegalArgumentException("cannot extract elements from a scalar");
+    }
+    return Json.text(elements.stream().map(Json::text).toList());
   }
 
   /// Parses an argument as JSON. A PostgreSQL array literal is accepted too.
   private static @Nullable Object document(Arguments arguments, int index) {
-    String text = Registrar.string(arguments, index);
+    String text = string(arguments, index);
     try {
       return JsonText.parse(text);
     } catch (IllegalArgumentException e) {
@@ -134,13 +92,13 @@ final class JsonbFunctions {
 
   // Paths, such as `{a,0,b}`.
 
-  private record Found(@Nullable Object value) {}
-
   private static List<String> path(Arguments arguments) {
     return Json.array(arguments, 1).stream().map(String::valueOf).toList();
   }
 
-  private static @Nullable Found lookUp(Arguments arguments) {
+  /// Prints the value at a path, or returns null if there is none.
+  private static @Nullable String lookUp(
+      Arguments arguments, Function<@Nullable Object, @Nullable String> printer) {
     Object value = document(arguments, 0);
     for (String step : path(arguments)) {
       if (value instanceof Map<?, ?> members && members.containsKey(step)) {
@@ -151,7 +109,7 @@ final class JsonbFunctions {
         return null;
       }
     }
-    return new Found(value);
+    return printer.apply(value);
   }
 
   /// Resolves an array index. A negative index counts from the end.
@@ -218,9 +176,9 @@ final class JsonbFunctions {
   }
 
   /// Implements `a - 'key'`, `a - '{key,other}'` and `a - 1`.
-  private static void remove(Arguments arguments, FunctionResult result) {
+  private static String remove(Arguments arguments) {
     Object document = document(arguments, 0);
-    String key = Registrar.string(arguments, 1);
+    String key = string(arguments, 1);
     List<String> keys =
         key.startsWith("[") || key.startsWith("{")
             ? Json.array(key).stream().map(String::valueOf).toList()
@@ -228,7 +186,7 @@ final class JsonbFunctions {
     if (document instanceof Map<?, ?> members) {
       var remaining = new LinkedHashMap<Object, @Nullable Object>(members);
       keys.forEach(remaining::remove);
-      Json.putJson(remaining, result);
+      return Json.text(remaining);
     } else if (document instanceof List<?> elements) {
       var remaining = new ArrayList<@Nullable Object>(elements);
       if (StringFunctions.isNumber(arguments, 1)) {
@@ -239,7 +197,7 @@ final class JsonbFunctions {
       } else {
         remaining.removeIf(element -> element instanceof String text && keys.contains(text));
       }
-      Json.putJson(remaining, result);
+      return Json.text(remaining);
     } else {
       throw new IllegalArgumentException("cannot delete from scalar");
     }

@@ -1,11 +1,13 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.sqlite.Arguments;
-import dev.verdigris.sqlite.FunctionResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,99 +37,62 @@ final class Patterns {
 
   static void add(Registrar functions) {
     var patterns = new Patterns();
+    functions.strict("pg_matches", 2, 3, a -> patterns.matches(a, 2).any());
     functions.strict(
-        "pg_matches",
-        2,
-        3,
-        (arguments, result) -> Registrar.put(result, patterns.matches(arguments, 2).any()));
+        "pg_similar", 2, 3, a -> patterns.isSimilar(string(a, 0), string(a, 1), escape(a)));
     functions.strict(
-        "pg_similar",
-        2,
-        3,
-        (arguments, result) -> {
-          String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
-          String pattern = Registrar.string(arguments, 1);
-          Pattern compiled =
-              patterns.patterns.computeIfAbsent(
-                      new Key(pattern, "similar" + escape),
-                      _ ->
-                          new Compiled(
-                              Pattern.compile(
-                                  PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL),
-                              MatchLength.FIRST))
-                  .pattern;
-          Registrar.put(
-              result,
-              compiled.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
-        });
-    functions.strict(
-        "pg_ilike",
-        2,
-        3,
-        (arguments, result) -> {
-          String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
-          Registrar.put(
-              result,
-              Like.matches(
-                  Registrar.string(arguments, 0), Registrar.string(arguments, 1), escape, true));
-        });
+        "pg_ilike", 2, 3, a -> Like.matches(string(a, 0), string(a, 1), escape(a), true));
     functions.strict("pg_regexp_replace", 3, 4, patterns::replace);
-    functions.strict(
-        "pg_regexp_match",
-        2,
-        3,
-        (arguments, result) -> {
-          Matcher matcher = patterns.matches(arguments, 2).next();
-          if (matcher != null) {
-            Json.putJson(groups(matcher), result);
-          }
-        });
+    functions.strict("pg_regexp_match", 2, 3, a -> patterns.first(a, m -> Json.text(groups(m))));
     functions.strict("pg_regexp_matches", 2, 3, patterns::allGroups);
     functions.strict("pg_regexp_split", 2, 3, patterns::split);
-    functions.strict(
-        "pg_regexp_count",
-        2,
-        2,
-        (arguments, result) -> {
-          Matches matches = patterns.matches(arguments, 2);
-          int count = 0;
-          while (matches.next() != null) {
-            count++;
-          }
-          result.setLong(count);
-        });
-    functions.strict(
-        "pg_regexp_substr",
-        2,
-        2,
-        (arguments, result) -> {
-          Matcher matcher = patterns.matches(arguments, 2).next();
-          result.setText(matcher != null ? matcher.group() : null);
-        });
-    functions.strict(
-        "pg_regexp_part",
-        2,
-        2,
-        (arguments, result) -> {
-          Matcher matcher = patterns.matches(arguments, 2).next();
-          result.setText(matcher != null ? groups(matcher).getFirst() : null);
-        });
+    functions.strict("pg_regexp_count", 2, a -> count(patterns.matches(a, 2)));
+    functions.strict("pg_regexp_substr", 2, a -> patterns.first(a, Matcher::group));
+    functions.strict("pg_regexp_part", 2, a -> patterns.first(a, m -> groups(m).getFirst()));
+  }
+
+  private static String escape(Arguments arguments) {
+    return arguments.count() > 2 ? string(arguments, 2) : "\\";
+  }
+
+  private boolean isSimilar(String text, String pattern, String escape) {
+    Compiled compiled =
+        patterns.computeIfAbsent(
+            new Key(pattern, "similar" + escape),
+            _ ->
+                new Compiled(
+                    Pattern.compile(PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL),
+                    MatchLength.FIRST));
+    return compiled.pattern.matcher(new BudgetedCharSequence(text)).matches();
+  }
+
+  /// Returns a part of the first match, or null if there is no match.
+  private @Nullable String first(Arguments arguments, Function<Matcher, @Nullable String> part) {
+    Matcher matcher = matches(arguments, 2).next();
+    return matcher == null ? null : part.apply(matcher);
+  }
+
+  private static int count(Matches matches) {
+    int count = 0;
+    while (matches.next() != null) {
+      count++;
+    }
+    return count;
   }
 
   /// Finds the matches for the first two arguments, the string and the pattern.
   ///
   /// @param flagsIndex the index of the optional flags argument
   private Matches matches(Arguments arguments, int flagsIndex) {
-    String flagLetters =
-        arguments.count() > flagsIndex ? Registrar.string(arguments, flagsIndex) : "";
+    String flagLetters = arguments.count() > flagsIndex ? string(arguments, flagsIndex) : "";
     Compiled compiled =
         patterns.computeIfAbsent(
-            new Key(Registrar.string(arguments, 1), flagLetters),
+            new Key(string(arguments, 1), flagLetters),
             key ->
                 new Compiled(
                     PatternSyntax.compile(key.pattern, key.flags),
                     key.flags.contains("q") ? MatchLength.FIRST : MatchLength.of(key.pattern)));
-    return new Matches(compiled.pattern, compiled.length, Registrar.string(arguments, 0));
+    return new Matches(compiled.pattern, compiled.length, string(arguments, 0));
   }
 
   /// Evaluates the operators `~`, `~*` and `~~`, and their negations.
@@ -155,18 +120,18 @@ final class Patterns {
     return groups;
   }
 
-  private void allGroups(Arguments arguments, FunctionResult result) {
-    boolean all = arguments.count() > 2 && Registrar.string(arguments, 2).indexOf('g') >= 0;
+  private String allGroups(Arguments arguments) {
+    boolean all = arguments.count() > 2 && string(arguments, 2).indexOf('g') >= 0;
     Matches matches = matches(arguments, 2);
     var found = new ArrayList<@Nullable Object>();
     for (Matcher matcher = matches.next(); matcher != null; matcher = all ? matches.next() : null) {
       found.add(groups(matcher));
     }
-    Json.putJson(found, result);
+    return Json.text(found);
   }
 
-  private void split(Arguments arguments, FunctionResult result) {
-    String text = Registrar.string(arguments, 0);
+  private String split(Arguments arguments) {
+    String text = string(arguments, 0);
     Matches matches = matches(arguments, 2);
     var parts = new ArrayList<@Nullable Object>();
     int start = 0;
@@ -178,13 +143,13 @@ final class Patterns {
       }
     }
     parts.add(text.substring(start));
-    Json.putJson(parts, result);
+    return Json.text(parts);
   }
 
-  private void replace(Arguments arguments, FunctionResult result) {
-    String source = Registrar.string(arguments, 0);
-    String replacement = Registrar.string(arguments, 2);
-    boolean all = arguments.count() > 3 && Registrar.string(arguments, 3).indexOf('g') >= 0;
+  private String replace(Arguments arguments) {
+    String source = string(arguments, 0);
+    String replacement = string(arguments, 2);
+    boolean all = arguments.count() > 3 && string(arguments, 3).indexOf('g') >= 0;
     Matches matches = matches(arguments, 3);
     var text = new StringBuilder();
     int copied = 0;
@@ -194,6 +159,6 @@ final class Patterns {
       copied = matcher.end();
       StringFunctions.requireSize(text.length(), arguments);
     }
-    result.setText(text.append(source, copied, source.length()).toString());
+    return text.append(source, copied, source.length()).toString();
   }
 }

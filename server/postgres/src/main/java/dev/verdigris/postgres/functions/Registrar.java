@@ -3,17 +3,23 @@ package dev.verdigris.postgres.functions;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
-import dev.verdigris.sqlite.FunctionResult;
 import dev.verdigris.sqlite.ScalarFunction;
 import java.util.EnumSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Registers functions on a connection.
 record Registrar(Connection connection, FunctionMemory memory) {
   private static final int ANY_NUMBER = -1;
   private static final Set<FunctionFlag> DETERMINISTIC_FLAGS =
       EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.INNOCUOUS);
+
+  void strict(String name, int arguments, SqlFunction body) {
+    strict(name, arguments, arguments, body);
+  }
+
+  void strict(String name, int minArgs, int maxArgs, SqlFunction body) {
+    strict(name, minArgs, maxArgs, body.toFunction());
+  }
 
   /// Registers a strict function, which returns NULL if any argument is NULL.
   ///
@@ -47,31 +53,16 @@ record Registrar(Connection connection, FunctionMemory memory) {
     connection.createFunction(name, ANY_NUMBER, DETERMINISTIC_FLAGS, memory.limit(name, function));
   }
 
+  void nonStrict(String name, SqlFunction body) {
+    nonStrict(name, body.toFunction());
+  }
+
   /// Registers a function that may return a different result on each call.
-  void nonDeterministic(String name, ScalarFunction function) {
-    connection.createFunction(name, 0, EnumSet.of(FunctionFlag.INNOCUOUS), function);
-  }
-
-  /// A function that returns a string.
-  @FunctionalInterface
-  interface TextFunction {
-    @Nullable String apply(String text, Arguments arguments);
-  }
-
-  /// Registers a strict function that receives its first argument as a string.
-  void text(String name, int minArgs, int maxArgs, TextFunction function) {
-    strict(
-        name,
-        minArgs,
-        maxArgs,
-        (arguments, result) -> result.setText(function.apply(string(arguments, 0), arguments)));
+  void nonDeterministic(String name, SqlFunction body) {
+    connection.createFunction(name, 0, EnumSet.of(FunctionFlag.INNOCUOUS), body.toFunction());
   }
 
   static String string(Arguments arguments, int index) {
     return String.valueOf(arguments.textAt(index));
-  }
-
-  static void put(FunctionResult result, boolean value) {
-    result.setLong(value ? 1 : 0);
   }
 }

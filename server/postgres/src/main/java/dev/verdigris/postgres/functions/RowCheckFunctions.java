@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.postgres.sql.pipeline.RowChecks;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.sqlite.Arguments;
@@ -91,28 +93,20 @@ public final class RowCheckFunctions {
         2,
         hasEffects,
         (arguments, _) -> {
-          throw TextValues.error(Registrar.string(arguments, 0), Registrar.string(arguments, 1));
+          throw TextValues.error(string(arguments, 0), string(arguments, 1));
         });
     functions.strict(
         RowChecks.FOLD,
         2,
-        2,
-        (arguments, result) ->
-            result.setText(
-                TypedStrings.mapped(
-                    Registrar.string(arguments, 1),
-                    isLower(arguments) ? Character::toLowerCase : Character::toUpperCase)));
+        a ->
+            TypedStrings.mapped(
+                string(a, 1), isLower(a) ? Character::toLowerCase : Character::toUpperCase));
     functions.strict(
-        RowChecks.SPELLINGS,
-        2,
-        2,
-        (arguments, result) ->
-            Json.putJson(
-                IndexKeys.spellings(Registrar.string(arguments, 1), isLower(arguments)), result));
+        RowChecks.SPELLINGS, 2, a -> Json.text(IndexKeys.spellings(string(a, 1), isLower(a))));
   }
 
   private static boolean isLower(Arguments arguments) {
-    return Registrar.string(arguments, 0).equals("lower");
+    return string(arguments, 0).equals("lower");
   }
 
   /// Returns a text that differs for different keys.

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.functions;
 
+import static dev.verdigris.postgres.functions.Registrar.string;
+
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.ValueType;
@@ -44,105 +46,50 @@ final class StringFunctions {
   private StringFunctions() {}
 
   static void add(Registrar functions) {
-    functions.text(
-        "pg_repeat",
-        2,
-        2,
-        (text, arguments) -> {
-          long times = Math.max(0, arguments.longAt(1));
-          requireSize(
-              Math.multiplyHigh(times, text.length()) != 0
-                  ? Long.MAX_VALUE
-                  : times * text.length());
-          return text.isEmpty() ? "" : text.repeat((int) times);
-        });
-    functions.text("pg_reverse", 1, 1, (text, _) -> new StringBuilder(text).reverse().toString());
-    functions.text(
-        "pg_left", 2, 2, (text, arguments) -> substring(text, 0, end(text, arguments.longAt(1))));
-    functions.text(
-        "pg_right",
-        2,
-        2,
-        (text, arguments) -> {
-          int length = text.codePointCount(0, text.length());
-          return substring(text, length - end(text, arguments.longAt(1)), length);
-        });
-    functions.text(
-        "pg_lpad",
-        2,
-        3,
-        (text, arguments) -> {
-          int length = length(arguments.longAt(1));
-          return padding(text, length, arguments) + substring(text, 0, length);
-        });
-    functions.text(
-        "pg_rpad",
-        2,
-        3,
-        (text, arguments) -> {
-          int length = length(arguments.longAt(1));
-          return substring(text, 0, length) + padding(text, length, arguments);
-        });
-    functions.text("pg_initcap", 1, 1, (text, _) -> initcap(text));
-    functions.text(
-        "pg_split_part",
-        3,
-        3,
-        (text, arguments) -> splitPart(text, Registrar.string(arguments, 1), arguments.longAt(2)));
-    functions.strict(
-        "pg_starts_with",
-        2,
-        2,
-        (arguments, result) ->
-            Registrar.put(
-                result, Registrar.string(arguments, 0).startsWith(Registrar.string(arguments, 1))));
-    functions.text(
-        "pg_translate",
-        3,
-        3,
-        (text, arguments) ->
-            translated(text, Registrar.string(arguments, 1), Registrar.string(arguments, 2)));
-    functions.text("pg_overlay", 3, 4, StringFunctions::overlaid);
-    functions.text("pg_to_hex", 1, 1, (_, arguments) -> Long.toHexString(arguments.longAt(0)));
-    functions.nonDeterministic(
-        "pg_random_uuid", (_, result) -> result.setText(UUID.randomUUID().toString()));
-    functions.text("pg_quote_ident", 1, 1, (text, _) -> quotedName(text));
-    functions.strict(
-        "pg_parse_ident",
-        1,
-        2,
-        (arguments, result) -> Json.putJson(names(Registrar.string(arguments, 0)), result));
-    functions.text("pg_quote_literal", 1, 1, (text, _) -> quoted(text));
-    functions.nonStrict(
-        "pg_quote_nullable",
-        (arguments, result) -> {
-          String text = arguments.textAt(0);
-          result.setText(text == null ? "NULL" : quoted(text));
-        });
-    functions.strict(
-        "pg_md5",
-        1,
-        1,
-        (arguments, result) ->
-            result.setText(HexFormat.of().formatHex(digest("MD5", bytes(arguments)))));
-    functions.strict(
-        "pg_sha256",
-        1,
-        1,
-        (arguments, result) -> result.setBlob(digest("SHA-256", bytes(arguments))));
-    functions.strict(
-        "pg_encode",
-        2,
-        2,
-        (arguments, result) ->
-            result.setText(encoded(bytes(arguments), Registrar.string(arguments, 1))));
-    functions.strict(
-        "pg_decode",
-        2,
-        2,
-        (arguments, result) ->
-            result.setBlob(
-                decoded(Registrar.string(arguments, 0), Registrar.string(arguments, 1))));
+    functions.strict("pg_repeat", 2, a -> repeat(string(a, 0), Math.max(0, a.longAt(1))));
+    functions.strict("pg_reverse", 1, a -> new StringBuilder(string(a, 0)).reverse().toString());
+    functions.strict("pg_left", 2, a -> left(string(a, 0), a.longAt(1)));
+    functions.strict("pg_right", 2, a -> right(string(a, 0), a.longAt(1)));
+    functions.strict("pg_lpad", 2, 3, a -> padded(a, true));
+    functions.strict("pg_rpad", 2, 3, a -> padded(a, false));
+    functions.strict("pg_initcap", 1, a -> initcap(string(a, 0)));
+    functions.strict("pg_split_part", 3, a -> splitPart(string(a, 0), string(a, 1), a.longAt(2)));
+    functions.strict("pg_starts_with", 2, a -> string(a, 0).startsWith(string(a, 1)));
+    functions.strict("pg_translate", 3, a -> translated(string(a, 0), string(a, 1), string(a, 2)));
+    functions.strict("pg_overlay", 3, 4, a -> overlaid(string(a, 0), a));
+    functions.strict("pg_to_hex", 1, a -> Long.toHexString(a.longAt(0)));
+    functions.nonDeterministic("pg_random_uuid", _ -> UUID.randomUUID().toString());
+    functions.strict("pg_quote_ident", 1, a -> quotedName(string(a, 0)));
+    functions.strict("pg_parse_ident", 1, 2, a -> Json.text(names(string(a, 0))));
+    functions.strict("pg_quote_literal", 1, a -> quoted(string(a, 0)));
+    functions.nonStrict("pg_quote_nullable", a -> a.isNull(0) ? "NULL" : quoted(string(a, 0)));
+    functions.strict("pg_md5", 1, a -> HexFormat.of().formatHex(digest("MD5", bytes(a))));
+    functions.strict("pg_sha256", 1, a -> digest("SHA-256", bytes(a)));
+    functions.strict("pg_encode", 2, a -> encoded(bytes(a), string(a, 1)));
+    functions.strict("pg_decode", 2, a -> decoded(string(a, 0), string(a, 1)));
+  }
+
+  private static String repeat(String text, long times) {
+    requireSize(
+        Math.multiplyHigh(times, text.length()) != 0 ? Long.MAX_VALUE : times * text.length());
+    return text.isEmpty() ? "" : text.repeat((int) times);
+  }
+
+  private static String left(String text, long count) {
+    return substring(text, 0, end(text, count));
+  }
+
+  private static String right(String text, long count) {
+    int length = text.codePointCount(0, text.length());
+    return substring(text, length - end(text, count), length);
+  }
+
+  private static String padded(Arguments arguments, boolean isLeft) {
+    String text = string(arguments, 0);
+    requireSize(arguments.longAt(1));
+    int length = (int) Math.max(0, arguments.longAt(1));
+    String padding = padding(text, length, arguments);
+    return isLeft ? padding + substring(text, 0, length) : substring(text, 0, length) + padding;
   }
 
   private static byte[] bytes(Arguments arguments) {
@@ -164,11 +111,6 @@ final class StringFunctions {
     }
   }
 
-  private static int length(long requested) {
-    requireSize(requested);
-    return (int) Math.max(0, requested);
-  }
-
   /// Converts a character count to an end position. A negative count is relative to the end.
   private static int end(String text, long count) {
     int length = text.codePointCount(0, text.length());
@@ -183,7 +125,7 @@ final class StringFunctions {
   }
 
   private static String padding(String text, int length, Arguments arguments) {
-    String fill = arguments.count() > 2 ? Registrar.string(arguments, 2) : " ";
+    String fill = arguments.count() > 2 ? string(arguments, 2) : " ";
     int missing = length - text.codePointCount(0, text.length());
     if (missing <= 0 || fill.isEmpty()) {
       return "";
@@ -225,7 +167,7 @@ final class StringFunctions {
   }
 
   private static String overlaid(String text, Arguments arguments) {
-    String replacement = Registrar.string(arguments, 1);
+    String replacement = string(arguments, 1);
     int start = Math.clamp(arguments.longAt(2) - 1, 0, text.length());
     long count =
         arguments.count() > 3
