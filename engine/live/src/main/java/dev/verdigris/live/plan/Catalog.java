@@ -48,18 +48,12 @@ public final class Catalog implements dev.verdigris.sql.resolver.Catalog {
   public @Nullable Relation relation(@Nullable String schema, String name) {
     Catalog.Table table = schema == null || Name.of(schema).is("main") ? find(name) : null;
     if (table != null) {
-      return new dev.verdigris.sql.resolver.Catalog.Table(
-          "main",
-          table.name,
-          Kind.STORED,
-          table.columns.stream().map(Column::name).toList(),
-          List.of(),
-          table.rowid);
+      return new Relation(
+          "main", table.columns.stream().map(Column::name).toList(), List.of(), table.rowid);
     }
     return switch (Name.of(name).folded()) {
       case "json_each", "json_tree" ->
-          new dev.verdigris.sql.resolver.Catalog.Table(
-              "main", name, Kind.COMPUTED, JSON_COLUMNS, List.of("json", "root"), null);
+          new Relation("main", JSON_COLUMNS, List.of("json", "root"), null);
       default -> null;
     };
   }

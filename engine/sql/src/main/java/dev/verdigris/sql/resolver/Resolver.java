@@ -1,6 +1,5 @@
 package dev.verdigris.sql.resolver;
 
-import dev.verdigris.sql.Command;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.From;
 import dev.verdigris.sql.Join;
@@ -15,26 +14,22 @@ import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.resolver.Catalog.Relation;
 import dev.verdigris.sql.resolver.Resolution.ColumnUse;
-import dev.verdigris.sql.resolver.Resolution.TableUse;
 import dev.verdigris.sql.resolver.Scope.VisibleSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the table and column names in a query by SQLite's rules.
 ///
 /// Sources: SQLite's `resolve.c` and `select.c`.
 public final class Resolver {
-  /// The maximum number of table and view references, including those inside views. The count can
-  /// grow exponentially, because each view may use another view twice.
+
+  /// The maximum number of table references.
   public static final int TABLES_MAX = 10_000;
 
   /// The maximum number of result columns, as in SQLite. With `*`, each query can double the
@@ -42,48 +37,35 @@ public final class Resolver {
   public static final int COLUMNS_MAX = 32_767;
 
   private final Catalog catalog;
-  private final List<Use> tables = new ArrayList<>();
-  private final Set<String> functions = new HashSet<>();
   private final IdentityHashMap<Expression.Column, ColumnUse> columns = new IdentityHashMap<>();
   private final IdentityHashMap<ResultColumn, List<ResultColumn.Single>> stars =
       new IdentityHashMap<>();
   private int depth;
-  private int relationCount;
+  private int tableCount;
 
   private Resolver(Catalog catalog) {
     this.catalog = catalog;
   }
 
   /// @throws UnresolvedNameException if a table or column is missing or ambiguous
-  /// @throws MalformedSqlException if a view cannot be parsed, or the query is too large once its
-  ///     views are expanded
+  /// @throws MalformedSqlException if the query is too large
   public static Resolution resolve(Select select, Catalog catalog) {
     var resolver = new Resolver(catalog);
-    resolver.select(select, new Context(null, null, null, null), null);
-    return new Resolution(
-        resolver.tables.stream().map(Use::toTableUse).toList(),
-        resolver.functions,
-        resolver.columns,
-        resolver.stars);
+    resolver.select(select, new Context(null, null), null);
+    return new Resolution(resolver.columns, resolver.stars);
   }
 
   /// The context in which a node is resolved.
   ///
   /// @param scope the visible columns
   /// @param commonTables the visible CTEs
-  /// @param view the outermost enclosing view
-  /// @param schema the enclosing view's schema, to which its names are restricted
-  private record Context(
-      @Nullable Scope scope,
-      @Nullable CommonTables commonTables,
-      @Nullable String view,
-      @Nullable String schema) {
+  private record Context(@Nullable Scope scope, @Nullable CommonTables commonTables) {
     Context in(@Nullable Scope inner) {
-      return new Context(inner, commonTables, view, schema);
+      return new Context(inner, commonTables);
     }
 
     Context with(CommonTables inner) {
-      return new Context(scope, inner, view, schema);
+      return new Context(scope, inner);
     }
   }
 
@@ -104,24 +86,10 @@ public final class Resolver {
     }
   }
 
-  /// A table occurrence whose `columns` are still being collected.
-  private record Use(
-      Catalog.Table table,
-      Node reference,
-      Select.@Nullable Plain query,
-      @Nullable String view,
-      Set<String> columns) {
-    TableUse toTableUse() {
-      return new TableUse(table, reference, query, view, columns);
-    }
-  }
-
   private void enter(Node node) {
     if (++depth > 2 * Sql.DEPTH_MAX) {
       throw new MalformedSqlException(
-          MalformedSqlException.Code.TOO_LARGE,
-          "query and its views are nested too deeply",
-          node.span().start());
+          MalformedSqlException.Code.TOO_LARGE, "query is nested too deeply", node.span().start());
     }
   }
 
@@ -182,7 +150,7 @@ public final class Resolver {
   private List<String> plain(
       Select.Plain plain, Context outerContext, Context context, Scope scope) {
     if (plain.from() != null) {
-      from(plain.from(), plain, outerContext, scope);
+      from(plain.from(), outerContext, scope);
     }
     var names = new ArrayList<String>();
     for (ResultColumn column : plain.columns()) {
@@ -228,15 +196,15 @@ public final class Resolver {
     return unique;
   }
 
-  private void from(From from, Select.Plain query, Context outerContext, Scope scope) {
+  private void from(From from, Context outerContext, Scope scope) {
     if (isRedundantGroup(from.first())) {
-      from(((Source.Group) from.first()).from(), query, outerContext, scope);
+      from(((Source.Group) from.first()).from(), outerContext, scope);
     } else {
-      source(from.first(), query, outerContext, scope);
+      source(from.first(), outerContext, scope);
     }
     for (Join join : from.joins()) {
       int left = scope.sources().size();
-      source(join.source(), query, outerContext, scope);
+      source(join.source(), outerContext, scope);
       merge(
           join,
           scope.sources().subList(0, left),
@@ -256,15 +224,9 @@ public final class Resolver {
       List<VisibleSource> rightMatches = sourcesWithColumn(column, right);
       if (leftMatches.isEmpty() || rightMatches.isEmpty()) {
         throw new UnresolvedNameException(
-            "cannot join using column " + column + " - column not present in both tables",
-            join.span());
+            "cannot join using column " + column + " - column not present in both tables");
       }
-      leftMatches.forEach(visible -> visible.use(column));
-      rightMatches.forEach(
-          visible -> {
-            visible.use(column);
-            visible.merged().add(column);
-          });
+      rightMatches.forEach(visible -> visible.merged().add(column));
     }
   }
 
@@ -304,32 +266,41 @@ public final class Resolver {
     }
   }
 
-  private void source(Source source, Select.Plain query, Context outerContext, Scope scope) {
+  private void source(Source source, Context outerContext, Scope scope) {
     switch (source) {
-      case Source.Table table -> {
-        CommonTables found =
-            table.schema() == null ? tablesWith(table.name(), outerContext.commonTables) : null;
-        if (found == null) {
-          relation(source, table.schema(), table.name(), query, outerContext, scope);
-        } else {
-          addDerivedTable(
-              source, table.exposedName(), commonTable(table.name(), found, outerContext), scope);
-        }
-      }
+      case Source.Table table ->
+          add(
+              source,
+              table.exposedName(),
+              table(table.schema(), table.name(), outerContext),
+              scope);
       case Source.Function function ->
-          relation(source, function.schema(), function.name(), query, outerContext, scope);
+          add(
+              source,
+              source.alias() == null ? function.name() : source.alias(),
+              find(function.schema(), function.name()),
+              scope);
       case Source.Subselect subselect ->
-          addDerivedTable(
-              source, subselect.alias(), select(subselect.select(), outerContext, null), scope);
-      case Source.Group group -> group(group, query, outerContext, scope);
+          add(
+              source,
+              source.alias(),
+              derived(select(subselect.select(), outerContext, null)),
+              scope);
+      case Source.Group group -> group(group, outerContext, scope);
     }
+  }
+
+  /// Finds a CTE, or else a table of the catalog.
+  private Relation table(@Nullable Name schema, Name name, Context context) {
+    CommonTables found = schema == null ? tablesWith(name, context.commonTables) : null;
+    return found == null ? find(schema, name) : derived(commonTable(name, found, context));
   }
 
   /// Resolves a parenthesized join, whose conditions see only its own sources. From outside, each
   /// source is visible under its own name and under the group's alias.
-  private void group(Source.Group group, Select.Plain query, Context outerContext, Scope scope) {
+  private void group(Source.Group group, Context outerContext, Scope scope) {
     var inner = new Scope(outerContext.scope);
-    from(group.from(), query, outerContext, inner);
+    from(group.from(), outerContext, inner);
     conditions(group.from(), outerContext.in(inner));
     if (group.alias() != null) {
       inner.sources().forEach(visible -> visible.groups().add(group.alias().folded()));
@@ -356,14 +327,16 @@ public final class Resolver {
       select(common.table.select(), outerContext.with(tables), common);
     }
     if (common.columns == null) {
-      throw new UnresolvedNameException("circular reference: " + name.text(), name.span());
+      throw new UnresolvedNameException("circular reference: " + name.text());
     }
     return common.columns;
   }
 
-  /// Adds the result of a subquery, view or CTE to the scope.
-  private static void addDerivedTable(
-      Source source, @Nullable Name exposedName, List<String> columns, Scope scope) {
+  private static Relation derived(List<String> columns) {
+    return new Relation(null, columns, List.of(), null);
+  }
+
+  private static void add(Source source, @Nullable Name exposedName, Relation table, Scope scope) {
     scope
         .sources()
         .add(
@@ -371,77 +344,26 @@ public final class Resolver {
                 source,
                 exposedName == null ? null : exposedName.folded(),
                 new HashSet<>(),
-                null,
-                Scope.byFoldedName(columns),
-                Map.of(),
-                null,
-                new HashSet<>(),
+                table.schema(),
+                Scope.byFoldedName(table.columns()),
+                Scope.byFoldedName(table.hidden()),
+                table.rowid(),
                 new HashSet<>()));
   }
 
-  private void relation(
-      Source source,
-      @Nullable Name schema,
-      Name name,
-      Select.Plain query,
-      Context outerContext,
-      Scope scope) {
-    Name exposedName = source.alias() == null ? name : source.alias();
-    switch (find(schema, name, outerContext)) {
-      case Catalog.Table table -> {
-        var read = new LinkedHashSet<String>();
-        tables.add(new Use(table, source, query, outerContext.view, read));
-        scope
-            .sources()
-            .add(
-                new VisibleSource(
-                    source,
-                    exposedName.folded(),
-                    new HashSet<>(),
-                    table.schema(),
-                    Scope.byFoldedName(table.columns()),
-                    Scope.byFoldedName(table.hidden()),
-                    table.rowid(),
-                    new HashSet<>(),
-                    read));
-      }
-      case Catalog.View view -> {
-        view(view, outerContext);
-        addDerivedTable(source, exposedName, view.columns(), scope);
-      }
+  private Relation find(@Nullable Name schema, Name name) {
+    if (++tableCount > TABLES_MAX) {
+      throw new MalformedSqlException(
+          MalformedSqlException.Code.TOO_LARGE,
+          "query reads more than " + TABLES_MAX + " tables",
+          name.span().start());
     }
-  }
-
-  private Relation find(@Nullable Name schema, Name name, Context outerContext) {
-    if (++relationCount > TABLES_MAX) {
-      throw tooLarge("query and its views read more than " + TABLES_MAX + " tables", name);
-    }
-    Relation relation =
-        catalog.relation(schema == null ? outerContext.schema : schema.text(), name.text());
-    if (relation == null) {
+    Relation table = catalog.relation(schema == null ? null : schema.text(), name.text());
+    if (table == null) {
       throw new UnresolvedNameException(
-          "no such table: " + (schema == null ? "" : schema.text() + ".") + name.text(),
-          name.span());
+          "no such table: " + (schema == null ? "" : schema.text() + ".") + name.text());
     }
-    return relation;
-  }
-
-  private static MalformedSqlException tooLarge(String message, Name name) {
-    return new MalformedSqlException(
-        MalformedSqlException.Code.TOO_LARGE, message, name.span().start());
-  }
-
-  private void view(Catalog.View view, Context outerContext) {
-    if (!(Sql.parse(view.sql()) instanceof Command.CreateView create)) {
-      throw new IllegalArgumentException("not a CREATE VIEW statement: " + view.sql());
-    }
-    // A view in a database file can reference only that file; a temporary view can reference any.
-    String schema = view.schema().equals("temp") ? null : view.schema();
-    select(
-        create.select(),
-        new Context(
-            null, null, outerContext.view == null ? view.name() : outerContext.view, schema),
-        null);
+    return table;
   }
 
   private void resultColumn(ResultColumn column, Context context, Scope scope, List<String> names) {
@@ -482,7 +404,7 @@ public final class Resolver {
                   var column =
                       new Expression.Column(
                           null, qualifier(visible, folded, table, scope), Name.of(name));
-                  visible.use(folded);
+
                   columns.put(column, new ColumnUse(List.of(visible.source()), name, false));
                   expanded.add(new ResultColumn.Single(column, null));
                   names.add(name);
@@ -497,7 +419,7 @@ public final class Resolver {
     }
     if (expanded.isEmpty()) {
       throw new UnresolvedNameException(
-          table == null ? "no tables specified" : "no such table: " + table.text(), star.span());
+          table == null ? "no tables specified" : "no such table: " + table.text());
     }
     stars.put(star, expanded);
   }
@@ -523,17 +445,14 @@ public final class Resolver {
   /// Resolves an expression, or a node that contains expressions.
   private void node(Node node, Context context) {
     enter(node);
-    String function = functionOf(node);
-    if (function != null) {
-      functions.add(function);
-    }
+
     if (node instanceof Select select) {
       select(select, context, null);
     } else if (node instanceof Expression.Column column) {
       column(column, context.scope);
     } else {
       if (node instanceof Expression.InTable in) {
-        inTable(in, context);
+        table(in.schema(), in.table(), context);
       }
       for (Node child : node.children()) {
         node(child, context);
@@ -547,37 +466,5 @@ public final class Resolver {
     if (use != null) {
       columns.put(column, use);
     }
-  }
-
-  /// `x IN table` reads the table as `x IN (SELECT * FROM table)` does.
-  private void inTable(Expression.InTable in, Context context) {
-    CommonTables found = in.schema() == null ? tablesWith(in.table(), context.commonTables) : null;
-    if (found != null) {
-      commonTable(in.table(), found, context);
-      return;
-    }
-    switch (find(in.schema(), in.table(), context)) {
-      case Catalog.Table table ->
-          tables.add(new Use(table, in, null, context.view, new HashSet<>(table.columns())));
-      case Catalog.View view -> view(view, context);
-    }
-  }
-
-  /// Returns SQLite's name for the function that a node calls, or null.
-  private static @Nullable String functionOf(Node node) {
-    if (node instanceof Expression.Call call) {
-      return call.function().folded();
-    }
-    if (node instanceof Expression.Like like) {
-      return like.matcher().name().toLowerCase(Locale.ROOT);
-    }
-    if (node instanceof Expression.CurrentTime now) {
-      return "current_" + now.part().name().toLowerCase(Locale.ROOT);
-    }
-    return node instanceof Expression.Binary binary
-            && (binary.operator() == Expression.BinaryOperator.JSON
-                || binary.operator() == Expression.BinaryOperator.JSON_VALUE)
-        ? binary.operator().sql
-        : null;
   }
 }

@@ -37,7 +37,6 @@ final class Scope {
   /// @param columns the columns that `*` expands to, by folded name
   /// @param hidden the columns that must be named explicitly, by folded name
   /// @param merged the folded names of the columns that `USING` merged with columns to their left
-  /// @param read collects the columns that are referenced
   record VisibleSource(
       Source source,
       @Nullable String name,
@@ -46,21 +45,11 @@ final class Scope {
       Map<String, String> columns,
       Map<String, String> hidden,
       @Nullable String rowid,
-      Set<String> merged,
-      Set<String> read) {
+      Set<String> merged) {
     /// Returns the column's declared name, or null if the source has no such column.
     @Nullable String column(String folded) {
       String column = columns.get(folded);
       return column == null ? hidden.get(folded) : column;
-    }
-
-    /// Records that a column is read.
-    ///
-    /// @return its declared name
-    String use(String folded) {
-      String column = Objects.requireNonNull(column(folded), folded);
-      read.add(column);
-      return column;
     }
   }
 
@@ -133,7 +122,7 @@ final class Scope {
     if (isConstant(column)) {
       return null;
     }
-    throw new UnresolvedNameException("no such column: " + qualifiedName(column), column.span());
+    throw new UnresolvedNameException("no such column: " + qualifiedName(column));
   }
 
   private @Nullable ColumnUse findHere(Expression.Column column, boolean correlated) {
@@ -143,9 +132,8 @@ final class Scope {
       throw ambiguous(column);
     }
     if (!found.isEmpty()) {
-      List<String> names = found.stream().map(visible -> visible.use(folded)).toList();
-      return new ColumnUse(
-          found.stream().map(VisibleSource::source).toList(), names.getFirst(), correlated);
+      String name = Objects.requireNonNull(found.getFirst().column(folded));
+      return new ColumnUse(found.stream().map(VisibleSource::source).toList(), name, correlated);
     }
     return ROWID_NAMES.contains(folded) ? findRowid(column, correlated) : null;
   }
@@ -159,9 +147,9 @@ final class Scope {
       return null;
     }
     VisibleSource visible = found.getFirst();
-    String name = Objects.requireNonNull(visible.rowid);
-    visible.read.add(name);
-    return new ColumnUse(List.of(visible.source), name, correlated);
+
+    return new ColumnUse(
+        List.of(visible.source), Objects.requireNonNull(visible.rowid), correlated);
   }
 
   /// Returns whether SQLite treats this name as a constant when it is not a column.
@@ -173,8 +161,7 @@ final class Scope {
   }
 
   private static UnresolvedNameException ambiguous(Expression.Column column) {
-    return new UnresolvedNameException(
-        "ambiguous column name: " + qualifiedName(column), column.span());
+    return new UnresolvedNameException("ambiguous column name: " + qualifiedName(column));
   }
 
   private static String qualifiedName(Expression.Column column) {

@@ -30,16 +30,12 @@ final class DatabaseCatalog implements Catalog {
       }
       String actualSchema = Objects.requireNonNull(rows.columnText(0));
       String actualName = Objects.requireNonNull(rows.columnText(1));
-      return switch (Objects.requireNonNull(rows.columnText(2))) {
-        case "view" ->
-            new View(
-                actualSchema,
-                actualName,
-                table(actualSchema, actualName, Kind.COMPUTED, false).columns(),
-                definition(actualSchema, actualName));
-        case "virtual" -> table(actualSchema, actualName, Kind.COMPUTED, rows.columnLong(3) == 0);
-        default -> table(actualSchema, actualName, Kind.STORED, rows.columnLong(3) == 0);
-      };
+      String type = rows.columnText(2);
+      return table(
+          actualSchema,
+          actualName,
+          !"virtual".equals(type),
+          !"view".equals(type) && rows.columnLong(3) == 0);
     }
   }
 
@@ -47,23 +43,11 @@ final class DatabaseCatalog implements Catalog {
   /// `pragma_table_list` omits.
   private @Nullable Relation computed(@Nullable String schema, String name) {
     boolean stored = name.toLowerCase(Locale.ROOT).startsWith("sqlite_");
-    Table table =
-        table(schema == null ? "main" : schema, name, stored ? Kind.STORED : Kind.COMPUTED, true);
+    Relation table = table(schema == null ? "main" : schema, name, stored, true);
     return table.columns().isEmpty() ? null : table;
   }
 
-  private String definition(String schema, String view) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT sql FROM "
-                + quoted(schema)
-                + ".sqlite_schema WHERE type = 'view' AND name = ?")) {
-      row.bindText(1, view).step();
-      return Objects.requireNonNull(row.columnText(0));
-    }
-  }
-
-  private Table table(String schema, String name, Kind kind, boolean hasRowid) {
+  private Relation table(String schema, String name, boolean isStored, boolean hasRowid) {
     List<String> columns = new ArrayList<>();
     List<String> hidden = new ArrayList<>();
     try (Statement rows =
@@ -76,10 +60,8 @@ final class DatabaseCatalog implements Catalog {
       }
     }
     String rowid =
-        !hasRowid || columns.isEmpty()
-            ? null
-            : kind == Kind.COMPUTED ? "rowid" : rowid(schema, name);
-    return new Table(schema, name, kind, columns, hidden, rowid);
+        !hasRowid || columns.isEmpty() ? null : !isStored ? "rowid" : rowid(schema, name);
+    return new Relation(schema, columns, hidden, rowid);
   }
 
   /// Returns the column that aliases the rowid, or `rowid` if there is none.

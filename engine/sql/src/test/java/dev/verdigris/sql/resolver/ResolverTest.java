@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.sql.Bytecode;
 import dev.verdigris.sql.Expression;
-import dev.verdigris.sql.From;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.ResultColumn;
@@ -15,7 +14,6 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sql.resolver.Resolution.ColumnUse;
-import dev.verdigris.sql.resolver.Resolution.TableUse;
 import dev.verdigris.sqlite.Authorizer.Verdict;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -40,36 +38,44 @@ class ResolverTest {
     CONNECTION.close();
   }
 
-  /// The accesses that SQLite reports to its authorizer during compilation.
-  ///
-  /// @param reads entries of the form `table.column` or `table.`
-  private record AuthorizerCalls(Set<String> reads, Set<String> functions) {
-    static AuthorizerCalls of(String sql) {
-      var authorized = new AuthorizerCalls(new TreeSet<>(), new TreeSet<>());
-      CONNECTION.authorizer(
-          (action, first, second, _, _) -> {
-            switch (action) {
-              case READ ->
-                  authorized.reads.add(first + "." + ("ROWID".equals(second) ? "rowid" : second));
-              case FUNCTION -> authorized.functions.add(String.valueOf(second));
-              default -> {}
-            }
-            return Verdict.ALLOW;
-          });
-      try {
-        CONNECTION.prepare(sql).close();
-      } finally {
-        CONNECTION.authorizer(null);
-      }
-      return authorized;
+  /// Returns the columns that SQLite reports to its authorizer, as `table.column`, apart from those
+  /// that the view reads.
+  private static Set<String> readsOfSqlite(String sql) {
+    var reads = new TreeSet<String>();
+    CONNECTION.authorizer(
+        (action, table, column, _, view) -> {
+          if (action.name().equals("READ") && !"adults".equals(view) && !"".equals(column)) {
+            reads.add(table + "." + ("ROWID".equals(column) ? "rowid" : column));
+          }
+          return Verdict.ALLOW;
+        });
+    try {
+      CONNECTION.prepare(sql).close();
+    } finally {
+      CONNECTION.authorizer(null);
     }
+    return reads;
   }
 
-  private static Set<String> reads(Resolution resolution) {
+  /// Returns the columns of tables and functions that the names in a query resolve to.
+  private static Set<String> reads(Select select) {
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    var columns = new ArrayList<>(select.findAll(Expression.Column.class));
+    for (ResultColumn column : select.findAll(ResultColumn.class)) {
+      resolution
+          .expanded(column)
+          .forEach(each -> columns.addAll(each.findAll(Expression.Column.class)));
+    }
     var reads = new TreeSet<String>();
-    for (TableUse use : resolution.tables()) {
-      use.columns().forEach(column -> reads.add(use.table().name() + "." + column));
-      reads.add(use.table().name() + ".");
+    for (ColumnUse use :
+        columns.stream().map(resolution::column).filter(Objects::nonNull).toList()) {
+      for (Source source : use.sources()) {
+        if (source instanceof Source.Table table) {
+          reads.add(table.name().folded() + "." + use.name());
+        } else if (source instanceof Source.Function function) {
+          reads.add(function.name().folded() + "." + use.name());
+        }
+      }
     }
     return reads;
   }
@@ -78,46 +84,39 @@ class ResolverTest {
     return Bytecode.statements("selects.txt");
   }
 
-  /// SQLite reports a view's columns like a table's, and does not report columns compared by
-  /// `USING` or `NATURAL`.
   @ParameterizedTest
   @MethodSource("selects")
-  void findsTheTablesColumnsAndFunctionsThatSqliteReads(String sql) {
+  void findsTheColumnsThatSqliteReads(String sql) {
     requireSameReads(sql);
   }
 
   private static void requireSameReads(String sql) {
     Select select = Sql.parseSelect(sql);
-    Resolution resolution = Resolver.resolve(select, CATALOG);
-    Set<String> reads = reads(resolution);
-    AuthorizerCalls authorized = AuthorizerCalls.of(sql);
-    // SQLite also reports views, CTEs and the function that merges columns in outer joins.
-    var others = new TreeSet<>(Set.of("adults"));
-    select.walk(
-        node -> {
-          if (node instanceof With.Table common) {
-            others.add(common.name().text());
-          }
-          return true;
-        });
-    authorized.reads().removeIf(read -> others.contains(read.substring(0, read.indexOf('.'))));
-    authorized.functions().remove("coalesce");
-    authorized
-        .reads()
-        .addAll(authorized.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
-    if (hasGroup(select)) { // SQLite reads all columns of a parenthesized join
-      authorized.reads().removeIf(read -> !read.endsWith("."));
+    Set<String> reads = reads(select);
+    Set<String> expected = readsOfSqlite(sql);
+    for (With.Table common : select.findAll(With.Table.class)) {
+      reads.removeIf(read -> read.startsWith(common.name().folded() + "."));
+      expected.removeIf(read -> read.startsWith(common.name().folded() + "."));
     }
-    assertThat(resolution.functions()).isEqualTo(authorized.functions());
-    assertThat(reads).containsAll(authorized.reads());
-    if (!sql.contains("USING") && !sql.contains("NATURAL") && !hasGroup(select)) {
-      assertThat(reads).isEqualTo(authorized.reads());
+    // SQLite reports all columns of a parenthesized join and of a table after IN.
+    if (!select.contains(
+        node -> node instanceof Source.Group || node instanceof Expression.InTable)) {
+      expected.stream()
+          .filter(read -> !isMergedByStar(select, read))
+          .forEach(read -> assertThat(reads).contains(read));
+    }
+    // SQLite does not report the columns that USING or NATURAL merges.
+    if (!sql.contains("USING") && !sql.contains("NATURAL")) {
+      assertThat(expected).containsAll(reads);
     }
   }
 
-  private static boolean hasGroup(Node node) {
-    return node instanceof Source.Group
-        || node.children().stream().anyMatch(ResolverTest::hasGroup);
+  /// `*` expands a merged column to one unqualified name, whichever side supplies its value.
+  private static boolean isMergedByStar(Select select, String read) {
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    return select.findAll(ResultColumn.All.class).stream()
+        .flatMap(star -> resolution.expanded(star).stream())
+        .anyMatch(column -> read.endsWith("." + column.sql()));
   }
 
   @Test
@@ -204,29 +203,6 @@ class ResolverTest {
     assertThat(String.join(", ", columns(sql))).isEqualTo(expected);
   }
 
-  @Test
-  void tracksEachTableOccurrenceSeparately() {
-    Select select = Sql.parseSelect("SELECT a.name FROM users a JOIN users b ON a.id = b.age");
-    Resolution resolution = Resolver.resolve(select, CATALOG);
-    From from = Objects.requireNonNull(((Select.Plain) select.core()).from());
-    assertThat(resolution.tables())
-        .extracting(TableUse::reference)
-        .hasSize(2)
-        .allMatch(reference -> from.sources().stream().anyMatch(source -> source == reference));
-    assertThat(resolution.tables())
-        .extracting(TableUse::columns)
-        .containsExactly(Set.of("id", "name"), Set.of("age"));
-  }
-
-  @Test
-  void tableReadThroughViewsReportsOutermostView() {
-    CONNECTION.exec("CREATE TEMP VIEW named AS SELECT called FROM main.adults");
-    assertThat(resolve("SELECT * FROM named JOIN ids").tables())
-        .extracting(use -> use.view() + " " + use.table().name() + " " + use.columns().size())
-        .containsExactly("named users 3", "null ids 1");
-    CONNECTION.exec("DROP VIEW named");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -273,7 +249,7 @@ class ResolverTest {
   }
 
   @Test
-  void rejectsExponentialGrowthOfColumnsAndViews() {
+  void rejectsTooManyColumnsAndTables() {
     var columns = new StringBuilder("WITH t0 AS (SELECT 1 AS a, 2 AS a)");
     for (int i = 1; i < 40; i++) {
       columns.append(", t%d AS (SELECT * FROM t%d, t%2$d)".formatted(i, i - 1));
@@ -282,14 +258,10 @@ class ResolverTest {
         .isInstanceOf(MalformedSqlException.class)
         .hasMessage("too many columns in result set");
 
-    Catalog views =
-        (_, name) -> {
-          int depth = Integer.parseInt(name.substring(1));
-          String from = depth == 0 ? "" : " FROM v%d x, v%1$d y".formatted(depth - 1);
-          return new Catalog.View(
-              "main", name, List.of("a"), "CREATE VIEW " + name + " AS SELECT 1 AS a" + from);
-        };
-    assertThatThrownBy(() -> Resolver.resolve(Sql.parseSelect("SELECT a FROM v40"), views))
+    String tables =
+        "SELECT 1 WHERE 1 IN (" + "1 IN ids, ".repeat(Resolver.TABLES_MAX) + "1 IN ids)";
+    var ids = new Catalog.Relation("main", List.of("id"), List.of(), null);
+    assertThatThrownBy(() -> Resolver.resolve(Sql.parseSelect(tables), (_, _) -> ids))
         .isInstanceOf(MalformedSqlException.class)
         .hasMessageContaining("more than 10000 tables");
   }
