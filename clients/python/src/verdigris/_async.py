@@ -1,8 +1,8 @@
-"""The asyncio client. Keep it in step with `_sync.py`."""
+"""The asyncio client."""
 
 import asyncio
 import os
-from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Iterator, Sequence
 from contextlib import aclosing, asynccontextmanager
 from typing import Literal, Self
 
@@ -98,9 +98,9 @@ class AsyncClient:
         self, sql: str, params: Params = (), *, timeout: float | None = None
     ) -> AsyncIterator[AsyncIterator[Row]]:
         """Provides the rows of a query as they arrive. Leaving the block cancels it."""
-        node, response = await self._open(self._cluster.query((sql, params), timeout))
-        async with aclosing(response), aclosing(_rows(node, response)) as rows:
-            yield rows
+        async with aclosing(self._chunks(sql, params, timeout)) as chunks:
+            await anext(chunks)
+            yield (row async for chunk in chunks for row in chunk)
 
     def live(self, sql: str, params: Params = (), *, heartbeat: float = 5) -> "AsyncLiveResult":
         """Subscribes to a query. Three missed heartbeats count as a failure."""
@@ -115,6 +115,19 @@ class AsyncClient:
 
     async def __aexit__(self, *exception: object) -> None:
         await self.aclose()
+
+    async def _chunks(
+        self, sql: str, params: Params, timeout: float | None
+    ) -> AsyncGenerator[Iterator[Row], None]:
+        """Yields no rows once a node has accepted the query, and then the rows of each read."""
+        node, response = await self._open(self._cluster.query((sql, params), timeout))
+        decoder = RowDecoder(node)
+        async with aclosing(response):
+            yield iter(())
+            with translating_errors(node):
+                async for chunk in response.aiter_bytes():
+                    yield decoder.feed(chunk)
+        decoder.finish()
 
     async def _open(self, attempts: Attempts) -> tuple[str, httpx.Response]:
         while True:
@@ -131,15 +144,6 @@ class AsyncClient:
                 async with aclosing(response):
                     raise response_error(node, response.status_code, await response.aread())
             return response
-
-
-async def _rows(node: str, response: httpx.Response) -> AsyncGenerator[Row, None]:
-    decoder = RowDecoder(node)
-    with translating_errors(node):
-        async for chunk in response.aiter_bytes():
-            for row in decoder.feed(chunk):
-                yield row
-    decoder.finish()
 
 
 class AsyncLiveResult:

@@ -1,39 +1,21 @@
-"""The blocking client. Keep it in step with `_async.py`."""
+"""The blocking client, which delegates to the asyncio client."""
 
 import os
-import threading
-import time
-from collections.abc import Generator, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
+from itertools import chain
 from typing import Literal, Self
 
-import httpx
-
-from ._cluster import LIMITS, Attempts, Call, Cluster, tls_context, translating_errors
-from ._errors import VerdigrisError, connection_failed, response_error
-from ._live import LiveEvent, LiveState
-from ._positions import Positions
-from ._values import (
-    LineDecoder,
-    Params,
-    Row,
-    RowDecoder,
-    Statement,
-    StatementResult,
-    TransactionResult,
-    decode_transaction,
-)
+from ._async import AsyncClient, AsyncLiveResult
+from ._bridge import BlockingIterator, run
+from ._live import LiveEvent
+from ._values import Params, Row, Statement, StatementResult, TransactionResult
 
 
 class Client:
     """A blocking client for the nodes of one cluster. Thread-safe.
 
-    Args:
-        nodes: addresses such as `http://127.0.0.1:8080`, in order of preference.
-        token: the bearer token, if the nodes require one.
-        ca_file: a PEM file with the CAs to trust instead of the system's.
-        timeout: the default time limit of a request on a node, rounded up to whole seconds.
-        read_your_writes: whether requests wait until their node has applied this client's writes.
+    The arguments and methods are those of `AsyncClient`.
     """
 
     def __init__(
@@ -45,10 +27,11 @@ class Client:
         timeout: float = 30,
         read_your_writes: bool = True,
     ) -> None:
-        self.positions = Positions()
+        self._client = AsyncClient(
+            nodes, token=token, ca_file=ca_file, timeout=timeout, read_your_writes=read_your_writes
+        )
+        self.positions = self._client.positions
         """The writes that this client's requests wait for."""
-        self._cluster = Cluster(nodes, token, timeout, self.positions if read_your_writes else None)
-        self._http = httpx.Client(verify=tls_context(ca_file), limits=LIMITS)
 
     def execute(
         self,
@@ -59,8 +42,7 @@ class Client:
         replicas: int | Literal["all"] | None = None,
     ) -> StatementResult:
         """Runs one statement as a transaction."""
-        done = self.transact([(sql, params)], timeout=timeout, replicas=replicas)
-        return done.results[0]
+        return run(self._client.execute(sql, params, timeout=timeout, replicas=replicas))
 
     def transact(
         self,
@@ -71,43 +53,37 @@ class Client:
         idempotency_key: str | None = None,
         node: str | None = None,
     ) -> TransactionResult:
-        """Runs the statements in one transaction. Retries never apply it twice.
-
-        Args:
-            replicas: waits until this many other nodes, or all live ones, have stored it.
-            idempotency_key: makes separate calls with this key take effect once. Only one node
-                knows a key, so the call goes to `node`, or else to the first address.
-            node: the only node to send the transaction to.
-        """
-        attempts = self._cluster.transaction(statements, timeout, replicas, idempotency_key, node)
-        while True:
-            try:
-                response = self._send(attempts.node, attempts.call, stream=False)
-                return decode_transaction(attempts.node, response)
-            except VerdigrisError as error:
-                time.sleep(attempts.retry(error))
+        """Runs the statements in one transaction. See `AsyncClient.transact`."""
+        return run(
+            self._client.transact(
+                # A generator must run on the caller's thread.
+                list(statements) if isinstance(statements, Iterator) else statements,
+                timeout=timeout,
+                replicas=replicas,
+                idempotency_key=idempotency_key,
+                node=node,
+            )
+        )
 
     def query(self, sql: str, params: Params = (), *, timeout: float | None = None) -> list[Row]:
         """Returns all rows of a query."""
-        with self.stream(sql, params, timeout=timeout) as rows:
-            return list(rows)
+        return run(self._client.query(sql, params, timeout=timeout))
 
     @contextmanager
     def stream(
         self, sql: str, params: Params = (), *, timeout: float | None = None
     ) -> Iterator[Iterator[Row]]:
         """Provides the rows of a query as they arrive. Leaving the `with` block cancels it."""
-        node, response = self._open(self._cluster.query((sql, params), timeout))
-        with closing(response), closing(_rows(node, response)) as rows:
-            yield rows
+        with closing(BlockingIterator(self._client._chunks(sql, params, timeout))) as chunks:
+            yield chain(next(chunks), chain.from_iterable(chunks))
 
     def live(self, sql: str, params: Params = (), *, heartbeat: float = 5) -> "LiveResult":
         """Subscribes to a query. Three missed heartbeats count as a failure."""
-        return LiveResult(self, LiveState(self._cluster, (sql, params), heartbeat))
+        return LiveResult(self._client.live(sql, params, heartbeat=heartbeat))
 
     def close(self) -> None:
         """Closes the client's connections."""
-        self._http.close()
+        run(self._client.aclose())
 
     def __enter__(self) -> Self:
         return self
@@ -115,97 +91,30 @@ class Client:
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    def _open(self, attempts: Attempts) -> tuple[str, httpx.Response]:
-        while True:
-            try:
-                return attempts.node, self._send(attempts.node, attempts.call, stream=True)
-            except VerdigrisError as error:
-                attempts.retry(error)
 
-    def _send(self, node: str, call: Call, *, stream: bool) -> httpx.Response:
-        with translating_errors(node):
-            response = self._http.send(self._cluster.request(node, call), stream=stream)
-            self._cluster.record(response)
-            if response.status_code != 200:
-                with closing(response):
-                    raise response_error(node, response.status_code, response.read())
-            return response
-
-
-def _rows(node: str, response: httpx.Response) -> Generator[Row, None, None]:
-    decoder = RowDecoder(node)
-    with translating_errors(node):
-        for chunk in response.iter_bytes():
-            yield from decoder.feed(chunk)
-    decoder.finish()
-
-
-class LiveResult:
+class LiveResult(BlockingIterator[LiveEvent]):
     """The result of a query, kept up to date while it is iterated. Use it in a `with` block.
 
     It reconnects and fails over until it is closed. Iteration raises `VerdigrisError` if no node is
     reachable at first, or if a node rejects the query. Other threads may call only `stop`.
     """
 
-    def __init__(self, client: Client, state: LiveState) -> None:
-        self._client = client
-        self._state = state
-        self._stopping = threading.Event()
-        self._events = self._run()
+    def __init__(self, result: AsyncLiveResult) -> None:
+        super().__init__(result._events)
+        self._result = result
 
     @property
     def rows(self) -> list[Row]:
-        """A copy of the result as of the last event. New rows are appended, despite `ORDER BY`."""
-        return list(self._state.rows.values())
+        """A copy of the result as of the last event."""
+        return self._result.rows
 
     @property
     def node(self) -> str | None:
         """The node that was connected last."""
-        return self._state.node or None
-
-    def stop(self) -> None:
-        """Ends the iteration, at the latest with the next heartbeat. Any thread may call this."""
-        self._stopping.set()
-
-    def close(self) -> None:
-        """Closes the connection."""
-        self._events.close()
+        return self._result.node
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         self.close()
-
-    def __iter__(self) -> Self:
-        return self
-
-    def __next__(self) -> LiveEvent:
-        return next(self._events)
-
-    def _run(self) -> Generator[LiveEvent, None, None]:
-        state = self._state
-        node, response = self._client._open(state.first_attempts())
-        while True:
-            try:
-                with closing(response), translating_errors(node):
-                    yield from state.opened(node, response)
-                    lines = LineDecoder(node)
-                    for chunk in response.iter_bytes():
-                        for line in lines.feed(chunk):
-                            if self._stopping.is_set():
-                                return
-                            if event := state.apply(line):
-                                yield event
-                raise connection_failed(node, "the node ended the stream")
-            except VerdigrisError as error:
-                yield state.stream_failed(error)
-            while True:
-                if self._stopping.wait(state.delay()):
-                    return
-                node, call = state.next_attempt()
-                try:
-                    response = self._client._send(node, call, stream=True)
-                    break
-                except VerdigrisError as error:
-                    yield state.open_failed(error)
