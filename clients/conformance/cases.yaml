@@ -48,6 +48,56 @@
     - query: ["SELECT :a AS a, @b AS b", {a: 1, "@b": two}]
       expect: {rows: [{a: 1, b: two}]}
 
+- name: named parameter without a value is rejected
+  except: [java] # Its statements have only positional parameters.
+  steps:
+    - transact: [["INSERT INTO $table (id, name) VALUES (:id, :name)", {id: 1}]]
+      expect: {error: invalid_argument}
+    - query: ["SELECT :a, ?", {a: 1}]
+      expect: {error: invalid_argument}
+    - live: ["SELECT id FROM $table WHERE id = :id", {ID: 1}]
+      expect: {error: invalid_argument}
+    - query: ["SELECT /* :b */ ':c''?' || :é AS a$$b, :é AS \":d\", 1 AS [@e], 2 AS `:f` -- :g", {é: x}]
+      expect: {rows: [{"a$b": ":c'?x", ":d": x, "@e": 1, ":f": 2}]}
+
+- name: live query without enough values is rejected
+  steps:
+    - live: SELECT id FROM $table WHERE id = :id
+      expect: {error: invalid_argument}
+    - live: ["SELECT id FROM $table WHERE id IN (?2, ?)", [1, 2]]
+      expect: {error: invalid_argument}
+    - live: ["SELECT id FROM $table WHERE id IN (:a, :a, ?, '?') /* ? */", [1, 2]]
+      expect: {events: [reset]}
+
+- name: instants and UUIDs become the text that SQLite and PostgreSQL clients use
+  steps:
+    - query:
+        - SELECT ? AS fraction, ? = datetime(1704164640, 'unixepoch') AS whole, ? AS uuid
+        - [{instant: "2024-01-02T00:04:05.670+01:00"}, {instant: "2024-01-02T03:04:00Z"}, {uuid: 0f8fad5b-d9cb-469f-a165-70867728950e}]
+      expect: {rows: [{fraction: "2024-01-01 23:04:05.67", whole: 1, uuid: 0f8fad5b-d9cb-469f-a165-70867728950e}]}
+
+- name: dates and times without a zone are not shifted
+  except: [typescript, go] # They have no such types.
+  steps:
+    - query: ["SELECT ? AS date, ? AS time", [{date: "2024-01-02"}, {local: "2024-01-02T03:00:00"}]]
+      expect: {rows: [{date: "2024-01-02", time: "2024-01-02 03:00:00"}]}
+
+- name: decimal is a number unless that would lose digits
+  except: [typescript] # It has no such type.
+  steps:
+    - query:
+        - SELECT ? AS real, ? AS whole, ? AS long
+        - [{decimal: "19.90"}, {decimal: "9007199254740993"}, {decimal: "0.1234567890123456789"}]
+      expect: {rows: [{real: 19.9, whole: 9007199254740993, long: "0.1234567890123456789"}]}
+
+- name: local table causes a notice, and cannot have replicas
+  steps:
+    - transact: [CREATE TABLE local_$table (line TEXT)]
+      expect: {notices: $any}
+    - transact: ["INSERT INTO local_$table VALUES ('paid')"]
+      replicas: 1
+      expect: {error: not_replicated, committed: false}
+
 - name: NaN is rejected
   steps:
     - query: ["SELECT ?", [.nan]]
@@ -205,14 +255,20 @@
     - query: SELECT id FROM $table
       expect: {rows: [{id: 1}]}
 
-- name: replication timeout reports the commit
+- name: replication timeout reports the commit, and how to wait again
   connect: {nodes: [$a], timeout: 5}
   steps:
     - transact: ["INSERT INTO $table (id) VALUES (1)"]
       replicas: 3
-      expect: {error: replication_timeout, class: ReplicationTimeoutError, status: 504, committed: true}
+      expect: {error: replication_timeout, class: ReplicationTimeoutError, status: 504, committed: true, node: $a}
+      save: {key: key}
     - positions: {}
       expect: {tokens: $any}
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      replicas: 2
+      key: $key
+      node: $a
+      expect: {replayed: true}
 
 # Retries and failover
 
@@ -236,10 +292,10 @@
     - live: SELECT id FROM $table WHERE $unique
       expect: {error: connection_failed}
 
-- name: unavailable node is skipped
+- name: node that shuts down is skipped
   connect: {nodes: [$proxy, $a]}
   steps:
-    - proxy: {respond: [503, '{"error":{"code":"unavailable","message":"shutting down"}}']}
+    - proxy: {at_next_request: stopping}
     - transact: ["INSERT INTO $table (id) VALUES (1)"]
       expect: {node: $a}
 
@@ -297,6 +353,111 @@
       key: order of $table
       expect: {error: connection_failed}
 
+# Busy, frozen, empty and cut-off nodes
+
+- name: burst stays with one node
+  connect: {nodes: [$a, $proxy]}
+  steps:
+    - write: INSERT INTO $table (id) VALUES (1)
+    - burst: UPDATE $table SET n = n + 1
+      count: 150
+      replicas: 1
+      expect: {outcomes: {$a: 150}}
+    - query: SELECT n FROM $table
+      expect: {rows: [{n: 150}]}
+
+- name: busy node keeps the writes, also after a read has gone elsewhere
+  connect: {nodes: [$proxy, $a]}
+  steps:
+    - proxy: {busy: 4}
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      expect: {node: $proxy}
+    - proxy: {busy: 1}
+    - query: SELECT id FROM $table
+      expect: {rows: [{id: 1}]}
+    - transact: ["INSERT INTO $table (id) VALUES (2)"]
+      expect: {node: $proxy}
+
+- name: busy node fails a request at its timeout
+  connect: {nodes: [$proxy, $a], timeout: 1}
+  steps:
+    - proxy: {busy: 100}
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      expect: {error: unavailable, status: 503}
+
+- name: slow node is not taken as frozen, and the queue behind it is limited
+  connect: {nodes: [$proxy, $a], timeout: 5}
+  steps:
+    - proxy: {delay: 7, busy: 64}
+    - burst: INSERT INTO $table (name) VALUES ('slow')
+      count: 66
+      expect: {outcomes: {unavailable: 64, queue_full: 2}}
+
+- name: transaction at a frozen node is not repeated elsewhere, and later ones leave the node
+  connect: {nodes: [$proxy, $a]}
+  steps:
+    - proxy: {at_next_request: frozen}
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      expect: {error: outcome_unknown, node: $proxy, key: $any}
+      within: 20
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      expect: {node: $a}
+      within: 20
+
+- name: live result leaves a frozen node
+  except: [java] # Its heartbeat interval is fixed, so it needs 20 seconds.
+  connect: {nodes: [$proxy, $a], heartbeat: 1}
+  steps:
+    - live: SELECT id FROM $table WHERE $unique
+    - proxy: {freeze: true}
+    - write: INSERT INTO $table (id) VALUES (1)
+    - await: [{id: 1}]
+      expect: {node: $a}
+
+- name: empty node is skipped by every call
+  steps:
+    - write: INSERT INTO $table (id) VALUES (1)
+    - connect: {nodes: [$empty, $a]}
+    - query: SELECT id FROM $table
+      expect: {rows: [{id: 1}]}
+    - connect: {nodes: [$empty, $a]}
+    - transact: [UPDATE $table SET n = 1]
+      expect: {rows_affected: [1], node: $a}
+    - connect: {nodes: [$empty, $proxy]}
+    - live: SELECT id FROM $table WHERE $unique
+      expect: {rows: [{id: 1}], node: $proxy}
+    - connect: {nodes: [$proxy, $empty, $a]}
+    - live: SELECT id FROM $table WHERE $unique
+    - proxy: {cut: true, accept: false}
+    - write: INSERT INTO $table (id) VALUES (2)
+    - await: [{id: 1}, {id: 2}]
+      expect: {node: $a}
+
+- name: empty node is read only if no listed node can be ready
+  steps:
+    - connect: {nodes: [$down, $empty]}
+    - query: SELECT id FROM $table
+      expect: {error: not_caught_up, status: 503}
+    - connect: {nodes: [$empty]}
+    - query: SELECT id FROM $table
+      expect: {rows: []}
+
+- name: cut-off node is left for one that has the client's writes
+  steps:
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      save: {written: position}
+    - connect: {nodes: [$cut_off, $a]}
+    - positions: {add: $written}
+    - query: SELECT id FROM $table
+      expect: {rows: [{id: 1}]}
+      within: 20
+    - transact: [UPDATE $table SET n = 1]
+      expect: {node: $a}
+    - connect: {nodes: [$cut_off, $down], timeout: 1}
+    - positions: {add: $written}
+    - transact: [UPDATE $table SET n = 2]
+      expect: {error: position_timeout, committed: false}
+
 # Live results
 
 - name: live result follows inserts, updates and deletes
@@ -313,6 +474,58 @@
     - write: DELETE FROM $table WHERE id = 2
     - await: [{id: 1, value: new}]
       expect: {events: [delete]}
+
+- name: live result changes by whole transactions, in the order of its query
+  connect: {nodes: [$proxy]}
+  steps:
+    - write: INSERT INTO $table (id, n) VALUES (1, 10), (2, 100), (3, 5)
+    - live: SELECT id, n FROM $table ORDER BY n DESC LIMIT 2
+      expect: {rows: [{id: 2, n: 100}, {id: 1, n: 10}]}
+    - write: UPDATE $table SET n = iif(id = 1, n + 60, n - 60) WHERE id < 3
+    - next: true
+      expect: {events: [update], rows: [{id: 1, n: 70}, {id: 2, n: 40}]}
+    - next: true
+      expect: {events: [update], rows: [{id: 1, n: 70}, {id: 2, n: 40}]}
+    - proxy: {cut: true}
+    - write: INSERT INTO $table (id, n) VALUES (4, 500)
+    - await: [{id: 4, n: 500}, {id: 1, n: 70}]
+      expect: {rows: [{id: 4, n: 500}, {id: 1, n: 70}]}
+    - connect: {nodes: [$a]}
+    - live: SELECT id, n FROM $table ORDER BY n DESC LIMIT 2
+      expect: {rows: [{id: 4, n: 500}, {id: 1, n: 70}]}
+
+- name: live result never shows an unfinished batch
+  connect: {nodes: [$proxy]}
+  steps:
+    - proxy:
+        respond:
+          - 200
+          - |
+            {"columns":["id"]}
+            {"row":[1,[1]]}
+            {"eoq":{"change_id":5}}
+            {"change":["update",1,[2],6]}
+            {"eob":{"change_id":6}}
+            {"change":["insert",2,[3],7]}
+    - live: SELECT id FROM $table WHERE $unique
+      expect: {events: [reset], rows: [{id: 2}]}
+    - await: []
+      excludes: [insert]
+
+- name: live result follows a node of version 0.2.0, which marks no batches
+  connect: {nodes: [$proxy]}
+  steps:
+    - proxy:
+        respond:
+          - 200
+          - |
+            {"columns":["id"]}
+            {"eoq":{"change_id":0}}
+            {"change":["insert",1,[3],1]}
+    - live: SELECT id FROM $table WHERE $unique
+      expect: {events: [reset], rows: []}
+    - next: true
+      expect: {events: [insert], rows: [{id: 3}]}
 
 - name: live result can be ended while it waits for an event
   connect: {nodes: [$a], heartbeat: 2}
@@ -362,7 +575,19 @@
     - await: [{name: a}]
       expect: {node: $a}
 
-# This case is last, because node c stays down.
+# These cases are last, because they disturb node c.
+
+- name: query leaves a frozen process
+  connect: {nodes: [$c, $b], ca_file: $ca}
+  steps:
+    - query: SELECT 1
+    - freeze: c
+    - query: SELECT 1 AS n
+      expect: {rows: [{n: 1}]}
+      within: 20
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      expect: {node: $b}
+
 - name: live result fails over when its node is killed
   connect: {nodes: [$c, $b], ca_file: $ca}
   steps:

@@ -1,8 +1,14 @@
-"""Three real nodes that require a token. Node a serves HTTP, and nodes b and c serve HTTPS."""
+"""Real nodes that require a token. Nodes b and c serve HTTPS, and the others HTTP.
+
+Nodes a, b and c form a cluster. Node `empty` is catching up from a peer that never responds. Node
+`cut_off` is ready, but has no peers.
+"""
 
 import json
 import os
 import secrets
+import signal
+import socket
 import ssl
 import subprocess
 import time
@@ -24,6 +30,8 @@ class Cluster:
         self._launcher = os.environ["VERDIGRIS"]
         self._nodes: dict[str, subprocess.Popen[bytes]] = {}
         self._running: set[str] = set()
+        self._silent_peer = socket.socket(type=socket.SOCK_DGRAM)
+        self._silent_peer.bind(("127.0.0.1", 0))
         self._schema = (
             "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, host TEXT, port INTEGER);"
         )
@@ -55,16 +63,29 @@ class Cluster:
         for address in self.addresses.values():
             url = f"{address}/v1/health"
             self._wait(lambda url=url: self._http.get(url).json()["response"]["members"] == 2)
+            self._wait(lambda url=url: self._http.get(f"{url}/ready").is_success)
+        silent = f"127.0.0.1:{self._silent_peer.getsockname()[1]}"
+        self._spawn("empty", {"GOSSIP__BOOTSTRAP": silent, "GOSSIP__CATCH_UP_TIMEOUT_SECS": "3600"})
+        self._spawn("cut_off", {})
+        for name in ("empty", "cut_off"):
+            self._await_start(name, "http")
 
     def write(self, statements: list[str]) -> str:
-        """Commits on node a, waits until all running nodes have it, and returns its token."""
+        """Commits on node a, waits until its running peers have it, and returns its token."""
         response = self._http.post(f"{self.addresses['a']}/v1/transactions", json=statements)
         position = response.raise_for_status().headers.get("verdigris-position", "")
-        for name in self._running if position else []:
+        for name in self._running & set("abc") if position else []:
             query = {"after": position, "timeout": WAIT_SECONDS}
             url = f"{self.addresses[name]}/v1/queries"
             self._http.post(url, params=query, json="SELECT 1").raise_for_status()
         return position
+
+    def freeze(self, name: str) -> None:
+        self._nodes[name].send_signal(signal.SIGSTOP)
+
+    def thaw(self) -> None:
+        for name in self._running:
+            self._nodes[name].send_signal(signal.SIGCONT)
 
     def kill(self, name: str) -> None:
         self._running.discard(name)
@@ -74,6 +95,7 @@ class Cluster:
     def close(self) -> None:
         for name in self._nodes:
             self.kill(name)
+        self._silent_peer.close()
 
     def _spawn(self, name: str, settings: dict[str, str]) -> None:
         home = self.directory / name

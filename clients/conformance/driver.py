@@ -60,6 +60,9 @@ def _encode(value: object) -> str:
             return f"real:{json.dumps(value)}"
         case bytes():
             return f"blob:{value.hex()}"
+        case dict():
+            [(kind, text)] = value.items()
+            return f"{kind}:{text}"
     return f"text:{value}"
 
 

@@ -1,11 +1,14 @@
-"""A TCP proxy in front of a node, which injects network faults."""
+"""A TCP proxy in front of a node, which injects faults. Most spare the clients' probes."""
 
 import socket
 import threading
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from typing import Literal
+
+_SHUTTING_DOWN = (503, '{"error":{"code":"unavailable","message":"shutting down"}}')
 
 
 class Proxy:
@@ -22,7 +25,12 @@ class Proxy:
         self._listener: socket.socket | None = None
         self._clients: list[socket.socket] = []
         self._stalled: list[socket.socket] = []
-        self._canned: bytes | None = None
+        self._probes: dict[socket.socket, bool] = {}
+        """Whether the current request of a connection is a probe."""
+        self._canned: list[tuple[int, str]] = []
+        self._delay = 0.0
+        self._state = "up"
+        self._next_state = "up"
         self._after_loss: Literal["recover", "refuse"] | None = None
         self._budget: int | None = None
         self.accept(True)
@@ -48,10 +56,25 @@ class Proxy:
         self._stalled = list(self._clients)
 
     def respond(self, response: tuple[int, str]) -> None:
-        """Answers the next new connection instead of the node."""
-        status, body = response
-        head = f"HTTP/1.1 {status} Fault\r\ncontent-length: {len(body)}\r\nconnection: close"
-        self._canned = f"{head}\r\n\r\n{body}".encode()
+        """Answers the next request instead of the node."""
+        self._canned.append(response)
+
+    def busy(self, count: int) -> None:
+        """Rejects this many requests as an overloaded node does."""
+        body = '{"error":{"code":"unavailable","message":"max concurrency limit reached"}}'
+        self._canned += [(503, body)] * count
+
+    def delay(self, seconds: float) -> None:
+        """Holds back each request, as if the node took that long."""
+        self._delay = seconds
+
+    def at_next_request(self, state: Literal["frozen", "stopping"]) -> None:
+        """From then on, ignores or rejects all requests, including probes."""
+        self._next_state = state
+
+    def freeze(self, _: bool) -> None:
+        """Stops forwarding anything."""
+        self._state = self._next_state = "frozen"
 
     def lose_response(self, then: Literal["recover", "refuse"]) -> None:
         """Breaks the connection when the node starts its next response."""
@@ -75,22 +98,38 @@ class Proxy:
 
     def _forward_requests(self, client: socket.socket) -> None:
         with client, socket.create_connection(self._upstream) as node:
-            canned, self._canned = self._canned, None
             _spawn(lambda: self._forward_responses(node, client))
+            canned = None
             try:
                 while data := client.recv(65536):
                     self.requests += data
-                    if canned is None:
+                    if data.startswith((b"GET /", b"POST /")) and (
+                        canned := self._begin(client, data)
+                    ):
+                        client.sendall(_encode(*canned))
+                    if not canned and self._state != "frozen":
                         node.sendall(data)
-                    elif canned:
-                        client.sendall(canned)
-                        canned = b""
             finally:
                 _shut_down(node)
+
+    def _begin(self, client: socket.socket, request: bytes) -> tuple[int, str] | None:
+        """Returns the response that replaces the node's, if any."""
+        self._probes[client] = request.startswith(b"GET /v1/health/")
+        if not self._probes[client]:
+            self._state = self._next_state
+            time.sleep(self._delay)
+            if self._canned:
+                return self._canned.pop(0)
+        return _SHUTTING_DOWN if self._state == "stopping" else None
 
     def _forward_responses(self, node: socket.socket, client: socket.socket) -> None:
         try:
             while data := node.recv(65536):
+                if self._state == "frozen":
+                    continue
+                if self._probes[client]:
+                    client.sendall(data)
+                    continue
                 then, self._after_loss = self._after_loss, None
                 if then == "refuse":
                     self.accept(False)
@@ -104,6 +143,13 @@ class Proxy:
                         return
         finally:
             _shut_down(client)
+
+
+def _encode(status: int, body: str) -> bytes:
+    head = f"HTTP/1.1 {status} Fault\r\ncontent-length: {len(body)}\r\nconnection: close"
+    head += "\r\ncorro-query-id: 00000000-0000-0000-0000-000000000000"
+    head += "\r\nverdigris-batches: true" if '"eob"' in body else ""
+    return f"{head}\r\n\r\n{body}".encode()
 
 
 def _spawn(task: Callable[[], None]) -> None:

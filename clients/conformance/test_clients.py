@@ -7,6 +7,8 @@ import re
 import socket
 import subprocess
 import sys
+import time
+from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
@@ -87,6 +89,20 @@ def test_example(cluster: Cluster, language: str) -> None:
     assert output == "web runs on host-1:80\nweb moved to port 8000\n"
 
 
+def test_blocking_python_client_works_after_fork(cluster: Cluster) -> None:
+    program = """if True:
+        import os, sys, verdigris
+        client = verdigris.Client(sys.argv[1], token=sys.argv[2])
+        client.query("SELECT 1")
+        if child := os.fork():
+            os.waitpid(child, 0)
+        print(client.query("SELECT ? AS is_parent", [child > 0]))
+    """
+    command = [sys.executable, "-c", program, cluster.addresses["a"], cluster.token]
+    output = subprocess.check_output(command, text=True, timeout=WAIT_SECONDS)
+    assert output == "[{'is_parent': 0}]\n[{'is_parent': 1}]\n"
+
+
 @pytest.mark.parametrize("case", CASES, ids=[case["name"] for case in CASES])
 def test_case(
     cluster: Cluster, drivers: dict[str, Driver], variables: dict[str, Any], case: dict[str, Any]
@@ -94,6 +110,7 @@ def test_case(
     """All clients take each step together, so that they share waits and the killing of a node."""
     cluster.write([f"DELETE FROM {table(name)}" for name in drivers])
     with ExitStack() as stack, ThreadPoolExecutor(len(drivers)) as threads:
+        stack.callback(cluster.thaw)
         runs = [
             stack.enter_context(closing(Run(name, driver, cluster, variables)))
             for name, driver in drivers.items()
@@ -102,6 +119,8 @@ def test_case(
         for step in [{"connect": case.get("connect", {"nodes": ["$a"]})}, *case["steps"]]:
             if "kill" in step:
                 cluster.kill(step["kill"])
+            elif "freeze" in step:
+                cluster.freeze(step["freeze"])
             elif "write" in step:
                 cluster.write([run.substitute(step["write"]) for run in runs])
             else:
@@ -143,17 +162,23 @@ class Run:
             case list():
                 return [self.substitute(each) for each in value]
             case dict():
-                return {name: self.substitute(each) for name, each in value.items()}
+                return {self._key(name): self.substitute(each) for name, each in value.items()}
             case str() if value.startswith("$") and value[1:] in self._variables:
                 return self._variables[value[1:]]
             case str():
                 return Template(value).substitute(self._variables)
         return value
 
+    def _key(self, name: str) -> Any:
+        return self.substitute(name) if name.startswith("$") else name
+
     def check(self, template: dict[str, Any]) -> None:
         step = self.substitute(template)
         self._proxy.requests.clear()
+        start = time.monotonic()
         reply = self._perform(step)
+        if (seconds := time.monotonic() - start) > step.get("within", WAIT_SECONDS):
+            raise AssertionError(f"the step took {seconds:.0f} s")
         expected = {"error": None, **step.get("expect", {})}
         if self.name in ("go", "java"):
             expected.pop("class", None)
@@ -163,6 +188,8 @@ class Run:
                 raise AssertionError(f"expected {field} {value!r} in {reply!r:.2000}")
         if not set(step.get("includes", [])) <= set(reply.get("events", [])):
             raise AssertionError(f"events are missing in {reply!r}")
+        if set(step.get("excludes", [])) & set(reply.get("events", [])):
+            raise AssertionError(f"unexpected events in {reply!r}")
         awaited = re.findall(
             r"(?i)(?:verdigris-after: |[?&]after=)([\w.,-]+)",
             self._proxy.requests.decode("latin-1"),
@@ -184,6 +211,11 @@ class Run:
             case {"transact": statements}:
                 options["statements"] = [encode_statement(each) for each in statements]
                 return self._driver.call("transact", options)
+            case {"burst": statement, "count": count}:
+                options |= {"statements": [encode_statement(statement)], "count": count}
+                return {"outcomes": Counter(self._driver.call("burst", options)["outcomes"])}
+            case {"next": True}:
+                return self._driver.call("next", {})
             case {"query": statement}:
                 return self._driver.call("query", encode_statement(statement) | options)
             case {"positions": arguments}:

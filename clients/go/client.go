@@ -20,7 +20,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -58,10 +57,9 @@ type Client struct {
 	config    Config
 	transport *http.Transport
 	positions Positions
-
-	mutex sync.Mutex
-	// order lists the nodes in the order in which to try them. It is replaced, never modified.
-	order []string
+	nodes     nodes
+	// Each route has its own queue, as on a node, so that slow queries do not delay transactions.
+	transactions, queries, subscriptions *queue
 }
 
 // New validates the configuration and returns a client. It does not connect.
@@ -97,7 +95,11 @@ func New(config Config) (*Client, error) {
 		MaxIdleConnsPerHost: idleConnectionsMax,
 		IdleConnTimeout:     idleTimeout,
 	}
-	return &Client{config: config, transport: transport, order: config.Nodes}, nil
+	return &Client{
+		config: config, transport: transport,
+		nodes:        nodes{order: config.Nodes, known: map[string]*nodeRecord{}},
+		transactions: newQueue(), queries: newQueue(), subscriptions: newQueue(),
+	}, nil
 }
 
 // Positions returns the writes that this client's requests wait for.
@@ -118,12 +120,13 @@ func (c *Client) query(ctx context.Context, statement Statement, yield func(Row,
 	if err != nil {
 		return err
 	}
-	response, failure := c.read(ctx, call{
+	response, failure := c.read(ctx, c.queries, call{
 		path:        "/v1/queries",
-		query:       url.Values{"timeout": {seconds(c.config.Timeout)}},
+		timeout:     c.config.Timeout,
 		body:        body,
 		afterWrites: true,
 		silence:     c.config.Timeout + grace,
+		watchBody:   true,
 	})
 	if failure != nil {
 		return failure
@@ -143,38 +146,6 @@ func (c *Client) query(ctx context.Context, statement Statement, yield func(Row,
 			response.drain()
 			return nil
 		}
-	}
-}
-
-// read sends a request that is safe to repeat to each node in turn. A single node gets two attempts,
-// because a pooled connection may have been closed.
-func (c *Client) read(ctx context.Context, request call) (result *response, failure *Error) {
-	nodes := c.nodes()
-	if len(nodes) == 1 {
-		nodes = slices.Repeat(nodes, 2)
-	}
-	for _, node := range nodes {
-		result, failure = c.send(ctx, node, request)
-		if failure == nil || !failure.nodeUnavailable() || ctx.Err() != nil {
-			break
-		}
-		c.demote(node)
-	}
-	return result, failure
-}
-
-func (c *Client) nodes() []string {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	return c.order
-}
-
-// demote moves a node that has failed to the end of the order.
-func (c *Client) demote(node string) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if i := slices.Index(c.order, node); i >= 0 {
-		c.order = slices.Concat(c.order[:i], c.order[i+1:], []string{node})
 	}
 }
 

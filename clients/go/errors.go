@@ -22,6 +22,8 @@ const (
 	// ErrOutcomeUnknown means that the transaction may or may not have committed. To find out
 	// without applying it twice, repeat it with the error's Node and IdempotencyKey.
 	ErrOutcomeUnknown Code = "outcome_unknown"
+	// ErrQueueFull means that too many requests of this client were waiting. Nothing was sent.
+	ErrQueueFull Code = "queue_full"
 	// ErrUnexpectedResponse means that something other than a node, such as a proxy, responded.
 	ErrUnexpectedResponse Code = "unexpected_response"
 )
@@ -34,7 +36,8 @@ const (
 	// The request had no effect.
 	ErrPositionTimeout Code = "position_timeout"
 	// ErrReplicationTimeout means that the transaction is committed on its node, but that too few
-	// other nodes confirmed it in time.
+	// other nodes confirmed it in time. To wait again, repeat it with the error's Node and
+	// IdempotencyKey.
 	ErrReplicationTimeout Code = "replication_timeout"
 
 	ErrCancelled            Code = "cancelled"
@@ -51,6 +54,7 @@ const (
 	ErrNotCaughtUp          Code = "not_caught_up"
 	ErrNotFound             Code = "not_found"
 	ErrNotNullViolation     Code = "not_null_violation"
+	ErrNotReplicated        Code = "not_replicated"
 	ErrRateLimited          Code = "rate_limited"
 	ErrTimeout              Code = "timeout"
 	ErrTooLarge             Code = "too_large"
@@ -71,7 +75,7 @@ type Error struct {
 	Statement *int
 	// Committed reports whether the transaction is known to have committed despite the error.
 	Committed bool
-	// IdempotencyKey is set for [ErrOutcomeUnknown].
+	// IdempotencyKey is set for [ErrOutcomeUnknown] and [ErrReplicationTimeout].
 	IdempotencyKey string
 
 	cause error
@@ -94,11 +98,6 @@ func (e *Error) Is(target error) bool {
 func (e *Error) responseLost() bool {
 	return e.Code == ErrConnectionFailed ||
 		e.Code == ErrUnexpectedResponse && e.Status >= http.StatusInternalServerError
-}
-
-// nodeUnavailable reports whether another node may be able to serve the request.
-func (e *Error) nodeUnavailable() bool {
-	return e.responseLost() || e.Status == http.StatusServiceUnavailable
 }
 
 func connectionFailed(node string, cause error) *Error {

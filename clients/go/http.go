@@ -2,6 +2,7 @@ package verdigris
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,13 +27,18 @@ type call struct {
 	idempotencyKey string
 	// afterWrites makes the node apply the client's earlier writes first.
 	afterWrites bool
+	// timeout is the time limit on the node, or 0 for its default.
+	timeout time.Duration
 	// silence is how long the node may send nothing.
 	silence time.Duration
+	// watchBody makes a frozen node fail the whole response, and not only the wait for its start.
+	watchBody bool
 }
 
 // response is a response whose body has not been read yet. It must be closed.
 type response struct {
 	node    string
+	status  int
 	header  http.Header
 	body    io.ReadCloser
 	decoder *json.Decoder
@@ -43,8 +49,49 @@ type response struct {
 	watchdog *time.Timer
 }
 
-// send sends a request to one node, and returns the response if its status is 200.
+// send makes one attempt at a node, and returns the response if its status is 200.
 func (c *Client) send(ctx context.Context, node string, request call) (*response, *Error) {
+	r, failure := c.exchange(ctx, node, request, c.after(request), len(c.config.Nodes) > 1)
+	if failure == nil {
+		failure = c.accept(r)
+	}
+	if failure == nil {
+		return r, nil
+	}
+	if failure.Status == 0 || failure.Status >= http.StatusInternalServerError {
+		c.nodes.distrust(failure)
+	}
+	return nil, failure
+}
+
+// accept records the position of a response, and closes it unless its status is 200.
+func (c *Client) accept(r *response) *Error {
+	// An error response also has a position if the transaction has committed.
+	position := r.header.Get("verdigris-position")
+	if err := c.nodes.record(r.node, position); err != nil {
+		defer r.close()
+		return r.failure(err)
+	}
+	if !c.config.DisableReadYourWrites {
+		_ = c.positions.Add(position) // validated above
+	}
+	if r.status == http.StatusOK {
+		return nil
+	}
+	body, failure := r.readAll()
+	return cmp.Or(failure, responseError(r.node, r.status, body))
+}
+
+// after returns the tokens of the writes that a request must see.
+func (c *Client) after(request call) string {
+	if !request.afterWrites || c.config.DisableReadYourWrites {
+		return ""
+	}
+	return c.positions.String()
+}
+
+// exchange returns a response of any status. If watched, it fails when the node freezes.
+func (c *Client) exchange(ctx context.Context, node string, request call, after string, watched bool) (*response, *Error) {
 	// net/http may repeat a request itself, so the last error does not show whether it was sent.
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
@@ -55,7 +102,13 @@ func (c *Client) send(ctx context.Context, node string, request call) (*response
 	r.watchdog = time.AfterFunc(r.silence, func() {
 		r.cancel(fmt.Errorf("no response for %v", r.silence))
 	})
-	reply, err := c.roundTrip(r.ctx, node, request)
+	if watched {
+		stop := c.watch(r.ctx, node, r.cancel)
+		if !request.watchBody {
+			defer stop()
+		}
+	}
+	reply, err := c.roundTrip(r.ctx, node, request, after)
 	r.watchdog.Stop()
 	if err != nil {
 		failure := r.failure(err)
@@ -63,24 +116,15 @@ func (c *Client) send(ctx context.Context, node string, request call) (*response
 		r.close()
 		return nil, failure
 	}
-	r.header, r.body, r.decoder = reply.Header, reply.Body, json.NewDecoder(r)
-	// An error response also has a position if the transaction has committed.
-	if !c.config.DisableReadYourWrites {
-		err = c.positions.Add(r.header.Get("verdigris-position"))
-	}
-	if err == nil && reply.StatusCode == http.StatusOK {
-		return r, nil
-	}
-	defer r.close()
-	body, readErr := io.ReadAll(io.LimitReader(r, errorBytesMax))
-	if err = errors.Join(err, readErr); err != nil {
-		return nil, r.failure(err)
-	}
-	return nil, responseError(node, reply.StatusCode, body)
+	r.status, r.header, r.body, r.decoder = reply.StatusCode, reply.Header, reply.Body, json.NewDecoder(r)
+	return r, nil
 }
 
-func (c *Client) roundTrip(ctx context.Context, node string, request call) (*http.Response, error) {
+func (c *Client) roundTrip(ctx context.Context, node string, request call, after string) (*http.Response, error) {
 	query := url.Values{"errors": {"structured"}, "values": {"lossless"}}
+	if request.timeout != 0 {
+		query.Set("timeout", seconds(request.timeout))
+	}
 	maps.Copy(query, request.query)
 	target := node + request.path + "?" + query.Encode()
 	message, err := http.NewRequestWithContext(ctx, http.MethodGet, target, bytes.NewReader(request.body))
@@ -97,8 +141,8 @@ func (c *Client) roundTrip(ctx context.Context, node string, request call) (*htt
 	if request.idempotencyKey != "" {
 		message.Header.Set("idempotency-key", request.idempotencyKey)
 	}
-	if tokens := c.positions.String(); tokens != "" && request.afterWrites && !c.config.DisableReadYourWrites {
-		message.Header.Set("verdigris-after", tokens)
+	if after != "" {
+		message.Header.Set("verdigris-after", after)
 	}
 	return c.transport.RoundTrip(message)
 }
@@ -130,6 +174,16 @@ func (r *response) failure(err error) *Error {
 	return connectionFailed(r.node, err)
 }
 
+// readAll reads and closes a short response.
+func (r *response) readAll() ([]byte, *Error) {
+	defer r.close()
+	body, err := io.ReadAll(io.LimitReader(r, errorBytesMax))
+	if err != nil {
+		return nil, r.failure(err)
+	}
+	return body, nil
+}
+
 // drain reads to the end of a complete response, so that its connection can be reused.
 func (r *response) drain() { _, _ = io.Copy(io.Discard, r) }
 
@@ -146,16 +200,18 @@ type line struct {
 		ChangeID int64 `json:"change_id"`
 	}
 	Change *wireChange
+	EOB    *struct{}
 	Error  *Error
 }
 
 type wireRow struct {
-	id     int64
-	values []wireValue
+	id      int64
+	values  []wireValue
+	sortKey string
 }
 
 func (w *wireRow) UnmarshalJSON(data []byte) error {
-	return json.Unmarshal(data, &[]any{&w.id, &w.values})
+	return json.Unmarshal(data, &[]any{&w.id, &w.values, &w.sortKey})
 }
 
 type wireChange struct {
@@ -163,8 +219,9 @@ type wireChange struct {
 	id       int64
 	values   []wireValue
 	changeID int64
+	sortKey  string
 }
 
 func (w *wireChange) UnmarshalJSON(data []byte) error {
-	return json.Unmarshal(data, &[]any{&w.kind, &w.id, &w.values, &w.changeID})
+	return json.Unmarshal(data, &[]any{&w.kind, &w.id, &w.values, &w.changeID, &w.sortKey})
 }

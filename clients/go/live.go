@@ -1,6 +1,7 @@
 package verdigris
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -42,7 +43,8 @@ const (
 	Resumed EventKind = "resumed"
 )
 
-// Event reports a change to a [Live] result or to its connection.
+// Event reports a change to a [Live] result or to its connection. At each event of a transaction,
+// [Live.Rows] already includes all of it.
 type Event struct {
 	Kind EventKind
 	// ID identifies the changed row until the next [Reset].
@@ -59,8 +61,14 @@ type Live struct {
 	statement Statement
 
 	mutex sync.Mutex
-	rows  map[int64]Row
+	rows  map[int64]liveRow
 	node  string
+}
+
+type liveRow struct {
+	sortKey string
+	id      int64
+	row     Row
 }
 
 // Live returns a live result, which connects when its events are read. See [Statement] for args.
@@ -68,13 +76,16 @@ func (c *Client) Live(sql string, args ...any) *Live {
 	return &Live{client: c, statement: SQL(sql, args...)}
 }
 
-// Rows returns a copy of the result as of the last event. New rows are appended, despite ORDER BY.
+// Rows returns a copy of the result as of the last event, in the order of the query's ORDER BY.
 func (l *Live) Rows() []Row {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	rows := make([]Row, 0, len(l.rows))
-	for _, id := range slices.Sorted(maps.Keys(l.rows)) {
-		rows = append(rows, l.rows[id])
+	sorted := slices.SortedFunc(maps.Values(l.rows), func(a, b liveRow) int {
+		return cmp.Or(cmp.Compare(a.sortKey, b.sortKey), cmp.Compare(a.id, b.id))
+	})
+	rows := make([]Row, len(sorted))
+	for i, each := range sorted {
+		rows[i] = each.row
 	}
 	return rows
 }
@@ -111,8 +122,6 @@ type subscription struct {
 	stopped   bool
 	subscribe call
 	columns   []string
-	// loading holds the rows of a result that is not yet complete.
-	loading map[int64]Row
 	// queryID is empty unless the node can resume the stream after changeID.
 	queryID      string
 	changeID     int64
@@ -127,20 +136,21 @@ func (s *subscription) emit(event Event) bool {
 
 func (s *subscription) run(ctx context.Context) error {
 	body, err := marshal(s.statement)
-	if err != nil {
+	if err = cmp.Or(err, s.statement.requireValues()); err != nil {
 		return err
 	}
 	heartbeat := s.client.config.Heartbeat
 	silence := heartbeatsMissedMax * heartbeat
 	s.subscribe = call{
-		path: "/v1/subscriptions",
+		path:  "/v1/subscriptions",
+		query: url.Values{"heartbeat": {seconds(heartbeat)}, "batches": {"true"}},
 		// The wait for earlier writes must end before the node counts as silent.
-		query:       url.Values{"heartbeat": {seconds(heartbeat)}, "timeout": {seconds(silence - heartbeat)}},
+		timeout:     silence - heartbeat,
 		body:        body,
 		afterWrites: true,
 		silence:     silence,
 	}
-	stream, failure := s.client.read(ctx, s.subscribe)
+	stream, failure := s.client.read(ctx, s.client.subscriptions, s.subscribe)
 	if failure != nil {
 		return failure
 	}
@@ -150,6 +160,7 @@ func (s *subscription) run(ctx context.Context) error {
 		if failure = s.follow(stream); failure == nil {
 			return nil
 		}
+		s.client.nodes.distrust(failure)
 		if failure.Status == http.StatusOK {
 			s.queryID = ""
 			if s.streamErrors++; s.streamErrors >= streamErrorsMax {
@@ -173,65 +184,100 @@ func (s *subscription) follow(stream *response) *Error {
 			s.backoff = backoffMin // the connection was stable, even if it had no events
 		}
 	}(time.Now())
+	// A node of version 0.2.0 marks no batches.
+	hasBatches := stream.header.Get("verdigris-batches") != ""
+	pending := batch{changeID: s.changeID}
 	for !s.stopped {
 		next, failure := stream.next()
 		switch change := next.Change; {
 		case failure != nil:
 			return failure
 		case next.Columns != nil:
-			s.columns, s.loading, s.queryID = next.Columns, map[int64]Row{}, ""
-		case next.Row != nil && s.loading != nil:
-			s.loading[next.Row.id] = newRow(s.columns, next.Row.values)
-		case next.EOQ != nil && s.loading != nil:
-			s.update(func() { s.rows, s.loading = s.loading, nil })
-			s.queryID = stream.header.Get("corro-query-id")
-			s.advance(next.EOQ.ChangeID, Event{Kind: Reset})
-		case change != nil && (s.queryID == "" || change.changeID != s.changeID+1):
+			s.columns, s.queryID, pending = next.Columns, "", batch{rows: map[int64]liveRow{}}
+		case next.Row != nil && pending.rows != nil:
+			pending.rows[next.Row.id] = liveRow{next.Row.sortKey, next.Row.id, newRow(s.columns, next.Row.values)}
+		case next.EOQ != nil:
+			pending.changeID = next.EOQ.ChangeID
+		case change != nil && (s.queryID == "" && pending.rows == nil || change.changeID != pending.changeID+1):
 			s.queryID = ""
 			return connectionFailed(stream.node, fmt.Errorf("change %d is out of sequence", change.changeID))
 		case change != nil:
-			row := newRow(s.columns, change.values)
-			s.update(func() {
-				if change.kind == Delete {
-					delete(s.rows, change.id)
-				} else {
-					s.rows[change.id] = row
-				}
-			})
-			s.advance(change.changeID, Event{Kind: change.kind, ID: change.id, Row: row})
+			pending.changes, pending.changeID = append(pending.changes, change), change.changeID
+		}
+		if next.EOB != nil || !hasBatches && (next.EOQ != nil || next.Change != nil) {
+			if pending.rows != nil {
+				s.queryID = stream.header.Get("corro-query-id")
+			}
+			s.publish(pending)
+			pending = batch{changeID: s.changeID}
 		}
 	}
 	return nil
 }
 
-func (s *subscription) advance(changeID int64, event Event) {
-	s.changeID, s.backoff, s.streamErrors = changeID, backoffMin, 0
-	s.emit(event)
+// batch holds what a node has sent since the result was last consistent.
+type batch struct {
+	// rows is nil unless the batch replaces the result.
+	rows     map[int64]liveRow
+	changes  []*wireChange
+	changeID int64
 }
 
-// reconnect tries the same node once, because only it can resume the stream, and then all in turn.
+func (s *subscription) publish(done batch) {
+	var events []Event
+	s.update(func() {
+		if done.rows != nil {
+			s.rows = done.rows
+		}
+		for _, change := range done.changes {
+			row := newRow(s.columns, change.values)
+			events = append(events, Event{Kind: change.kind, ID: change.id, Row: row})
+			if change.kind == Delete {
+				delete(s.rows, change.id)
+			} else {
+				s.rows[change.id] = liveRow{change.sortKey, change.id, row}
+			}
+		}
+	})
+	if done.rows != nil {
+		events = []Event{{Kind: Reset}}
+	}
+	s.changeID, s.backoff, s.streamErrors = done.changeID, backoffMin, 0
+	for _, event := range events {
+		if !s.emit(event) {
+			return
+		}
+	}
+}
+
+// reconnect prefers the same node once, because only it can resume the stream, and then all in turn.
 func (s *subscription) reconnect(ctx context.Context, failure *Error) (*response, error) {
-	node := failure.Node
+	candidates := slices.Concat([]string{failure.Node}, without(s.client.nodes.current(), failure.Node))
 	for ctx.Err() == nil && s.emit(Event{Kind: Disconnected, Cause: failure}) && sleep(ctx, rand.N(s.backoff)) {
 		s.backoff = min(2*s.backoff, backoffMax)
 		var stream *response
-		if stream, failure = s.open(ctx, node); failure == nil {
+		if stream, failure = s.open(ctx, candidates); failure == nil {
 			return stream, nil
 		}
 		if !isTransient(failure) {
 			return nil, failure
 		}
-		s.client.demote(node)
-		node = s.client.nodes()[0]
+		candidates = append(without(candidates, failure.Node), failure.Node)
 	}
 	return nil, ctx.Err()
 }
 
-func (s *subscription) open(ctx context.Context, node string) (*response, *Error) {
+func (s *subscription) open(ctx context.Context, candidates []string) (*response, *Error) {
+	node, failure := s.client.choose(ctx, candidates, s.subscribe)
+	if failure != nil {
+		return nil, failure
+	}
 	if s.queryID != "" && node == s.Node() {
+		query := maps.Clone(s.subscribe.query)
+		query.Set("from", strconv.FormatInt(s.changeID, 10))
 		stream, failure := s.client.send(ctx, node, call{
 			path:    s.subscribe.path + "/" + url.PathEscape(s.queryID),
-			query:   url.Values{"heartbeat": s.subscribe.query["heartbeat"], "from": {strconv.FormatInt(s.changeID, 10)}},
+			query:   query,
 			silence: s.subscribe.silence,
 		})
 		if failure == nil || isTransient(failure) {

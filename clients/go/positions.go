@@ -29,17 +29,9 @@ type Positions struct {
 
 // Add adds the tokens that [Positions.String] returned, in this or another process.
 func (p *Positions) Add(tokens string) error {
-	if strings.TrimSpace(tokens) == "" {
-		return nil
-	}
-	var parsed []position
-	for _, token := range strings.Split(tokens, ",") {
-		match := tokenPattern.FindStringSubmatch(strings.TrimSpace(token))
-		if match == nil {
-			return fmt.Errorf("verdigris: %q is not a position token of the form ORIGIN.N", token)
-		}
-		count, _ := strconv.ParseUint(match[2], 10, 64) // 19 digits always fit
-		parsed = append(parsed, position{match[1], count})
+	parsed, err := parsePositions(tokens)
+	if err != nil {
+		return err
 	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -72,4 +64,32 @@ func (p *Positions) String() string {
 		tokens[i] = each.origin + "." + strconv.FormatUint(each.count, 10)
 	}
 	return strings.Join(tokens, ",")
+}
+
+// includes reports whether adding the tokens would wait for no further write.
+func (p *Positions) includes(tokens string) bool {
+	parsed, _ := parsePositions(tokens)
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for _, next := range parsed {
+		if !slices.ContainsFunc(p.latest, func(old position) bool { return old.origin == next.origin && old.count >= next.count }) {
+			return false
+		}
+	}
+	return true
+}
+
+func parsePositions(tokens string) (parsed []position, err error) {
+	if strings.TrimSpace(tokens) == "" {
+		return nil, nil
+	}
+	for _, token := range strings.Split(tokens, ",") {
+		match := tokenPattern.FindStringSubmatch(strings.TrimSpace(token))
+		if match == nil {
+			return nil, fmt.Errorf("verdigris: %q is not a position token of the form ORIGIN.N", token)
+		}
+		count, _ := strconv.ParseUint(match[2], 10, 64) // 19 digits always fit
+		parsed = append(parsed, position{match[1], count})
+	}
+	return parsed, nil
 }

@@ -47,6 +47,8 @@ type Result struct {
 	Rows []Row
 	// LastInsertRowID is the last key that the statement generated, or 0.
 	LastInsertRowID int64
+	// Notices holds the notices of the transaction. Only [Client.Exec] sets it.
+	Notices []string
 }
 
 // TxResult describes a committed transaction.
@@ -58,6 +60,8 @@ type TxResult struct {
 	Position string
 	// Replayed reports whether an earlier request with the same key had already committed it.
 	Replayed bool
+	// Notices holds the node's warnings, such as that a new table exists only on this node.
+	Notices []string
 }
 
 // Exec runs one statement as a transaction. See [Statement] for args.
@@ -66,6 +70,7 @@ func (c *Client) Exec(ctx context.Context, sql string, args ...any) (Result, err
 	if err != nil {
 		return Result{}, err
 	}
+	done.Results[0].Notices = done.Notices
 	return done.Results[0], nil
 }
 
@@ -77,28 +82,29 @@ func (c *Client) Transact(ctx context.Context, statements []Statement, options *
 	if err != nil {
 		return TxResult{}, err
 	}
-	nodes := c.nodes()
+	candidates := c.nodes.current
 	if options.Node != "" || options.IdempotencyKey != "" {
 		only, err := normalize(cmp.Or(options.Node, c.config.Nodes[0]))
 		if err != nil {
 			return TxResult{}, err
 		}
-		nodes = []string{only}
+		candidates = func() []string { return []string{only} }
 	}
-	for _, node := range nodes {
-		done, failure := c.commit(ctx, node, request, len(statements))
-		switch {
-		case failure == nil:
-			return done, nil
-		case failure.responseLost() && !failure.unsent:
-			return c.repeat(ctx, request, len(statements), failure)
-		case !failure.nodeUnavailable() || ctx.Err() != nil:
-			return TxResult{}, failure
+	var done TxResult
+	failure := c.retry(ctx, c.transactions, request, candidates, func(node string) (failure *Error) {
+		done, failure = c.commit(ctx, node, request, len(statements))
+		if failure != nil && failure.responseLost() && !failure.unsent {
+			done, failure = c.repeat(ctx, request, len(statements), failure)
 		}
-		c.demote(node)
-		err = failure
+		return failure
+	})
+	if failure == nil {
+		return done, nil
 	}
-	return TxResult{}, err
+	if failure.Code == ErrReplicationTimeout {
+		failure.IdempotencyKey = request.idempotencyKey
+	}
+	return TxResult{}, failure
 }
 
 func (c *Client) transactionCall(statements []Statement, options *TxOptions) (call, error) {
@@ -113,7 +119,7 @@ func (c *Client) transactionCall(statements []Statement, options *TxOptions) (ca
 		}
 		key = hex.EncodeToString(random[:])
 	}
-	query := url.Values{"timeout": {seconds(c.config.Timeout)}}
+	query := url.Values{}
 	if options.Replicas == AllReplicas {
 		query.Set("replicas", "all")
 	} else if options.Replicas != 0 {
@@ -133,14 +139,16 @@ func (c *Client) transactionCall(statements []Statement, options *TxOptions) (ca
 		body:           body,
 		idempotencyKey: key,
 		afterWrites:    true,
+		timeout:        c.config.Timeout,
+		watchBody:      true,
 		silence:        c.config.Timeout + grace,
 	}, err
 }
 
 // repeat sends a transaction whose response was lost to the same node, which knows its key.
-func (c *Client) repeat(ctx context.Context, request call, count int, lost *Error) (TxResult, error) {
+func (c *Client) repeat(ctx context.Context, request call, count int, lost *Error) (TxResult, *Error) {
 	for _, delay := range retryDelays {
-		if !sleep(ctx, delay) {
+		if c.status(ctx, lost.Node).state == frozen || !sleep(ctx, delay) {
 			break
 		}
 		done, failure := c.commit(ctx, lost.Node, request, count)
@@ -151,7 +159,6 @@ func (c *Client) repeat(ctx context.Context, request call, count int, lost *Erro
 			return TxResult{}, failure
 		}
 	}
-	c.demote(lost.Node)
 	return TxResult{}, &Error{
 		Code:           ErrOutcomeUnknown,
 		Message:        "the transaction may have committed: " + lost.Message,
@@ -175,6 +182,7 @@ func (c *Client) commit(ctx context.Context, node string, request call, count in
 			Columns         []string
 			Rows            [][]wireValue
 		}
+		Notices []string
 	}
 	if err := response.decoder.Decode(&body); err != nil {
 		return TxResult{}, response.failure(err)
@@ -187,6 +195,7 @@ func (c *Client) commit(ctx context.Context, node string, request call, count in
 		Node:     node,
 		Position: response.header.Get("verdigris-position"),
 		Replayed: response.header.Get("verdigris-replayed") == "true",
+		Notices:  body.Notices,
 	}
 	for _, wire := range body.Results {
 		result := Result{RowsAffected: wire.RowsAffected}

@@ -3,23 +3,39 @@ package verdigris
 import (
 	"database/sql"
 	"database/sql/driver"
+	"encoding"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
+	"math/big"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 )
+
+const (
+	// timeLayout is that of SQLite's date functions, so that the values compare correctly.
+	timeLayout = "2006-01-02 15:04:05.999999999"
+	// realDigits is the number of decimal digits that a REAL preserves.
+	realDigits = 15
+)
+
+// sqlToken matches the tokens that can look like a parameter, and captures those that are one.
+var sqlToken = regexp.MustCompile(`(?s)'[^']*'?|"[^"]*"?|\x60[^\x60]*\x60?|\[[^\]]*\]?|--[^\n]*|/\*.*?(?:\*/|$)|::` +
+	`|(\?\d*|[:@$](?:[\w$[:^ascii:]]|::)+)|[\w$[:^ascii:]]+`)
 
 // Statement is an SQL statement with its parameters.
 type Statement struct {
 	SQL string
 	// Args holds a value for each "?", or only [sql.NamedArg] values. A name without a prefix
-	// refers to ":name". A value is nil, a boolean, number, string or []byte, a pointer to one of
-	// these, or a [driver.Valuer].
+	// refers to ":name". A value is nil, a boolean, number, string or []byte, a [time.Time], a
+	// number from [math/big], a pointer to one of these, a [driver.Valuer], or an
+	// [encoding.TextMarshaler] such as a UUID.
 	Args []any
 }
 
@@ -39,10 +55,8 @@ func (s Statement) encode() (any, error) {
 			return nil, fmt.Errorf("verdigris: parameter %d: %w", i+1, err)
 		case !isNamed:
 			positional = append(positional, value)
-		case strings.IndexAny(parameter.Name, ":@$") == 0:
-			named[parameter.Name] = value
 		default:
-			named[":"+parameter.Name] = value
+			named[prefixed(parameter.Name)] = value
 		}
 	}
 	switch {
@@ -51,13 +65,93 @@ func (s Statement) encode() (any, error) {
 	case len(named) == 0:
 		return []any{s.SQL, positional}, nil
 	case len(positional) == 0:
-		return []any{s.SQL, named}, nil
+		return []any{s.SQL, named}, s.requireValues()
 	}
 	return nil, errors.New("verdigris: a statement cannot mix named and positional parameters")
 }
 
-func encodeValue(arg any) (any, error) {
+// requireValues rejects a parameter without a value, which a node would take as NULL.
+func (s Statement) requireValues() error {
+	names, seen, count := map[string]bool{}, map[string]bool{}, 0
+	for _, arg := range s.Args {
+		if parameter, isNamed := arg.(sql.NamedArg); isNamed {
+			names[prefixed(parameter.Name)] = true
+		}
+	}
+	for _, token := range sqlToken.FindAllStringSubmatch(s.SQL, -1) {
+		parameter := token[1]
+		if parameter == "" {
+			continue
+		}
+		if number, err := strconv.Atoi(parameter[1:]); err == nil && parameter[0] == '?' {
+			count = max(count, number)
+		} else if parameter == "?" || !seen[parameter] {
+			count++
+		}
+		seen[parameter] = true
+		if len(names) > 0 && !names[parameter] || len(names) == 0 && count > len(s.Args) {
+			return fmt.Errorf("verdigris: the parameter %s has no value; pass nil for NULL", parameter)
+		}
+	}
+	return nil
+}
+
+func prefixed(name string) string {
+	if strings.IndexAny(name, ":@$") == 0 {
+		return name
+	}
+	return ":" + name
+}
+
+// toDriverValue extends the conversions of database/sql.
+func toDriverValue(arg any) (any, error) {
+	if value := reflect.ValueOf(arg); value.Kind() == reflect.Pointer && value.IsNil() {
+		return driver.DefaultParameterConverter.ConvertValue(arg)
+	}
+	switch value := arg.(type) {
+	case *big.Int:
+		return numberOrText(new(big.Rat).SetInt(value))
+	case *big.Rat:
+		return numberOrText(value)
+	case *big.Float:
+		if exact, ok := new(big.Rat).SetString(value.Text('g', -1)); ok {
+			return numberOrText(exact)
+		}
+		return math.Inf(value.Sign()), nil
+	case driver.Valuer:
+		// The default converter would return a decimal type unchanged.
+		converted, err := value.Value()
+		if err != nil {
+			return nil, err
+		}
+		arg = converted
+	}
 	converted, err := driver.DefaultParameterConverter.ConvertValue(arg)
+	if marshaler, ok := arg.(encoding.TextMarshaler); ok && err != nil {
+		text, err := marshaler.MarshalText()
+		return string(text), err
+	}
+	return converted, err
+}
+
+// numberOrText prefers a number, because SQLite orders any text after all numbers.
+func numberOrText(value *big.Rat) (any, error) {
+	if value.IsInt() && value.Num().IsInt64() {
+		return value.Num().Int64(), nil
+	}
+	decimals, isFinite := value.FloatPrec()
+	if !isFinite {
+		return nil, fmt.Errorf("%v has no finite decimal form; round it", value)
+	}
+	nearest, _ := value.Float64()
+	if stored, ok := new(big.Rat).SetString(strconv.FormatFloat(nearest, 'g', realDigits, 64)); ok && stored.Cmp(value) == 0 {
+		return nearest, nil
+	}
+	return value.FloatString(decimals), nil
+}
+
+func encodeValue(arg any) (any, error) {
+	converted, err := toDriverValue(arg)
 	if err != nil {
 		return nil, err
 	}
@@ -69,6 +163,11 @@ func encodeValue(arg any) (any, error) {
 			return nil, errors.New("the string is not valid UTF-8; pass it as []byte")
 		}
 		return value, nil
+	case time.Time:
+		if year := value.UTC().Year(); year < 0 || year > 9999 {
+			return nil, fmt.Errorf("the year %d is outside SQLite's range of 0 to 9999", year)
+		}
+		return value.UTC().Format(timeLayout), nil
 	case []byte:
 		if value == nil {
 			return nil, nil

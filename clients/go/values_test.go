@@ -2,6 +2,7 @@ package verdigris
 
 import (
 	"database/sql"
+	"math/big"
 	"reflect"
 	"strings"
 	"testing"
@@ -41,10 +42,12 @@ func TestScanRejectsLossyConversions(t *testing.T) {
 
 func TestEncodeRejectsParametersThatWouldChange(t *testing.T) {
 	for want, args := range map[string][]any{
-		"not valid UTF-8":  {"\xff"},
-		"high bit":         {uint64(1 << 63)},
-		"unsupported type": {time.Time{}},
-		"cannot mix":       {1, sql.Named("a", 2)},
+		"not valid UTF-8":   {"\xff"},
+		"high bit":          {uint64(1 << 63)},
+		"unsupported type":  {struct{}{}},
+		"no finite decimal": {big.NewRat(1, 3)},
+		"outside SQLite":    {time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC)},
+		"cannot mix":        {1, sql.Named("a", 2)},
 	} {
 		if _, err := SQL("SELECT ?", args...).encode(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)

@@ -10,9 +10,11 @@ import (
 	"fmt"
 	"iter"
 	"log"
+	"math/big"
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	verdigris "verdigris.dev/clients/go"
@@ -32,7 +34,7 @@ type command struct {
 	Timeout, Heartbeat        time.Duration
 	Statements                []statement
 	Replicas                  any
-	Limit                     int
+	Limit, Count              int
 	Clear                     bool
 }
 
@@ -76,6 +78,21 @@ func perform(ctx context.Context, c command) (result reply, err error) {
 		})
 	case "transact":
 		return transact(ctx, c)
+	case "burst":
+		outcomes := make([]any, c.Count)
+		var all sync.WaitGroup
+		for i := range outcomes {
+			all.Add(1)
+			go func() {
+				defer all.Done()
+				done, err := transact(ctx, c)
+				if outcomes[i] = done["node"]; err != nil {
+					outcomes[i] = err.(*verdigris.Error).Code
+				}
+			}()
+		}
+		all.Wait()
+		return reply{"outcomes": outcomes}, nil
 	case "query":
 		var rows []verdigris.Row
 		for row, err := range client.Query(ctx, c.SQL, c.args()...) {
@@ -130,7 +147,7 @@ func transact(ctx context.Context, c command) (reply, error) {
 	last := done.Results[len(done.Results)-1]
 	return reply{
 		"rows_affected": counts, "returned": encodeRows(last.Rows), "generated": encode(last.LastInsertRowID),
-		"node": done.Node, "position": done.Position, "replayed": done.Replayed,
+		"node": done.Node, "position": done.Position, "replayed": done.Replayed, "notices": done.Notices,
 	}, nil
 }
 
@@ -154,8 +171,22 @@ func decode(value string) any {
 		return must(hex.DecodeString(text))
 	case "text":
 		return text
+	case "instant":
+		return must(time.Parse(time.RFC3339, text))
+	case "decimal":
+		number, _ := new(big.Rat).SetString(text)
+		return number
+	case "uuid":
+		return uuid(must(hex.DecodeString(strings.ReplaceAll(text, "-", ""))))
 	}
 	return nil
+}
+
+// uuid has the form that UUID packages have in common.
+type uuid [16]byte
+
+func (u uuid) MarshalText() ([]byte, error) {
+	return fmt.Appendf(nil, "%x-%x-%x-%x-%x", u[:4], u[4:6], u[6:8], u[8:10], u[10:]), nil
 }
 
 func encode(value any) string {

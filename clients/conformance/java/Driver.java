@@ -15,10 +15,14 @@ import dev.verdigris.jsontree.JsonTree;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +66,7 @@ final class Driver {
     return switch ((String) command.get("op")) {
       case "connect" -> connect(command);
       case "transact" -> transact(command);
+      case "burst" -> burst(command);
       case "query" -> query(command);
       case "live" -> subscribe(command);
       case "next" -> next();
@@ -85,7 +91,7 @@ final class Driver {
     return Map.of();
   }
 
-  private Object transact(Map<?, ?> command) {
+  private Map<?, ?> transact(Map<?, ?> command) {
     Object replicas = command.get("replicas");
     var options =
         TransactionOptions.DEFAULT
@@ -97,7 +103,10 @@ final class Driver {
             .idempotencyKey((String) command.get("key"))
             .node(command.get("node") instanceof String node ? URI.create(node) : null);
     List<?> statements = (List<?>) command.get("statements");
-    Commit done = session.transact(statements.stream().map(Driver::statement).toList(), options);
+    var notices = new ArrayList<String>();
+    Commit done =
+        session.transact(
+            statements.stream().map(Driver::statement).toList(), options, notices::add);
     Returned last = done.result().returned().get(statements.size() - 1);
     return Map.of(
         "rows_affected", done.result().rowsAffected(),
@@ -105,7 +114,19 @@ final class Driver {
         "generated", encode(last.lastInsertRowid()),
         "node", done.node(),
         "position", done.position() == null ? "" : done.position(),
-        "replayed", done.replayed());
+        "replayed", done.replayed(),
+        "notices", notices);
+  }
+
+  private Object burst(Map<?, ?> command) {
+    var outcomes = new ArrayList<CompletableFuture<Object>>();
+    for (int i = 0; i < (Long) command.get("count"); i++) {
+      outcomes.add(
+          CompletableFuture.<Object>supplyAsync(
+                  () -> transact(command).get("node"), task -> new Thread(task).start())
+              .exceptionally(error -> lowercase(((ClientException) error.getCause()).code())));
+    }
+    return Map.of("outcomes", outcomes.stream().map(CompletableFuture::join).toList());
   }
 
   private Object query(Map<?, ?> command) {
@@ -203,6 +224,11 @@ final class Driver {
       case "real" -> Double.valueOf(parts[1]);
       case "blob" -> HexFormat.of().parseHex(parts[1]);
       case "text" -> parts[1];
+      case "instant" -> OffsetDateTime.parse(parts[1]);
+      case "local" -> LocalDateTime.parse(parts[1]);
+      case "date" -> LocalDate.parse(parts[1]);
+      case "decimal" -> new BigDecimal(parts[1]);
+      case "uuid" -> UUID.fromString(parts[1]);
       default -> null;
     };
   }

@@ -5,9 +5,14 @@ import inspect
 import json
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from datetime import date, datetime
+from decimal import Decimal
+from functools import partial
 from itertools import islice
 from typing import Any
+from uuid import UUID
 
 from verdigris import AsyncClient, Change, Client, Params, Row, VerdigrisError
 
@@ -22,6 +27,11 @@ def decode(value: str) -> Any:
         "real": float,
         "blob": bytes.fromhex,
         "text": str,
+        "instant": datetime.fromisoformat,
+        "local": datetime.fromisoformat,
+        "date": date.fromisoformat,
+        "decimal": Decimal,
+        "uuid": UUID,
     }
     return parsers[kind](text)
 
@@ -75,7 +85,19 @@ class Driver:
             "node": done.node,
             "position": done.position,
             "replayed": done.replayed,
+            "notices": done.notices,
         }
+
+    async def burst(self, command: dict[str, Any]) -> dict[str, Any]:
+        statements = [statement(each) for each in command["statements"]]
+        transact = partial(self.client.transact, statements, replicas=command.get("replicas"))
+        with ThreadPoolExecutor(command["count"]) as threads:
+            calls = [
+                transact() if IS_ASYNC else asyncio.wrap_future(threads.submit(transact))
+                for _ in range(command["count"])
+            ]
+            results = await asyncio.gather(*calls, return_exceptions=True)
+        return {"outcomes": [getattr(each, "code", None) or each.node for each in results]}
 
     async def query(self, command: dict[str, Any]) -> dict[str, Any]:
         if "limit" not in command:

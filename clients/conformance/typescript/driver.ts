@@ -4,7 +4,9 @@ import {
     Client,
     type LiveResult,
     OutcomeUnknownError,
+    type Parameter,
     type Params,
+    ReplicationTimeoutError,
     type Row,
     type Value,
     VerdigrisError,
@@ -26,7 +28,8 @@ type Command =
           heartbeat: number;
       }
     | {
-          op: "transact";
+          op: "transact" | "burst";
+          count?: number;
           statements: Sql[];
           replicas?: number | "all";
           key?: string;
@@ -41,7 +44,7 @@ let client: Client;
 let heartbeatMs: number;
 let live: LiveResult | undefined;
 
-function decode(value: string): Value {
+function decode(value: string): Parameter {
     const text = value.slice(value.indexOf(":") + 1);
     switch (value.split(":", 1)[0]) {
         case "int":
@@ -52,6 +55,9 @@ function decode(value: string): Value {
             return Number(text);
         case "blob":
             return Buffer.from(text, "hex");
+        case "instant":
+            return new Date(text);
+        case "uuid":
         case "text":
             return text;
         default:
@@ -114,6 +120,18 @@ async function perform(command: Command): Promise<object> {
                 generated: encode(results.at(-1)?.lastInsertRowid ?? null),
             };
         }
+        case "burst": {
+            const statements = command.statements.map(statement);
+            const calls = Array.from({ length: command.count ?? 0 }, () =>
+                client
+                    .transact(statements, { replicas: command.replicas })
+                    .then(
+                        (done) => done.node,
+                        (error) => error.code,
+                    ),
+            );
+            return { outcomes: await Promise.all(calls) };
+        }
         case "query": {
             if (command.limit === undefined) {
                 return {
@@ -156,7 +174,8 @@ async function perform(command: Command): Promise<object> {
 function describe(error: unknown): object {
     if (error instanceof VerdigrisError) {
         const key =
-            error instanceof OutcomeUnknownError
+            error instanceof OutcomeUnknownError ||
+            error instanceof ReplicationTimeoutError
                 ? error.idempotencyKey
                 : undefined;
         return {

@@ -1,5 +1,6 @@
 import { Cluster, normalizeNode } from "./cluster.js";
 import { ConnectionFailedError, decodeError } from "./errors.js";
+import { GRACE_MS } from "./exchange.js";
 import { LiveResult } from "./live.js";
 import { Positions } from "./positions.js";
 import {
@@ -14,6 +15,7 @@ import {
     encodeStatement,
     type Params,
     type Row,
+    requireValues,
     type Statement,
 } from "./values.js";
 
@@ -55,8 +57,6 @@ export interface LiveOptions {
 
 const TIMEOUT_MS_DEFAULT = 30_000;
 const HEARTBEAT_MS_DEFAULT = 5000;
-/** How long the client waits for a node beyond the request's time limit. */
-const GRACE_MS = 5000;
 
 /** A client for the nodes of one cluster. It needs no closing. */
 export class Client {
@@ -97,8 +97,11 @@ export class Client {
         params: Params = [],
         options: TransactionOptions = {},
     ): Promise<StatementResult> {
-        const { results } = await this.transact([[sql, params]], options);
-        return results[0] as StatementResult;
+        const { results, notices } = await this.transact(
+            [[sql, params]],
+            options,
+        );
+        return { ...(results[0] as StatementResult), notices };
     }
 
     /** Runs the statements in one transaction. Retries never apply it twice. */
@@ -124,10 +127,11 @@ export class Client {
         const only = options.node ?? (idempotencyKey && this.#cluster.first);
         return await commit(
             this.#cluster,
-            only ? [normalizeNode(only)] : this.#cluster.nodes,
+            only ? normalizeNode(only) : undefined,
             {
                 path: "/v1/transactions",
-                query: { timeout, replicas },
+                query: { replicas },
+                timeout,
                 body: JSON.stringify(statements.map(encodeStatement)),
                 idempotencyKey: idempotencyKey ?? randomKey(),
                 afterWrites: true,
@@ -159,7 +163,7 @@ export class Client {
         const timeout = seconds(options.timeoutMs ?? this.#timeoutMs);
         const exchange = await this.#cluster.read({
             path: "/v1/queries",
-            query: { timeout },
+            timeout,
             body: JSON.stringify(encodeStatement([sql, params])),
             afterWrites: true,
             silenceMs: timeout * 1000 + GRACE_MS,
@@ -192,6 +196,7 @@ export class Client {
         options: LiveOptions = {},
     ): LiveResult<R> {
         const body = JSON.stringify(encodeStatement([sql, params]));
+        requireValues(sql, params);
         const heartbeat = seconds(options.heartbeatMs ?? HEARTBEAT_MS_DEFAULT);
         return new LiveResult(this.#cluster, body, heartbeat, options.signal);
     }

@@ -1,19 +1,12 @@
-import { asVerdigrisError, isResponseLost } from "./errors.js";
-import { Exchange } from "./exchange.js";
+import { asVerdigrisError, isResponseLost, VerdigrisError } from "./errors.js";
+import { type Call, Exchange, sleep } from "./exchange.js";
+import { Nodes, sortBy } from "./nodes.js";
 import type { Positions } from "./positions.js";
+import { Queue } from "./queue.js";
 import type { Transport } from "./transport.js";
 
-export interface Call {
-    path: string;
-    query?: Record<string, string | number | undefined>;
-    /** JSON to POST. Without it, the method is GET. */
-    body?: string;
-    idempotencyKey?: string;
-    /** Whether the node should first apply the client's earlier writes. */
-    afterWrites?: boolean;
-    silenceMs: number;
-    signal: AbortSignal | undefined;
-}
+const BUSY_MS_MIN = 20;
+const BUSY_MS_MAX = 1000;
 
 export function normalizeNode(address: string): string {
     if (!/^https?:\/\/[^/?#@]+(\/[^?#]*)?$/i.test(address)) {
@@ -24,13 +17,14 @@ export function normalizeNode(address: string): string {
     return new URL(address).href.replace(/\/+$/, "");
 }
 
-/** The nodes of a client, and which of them it tries first. */
+/** Queues the requests of a client, and retries them. */
 export class Cluster {
     readonly first: string;
-    readonly transport: Transport;
+    readonly nodes: Nodes;
+    readonly #transport: Transport;
     readonly #token: string | undefined;
     readonly #positions: Positions | undefined;
-    #nodes: readonly string[];
+    readonly #queues = new Map<string, Queue>();
 
     constructor(
         nodes: string[],
@@ -38,13 +32,15 @@ export class Cluster {
         token?: string,
         positions?: Positions,
     ) {
-        this.#nodes = nodes.map(normalizeNode);
-        const [first] = this.#nodes;
+        this.nodes = new Nodes(nodes.map(normalizeNode), (node, call, after) =>
+            this.#exchange(node, call, after),
+        );
+        const [first] = this.nodes.order;
         if (first === undefined) {
             throw new TypeError("expected at least one node address");
         }
         this.first = first;
-        this.transport = transport;
+        this.#transport = transport;
         this.#positions = positions;
         this.#token = token?.trim();
         if (/[^ -~]/.test(this.#token ?? "")) {
@@ -54,26 +50,110 @@ export class Cluster {
         }
     }
 
-    /** All nodes, in the order in which to try them. */
-    get nodes(): readonly string[] {
-        return this.#nodes;
+    /** Sends a request that is safe to repeat. Its failures do not move the client's writes. */
+    async read(call: Call): Promise<Exchange> {
+        const attempts: Record<string, number> = {};
+        return await this.retry(
+            call,
+            () => sortBy(this.nodes.order, (node) => attempts[node] ?? 0),
+            (node) => {
+                attempts[node] = (attempts[node] ?? 0) + 1;
+                return this.send(node, call);
+            },
+        );
     }
 
-    /** Moves a node that has failed to the end of the order. */
-    demote(node: string): void {
-        if (this.#nodes.includes(node)) {
-            this.#nodes = [
-                ...this.#nodes.filter((other) => other !== node),
+    /** Queues a request, and repeats the attempt while the node is busy or the response is lost. */
+    async retry<T>(
+        call: Call,
+        candidates: () => readonly string[],
+        attempt: (node: string) => Promise<T>,
+    ): Promise<T> {
+        const queue = this.#queues.get(call.path) ?? new Queue();
+        this.#queues.set(call.path, queue);
+        // `fetch` reports a refused connection like a lost response, so without a probe a
+        // transaction could not fail over.
+        const mustProbe =
+            call.idempotencyKey !== undefined &&
+            !this.#transport.reportsConnectErrors;
+        return await queue.run(call.timeout, call.signal, async () => {
+            const deadline = performance.now() + call.timeout * 1000;
+            // A single node gets two attempts, because a pooled connection may have been closed.
+            let left = Math.max(2, this.nodes.order.length);
+            for (let ms = BUSY_MS_MIN; ; ) {
+                const node = await this.nodes.select(
+                    candidates(),
+                    call,
+                    this.#after(call),
+                    mustProbe,
+                );
+                try {
+                    return await attempt(node);
+                } catch (thrown) {
+                    const error = asVerdigrisError(thrown);
+                    if (
+                        error.code === "unavailable" &&
+                        performance.now() < deadline
+                    ) {
+                        await sleep(
+                            (ms * (1 + Math.random())) / 2,
+                            call.signal,
+                        );
+                        ms = Math.min(2 * ms, BUSY_MS_MAX);
+                    } else if (!isResponseLost(error) || --left === 0) {
+                        throw error;
+                    }
+                }
+            }
+        });
+    }
+
+    /** Makes one attempt at a node, and returns the exchange if the status is 200. */
+    async send(node: string, call: Call): Promise<Exchange> {
+        const isWatched =
+            this.nodes.order.length > 1 &&
+            this.#transport.canProbeMeanwhile(node);
+        const isFrozen = isWatched
+            ? () => this.nodes.isFrozen(node)
+            : undefined;
+        try {
+            const exchange = await this.#exchange(
                 node,
-            ];
+                call,
+                this.#after(call),
+                isFrozen,
+            );
+            // An error response also has a position if the transaction has committed.
+            const position = exchange.header("verdigris-position") ?? "";
+            this.nodes.record(node, position);
+            this.#positions?.add(position);
+            await exchange.checkStatus();
+            return exchange;
+        } catch (error) {
+            if (
+                error instanceof VerdigrisError &&
+                (error.status === 0 || error.status >= 500)
+            ) {
+                this.nodes.distrust(error);
+            }
+            throw error;
         }
     }
 
-    /** Sends a request to one node, and returns the exchange if the status is 200. */
-    async send(node: string, call: Call): Promise<Exchange> {
+    #after(call: Call): string {
+        return (call.afterWrites && this.#positions?.toString()) || "";
+    }
+
+    async #exchange(
+        node: string,
+        call: Call,
+        after: string,
+        isFrozen?: () => Promise<boolean>,
+    ): Promise<Exchange> {
         const query = new URLSearchParams({
             errors: "structured",
             values: "lossless",
+            timeout: String(call.timeout),
         });
         for (const [name, value] of Object.entries(call.query ?? {})) {
             if (value !== undefined) {
@@ -84,43 +164,15 @@ export class Cluster {
             authorization: this.#token && `Bearer ${this.#token}`,
             "content-type": call.body && "application/json",
             "idempotency-key": call.idempotencyKey,
-            "verdigris-after": call.afterWrites
-                ? this.#positions?.toString()
-                : undefined,
+            "verdigris-after": after,
         }).filter((header): header is [string, string] => Boolean(header[1]));
-        const exchange = new Exchange(node, call.silenceMs, call.signal);
-        const response = await exchange.send(this.transport, {
+        const exchange = new Exchange(node, call, isFrozen);
+        await exchange.send(this.#transport, {
             url: `${node}${call.path}?${query}`,
             method: call.body === undefined ? "GET" : "POST",
             headers: Object.fromEntries(headers),
             body: call.body,
         });
-        // An error response also has a position if the transaction has committed.
-        this.#positions?.add(response.header("verdigris-position") ?? "");
-        await exchange.checkStatus();
         return exchange;
-    }
-
-    /**
-     * Sends a request that is safe to repeat to each node in turn. A single node gets two attempts,
-     * because a pooled connection may have been closed.
-     */
-    async read(call: Call): Promise<Exchange> {
-        let failure: unknown;
-        for (const node of this.#nodes.length > 1
-            ? this.#nodes
-            : [this.first, this.first]) {
-            try {
-                return await this.send(node, call);
-            } catch (thrown) {
-                const error = asVerdigrisError(thrown);
-                if (!isResponseLost(error) && error.status !== 503) {
-                    throw error;
-                }
-                this.demote(node);
-                failure = error;
-            }
-        }
-        throw failure;
     }
 }

@@ -17,8 +17,10 @@ export type ErrorCode =
     | "not_caught_up"
     | "not_found"
     | "not_null_violation"
+    | "not_replicated"
     | "outcome_unknown"
     | "position_timeout"
+    | "queue_full"
     | "rate_limited"
     | "replication_timeout"
     | "timeout"
@@ -73,9 +75,13 @@ export class PositionTimeoutError extends VerdigrisError {
     override name = "PositionTimeoutError";
 }
 
-/** The transaction is committed on its node, but too few other nodes confirmed it in time. */
+/**
+ * The transaction is committed on its node, but too few other nodes confirmed it in time. To wait
+ * again, repeat it with this error's `node` and `idempotencyKey`.
+ */
 export class ReplicationTimeoutError extends VerdigrisError {
     override name = "ReplicationTimeoutError";
+    idempotencyKey = "";
 }
 
 /** No node was reachable, or a response was cut off. Nothing was written. */

@@ -8,27 +8,52 @@ import type { WireValue } from "./values.js";
 
 const ERROR_LENGTH_MAX = 64 * 1024;
 /** The longest delay that `setTimeout` supports. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
+export const TIMER_MS_MAX = 2 ** 31 - 1;
+/** How long the client waits for a node beyond the request's time limit. */
+export const GRACE_MS = 5000;
+/** How long a probe's result is valid, and how long a request waits before its node is probed. */
+export const PROBE_INTERVAL_MS = 1000;
+
+/** A request that is not yet addressed to a node. */
+export interface Call {
+    path: string;
+    query?: Record<string, string | number | undefined>;
+    /** JSON to POST. Without it, the method is GET. */
+    body?: string;
+    /** Set for every transaction. */
+    idempotencyKey?: string;
+    /** Whether the node should first apply the client's earlier writes. */
+    afterWrites?: boolean;
+    /** The time limit on the node, in seconds. */
+    timeout: number;
+    silenceMs: number;
+    /** Whether the body has heartbeats, so that waiting for it needs no probes. */
+    hasHeartbeats?: boolean;
+    signal: AbortSignal | undefined;
+}
 
 /** One line of a streamed response. A heartbeat has no field. */
 export interface Line {
     columns?: string[];
-    row?: [id: number, values: WireValue[]];
+    row?: [id: number, values: WireValue[], sortKey?: string];
     eoq?: { change_id?: number };
     change?: [
         kind: "insert" | "update" | "delete",
         id: number,
         WireValue[],
         changeId: number,
+        sortKey?: string,
     ];
+    eob?: object;
     error?: WireError;
 }
 
-/** One request and its response. It fails if the node is silent for too long. */
+/** One request and its response. It fails if the node is frozen, or silent for too long. */
 export class Exchange {
     readonly node: string;
     readonly #silenceMs: number;
     readonly #signal: AbortSignal | undefined;
+    readonly #isFrozen: () => Promise<boolean | undefined>;
     readonly #controller = new AbortController();
     readonly #decoder = new TextDecoder();
     readonly #abort = (): void => this.#controller.abort();
@@ -37,14 +62,20 @@ export class Exchange {
 
     constructor(
         node: string,
-        silenceMs: number,
-        signal: AbortSignal | undefined,
+        { silenceMs, signal, hasHeartbeats }: Call,
+        isFrozen?: () => Promise<boolean>,
     ) {
         signal?.throwIfAborted();
         signal?.addEventListener("abort", this.#abort);
         this.node = node;
         this.#silenceMs = Math.min(silenceMs, TIMER_MS_MAX);
         this.#signal = signal;
+        this.#isFrozen = async () =>
+            !(hasHeartbeats && this.#response) && isFrozen?.();
+    }
+
+    get status(): number {
+        return this.#response?.status ?? 0;
     }
 
     /** Sends the request. If this succeeds, the caller must read the body or call `close`. */
@@ -65,18 +96,13 @@ export class Exchange {
 
     /** Throws the error that a response with another status than 200 describes. */
     async checkStatus(): Promise<void> {
-        const status = this.#response?.status ?? 0;
-        if (status !== 200) {
-            throw responseError(
-                this.node,
-                status,
-                await this.#text(ERROR_LENGTH_MAX),
-            );
+        if (this.status !== 200) {
+            throw responseError(this.node, this.status, await this.text());
         }
     }
 
     async json<T>(): Promise<T> {
-        return this.#parse(await this.#text(Number.POSITIVE_INFINITY));
+        return this.#parse(await this.text(Number.POSITIVE_INFINITY));
     }
 
     async *lines(): AsyncGenerator<Line, void> {
@@ -107,7 +133,7 @@ export class Exchange {
         }
     }
 
-    async #text(lengthMax: number): Promise<string> {
+    async text(lengthMax = ERROR_LENGTH_MAX): Promise<string> {
         let body = "";
         while (!this.#ended && body.length < lengthMax) {
             body += (await this.#read()) ?? "";
@@ -131,9 +157,16 @@ export class Exchange {
         }
     }
 
-    /** The timer runs only while waiting for the node, so a slow consumer does not trigger it. */
+    /** The timers run only while waiting for the node, so a slow consumer does not trigger them. */
     async #guard<T>(pending: Promise<T>): Promise<T> {
+        const start = performance.now();
+        let isPending = true;
         const timer = setTimeout(this.#abort, this.#silenceMs);
+        const watch = setInterval(async () => {
+            if ((await this.#isFrozen()) && isPending) {
+                this.#abort();
+            }
+        }, PROBE_INTERVAL_MS);
         try {
             return await pending;
         } catch (cause) {
@@ -141,11 +174,13 @@ export class Exchange {
             this.close();
             this.#signal?.throwIfAborted();
             const reason = timedOut
-                ? `no response for ${this.#silenceMs} ms`
+                ? `no response for ${Math.round(performance.now() - start)} ms`
                 : cause;
             throw new ConnectionFailedError(this.node, reason);
         } finally {
+            isPending = false;
             clearTimeout(timer);
+            clearInterval(watch);
         }
     }
 }
@@ -155,15 +190,24 @@ export async function sleep(
     ms: number,
     signal: AbortSignal | undefined,
 ): Promise<void> {
-    signal?.throwIfAborted();
-    await new Promise<void>((resolve) => {
-        const wake = (): void => {
-            clearTimeout(timer);
-            signal?.removeEventListener("abort", wake);
-            resolve();
-        };
-        const timer = setTimeout(wake, ms);
-        signal?.addEventListener("abort", wake);
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const elapsed = new Promise((resolve) => {
+        timer = setTimeout(resolve, ms);
     });
+    await abortable(elapsed, signal).finally(() => clearTimeout(timer));
+}
+
+/** Stops waiting for `pending`, and rejects with the signal's reason, if that is aborted. */
+export async function abortable<T>(
+    pending: Promise<T>,
+    signal: AbortSignal | undefined,
+): Promise<T> {
     signal?.throwIfAborted();
+    return await new Promise((resolve, reject) => {
+        const abort = (): void => reject(signal?.reason);
+        signal?.addEventListener("abort", abort, { once: true });
+        pending
+            .then(resolve, reject)
+            .finally(() => signal?.removeEventListener("abort", abort));
+    });
 }

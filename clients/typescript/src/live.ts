@@ -1,4 +1,4 @@
-import type { Call, Cluster } from "./cluster.js";
+import type { Cluster } from "./cluster.js";
 import {
     asVerdigrisError,
     ConnectionFailedError,
@@ -6,18 +6,36 @@ import {
     isResponseLost,
     type VerdigrisError,
 } from "./errors.js";
-import { type Exchange, type Line, sleep } from "./exchange.js";
+import { type Call, type Exchange, type Line, sleep } from "./exchange.js";
+import { sortBy } from "./nodes.js";
 import { decodeRow, distinctColumns, type Row } from "./values.js";
 
 export type LiveEvent<R = Row> =
     /** `rows` was replaced by a complete result. */
     | { type: "reset" }
-    /** One row changed. `id` identifies it until the next reset. A delete has its last values. */
+    /**
+     * One row changed, and `rows` includes the whole transaction. `id` identifies the row until the
+     * next reset. A delete has its last values.
+     */
     | { type: "insert" | "update" | "delete"; id: number; row: R }
     /** The connection or an attempt to restore it failed. `rows` keeps the last result. */
     | { type: "disconnected"; error: VerdigrisError }
     /** The same node continues the stream, starting with any missed changes. */
     | { type: "resumed" };
+
+interface SortedRow<R> {
+    id: number;
+    sortKey: string;
+    row: R;
+}
+
+/** What a node has sent since the result was last consistent. */
+interface Batch<R> {
+    /** Set if the batch replaces the result. */
+    rows?: Map<number, SortedRow<R>>;
+    changes: (SortedRow<R> & { type: "insert" | "update" | "delete" })[];
+    lastChange: number | undefined;
+}
 
 const HEARTBEATS_MISSED_MAX = 3;
 const BACKOFF_MS_MIN = 100;
@@ -37,9 +55,8 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
     readonly #events: AsyncGenerator<LiveEvent<R>, void>;
     #node: string | undefined;
     #columns: string[] = [];
-    #rows = new Map<number, R>();
-    /** The rows of a result that is not yet complete. */
-    #loading = new Map<number, R>();
+    #rows = new Map<number, SortedRow<R>>();
+    #batch: Batch<R> = { changes: [], lastChange: undefined };
     /** Where to resume at `#node`. */
     #cursor: { query: string; change: number } | undefined;
     #backoffMs = BACKOFF_MS_MIN;
@@ -64,9 +81,17 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         }
     }
 
-    /** A copy of the result as of the last event. New rows are appended, whatever `ORDER BY` says. */
+    /** A copy of the result as of the last event, in the order of the query's `ORDER BY`. */
     get rows(): R[] {
-        return [...this.#rows.values()];
+        return [...this.#rows.values()]
+            .sort((a, b) =>
+                a.sortKey === b.sortKey
+                    ? a.id - b.id
+                    : a.sortKey < b.sortKey
+                      ? -1
+                      : 1,
+            )
+            .map(({ row }) => row);
     }
 
     /** The node that was connected last. */
@@ -107,7 +132,9 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         const timeout = (HEARTBEATS_MISSED_MAX - 1) * this.#heartbeat;
         return {
             path: "/v1/subscriptions",
-            query: { heartbeat: this.#heartbeat, timeout },
+            query: { heartbeat: this.#heartbeat, batches: "true" },
+            timeout,
+            hasHeartbeats: true,
             body: this.#body,
             silenceMs: HEARTBEATS_MISSED_MAX * this.#heartbeat * 1000,
             signal: this.#closing.signal,
@@ -119,13 +146,14 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         exchange: Exchange,
     ): AsyncGenerator<LiveEvent<R>, VerdigrisError> {
         this.#node = exchange.node;
+        this.#batch = { changes: [], lastChange: this.#cursor?.change };
         if (this.#cursor) {
             yield { type: "resumed" };
         }
         try {
             for await (const line of exchange.lines()) {
-                const event = this.#apply(exchange, line);
-                if (event) {
+                for (const event of this.#apply(exchange, line)) {
+                    this.#closing.signal.throwIfAborted();
                     yield event;
                 }
             }
@@ -148,86 +176,113 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         }
     }
 
-    #apply(exchange: Exchange, line: Line): LiveEvent<R> | undefined {
+    #apply(exchange: Exchange, line: Line): LiveEvent<R>[] {
+        const batch = this.#batch;
         if (line.error) {
             throw decodeError(exchange.node, 200, line.error);
-        }
-        if (line.columns) {
+        } else if (line.columns) {
             this.#columns = distinctColumns(exchange.node, line.columns);
-            this.#loading = new Map();
+            this.#batch = {
+                rows: new Map(),
+                changes: [],
+                lastChange: undefined,
+            };
             this.#cursor = undefined;
-            return undefined;
+        } else if (line.row) {
+            const [id, values, sortKey = ""] = line.row;
+            batch.rows?.set(id, {
+                id,
+                sortKey,
+                row: decodeRow(this.#columns, values),
+            });
+        } else if (line.eoq) {
+            batch.lastChange = line.eoq.change_id ?? 0;
+        } else if (line.change) {
+            const [type, id, values, change, sortKey = ""] = line.change;
+            if (batch.lastChange !== change - 1) {
+                this.#cursor = undefined;
+                throw new ConnectionFailedError(
+                    exchange.node,
+                    `change ${change} is out of sequence`,
+                );
+            }
+            batch.lastChange = change;
+            batch.changes.push({
+                type,
+                id,
+                sortKey,
+                row: decodeRow(this.#columns, values),
+            });
         }
-        if (line.row) {
-            this.#loading.set(
-                line.row[0],
-                decodeRow(this.#columns, line.row[1]),
-            );
-            return undefined;
-        }
-        if (line.eoq || this.#cursor) {
+        // A node of version 0.2.0 marks no batches.
+        const isComplete = exchange.header("verdigris-batches")
+            ? line.eob
+            : (line.eoq ?? line.change);
+        const events = isComplete ? this.#publish(exchange) : [];
+        if (this.#cursor) {
             this.#backoffMs = BACKOFF_MS_MIN;
             this.#streamErrors = 0;
         }
-        if (line.eoq) {
-            this.#rows = this.#loading;
-            const query = exchange.header("corro-query-id") ?? "";
-            this.#cursor = { query, change: line.eoq.change_id ?? 0 };
-            return { type: "reset" };
-        }
-        if (!line.change) {
-            return undefined;
-        }
-        const [type, id, values, change] = line.change;
-        if (!this.#cursor || change !== this.#cursor.change + 1) {
-            this.#cursor = undefined;
-            throw new ConnectionFailedError(
-                exchange.node,
-                `change ${change} is out of sequence`,
-            );
-        }
-        this.#cursor.change = change;
-        const row = decodeRow<R>(this.#columns, values);
-        if (type === "delete") {
-            this.#rows.delete(id);
-        } else {
-            this.#rows.set(id, row);
-        }
-        return { type, id, row };
+        return events;
     }
 
-    /** Tries the same node once, because only it can resume the stream, and then all in turn. */
+    #publish(exchange: Exchange): LiveEvent<R>[] {
+        const { rows, changes, lastChange = 0 } = this.#batch;
+        this.#batch = { changes: [], lastChange };
+        this.#cursor = {
+            query: exchange.header("corro-query-id") ?? "",
+            change: lastChange,
+        };
+        this.#rows = rows ?? this.#rows;
+        for (const change of changes) {
+            if (change.type === "delete") {
+                this.#rows.delete(change.id);
+            } else {
+                this.#rows.set(change.id, change);
+            }
+        }
+        return rows
+            ? [{ type: "reset" }]
+            : changes.map(({ type, id, row }) => ({ type, id, row }));
+    }
+
+    /** Prefers the same node once, because only it can resume the stream, and then all in turn. */
     async *#reconnect(
         cause: VerdigrisError,
     ): AsyncGenerator<LiveEvent<R>, Exchange> {
-        for (let error = cause, node = cause.node; ; ) {
+        const { nodes } = this.#cluster;
+        nodes.distrust(cause);
+        let candidates = sortBy(nodes.order, (node) =>
+            Number(node !== cause.node),
+        );
+        for (let error = cause; ; ) {
             yield { type: "disconnected", error };
             await sleep(Math.random() * this.#backoffMs, this.#closing.signal);
             this.#backoffMs = Math.min(2 * this.#backoffMs, BACKOFF_MS_MAX);
             try {
-                return await this.#open(node);
+                return await this.#open(candidates);
             } catch (thrown) {
                 error = asVerdigrisError(thrown);
                 if (!isTransient(error)) {
                     throw error;
                 }
-                this.#cluster.demote(node);
-                node = this.#cluster.nodes[0] ?? node;
+                candidates = sortBy(candidates, (node) =>
+                    Number(node === error.node),
+                );
             }
         }
     }
 
     /** Does not wait for earlier writes, whose node may be the one that failed. */
-    async #open(node: string): Promise<Exchange> {
+    async #open(candidates: string[]): Promise<Exchange> {
+        const call = this.#subscribe();
+        const node = await this.#cluster.nodes.select(candidates, call, "");
         if (this.#cursor && node === this.#node) {
             try {
                 return await this.#cluster.send(node, {
-                    ...this.#subscribe(),
-                    path: `/v1/subscriptions/${encodeURIComponent(this.#cursor.query)}`,
-                    query: {
-                        heartbeat: this.#heartbeat,
-                        from: this.#cursor.change,
-                    },
+                    ...call,
+                    path: `${call.path}/${encodeURIComponent(this.#cursor.query)}`,
+                    query: { ...call.query, from: this.#cursor.change },
                     body: undefined,
                 });
             } catch (thrown) {
@@ -236,7 +291,7 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
                 }
             }
         }
-        const exchange = await this.#cluster.send(node, this.#subscribe());
+        const exchange = await this.#cluster.send(node, call);
         this.#cursor = undefined;
         return exchange;
     }

@@ -22,6 +22,7 @@ export class Client extends FetchClient {
         const ca = caFile === undefined ? undefined : readCertificates(caFile);
         return {
             reportsConnectErrors: true,
+            canProbeMeanwhile: () => true,
             send: (request) => send(request, ca),
         };
     }

@@ -11,16 +11,7 @@ export class Positions {
 
     /** Adds the tokens that `toString` returned, in this or another process. */
     add(tokens: string): void {
-        const parsed = (tokens.trim() ? tokens.split(",") : []).map((token) => {
-            const [, origin, count] = TOKEN.exec(token.trim()) ?? [];
-            if (origin === undefined || count === undefined) {
-                throw new TypeError(
-                    `"${token}" is not a position token of the form ORIGIN.N`,
-                );
-            }
-            return [origin, BigInt(count)] as const;
-        });
-        for (const [origin, count] of parsed) {
+        for (const [origin, count] of parse(tokens)) {
             const known = this.#latest.get(origin);
             this.#latest.delete(origin);
             this.#latest.set(
@@ -31,6 +22,13 @@ export class Positions {
         for (const origin of [...this.#latest.keys()].slice(0, -ORIGINS_MAX)) {
             this.#latest.delete(origin);
         }
+    }
+
+    /** Whether these positions cover all writes in `tokens`. */
+    includes(tokens: string): boolean {
+        return parse(tokens).every(
+            ([origin, count]) => (this.#latest.get(origin) ?? -1n) >= count,
+        );
     }
 
     /** Stops waiting for earlier writes, for example because their node is gone. */
@@ -45,4 +43,16 @@ export class Positions {
             ([origin, count]) => `${origin}.${count}`,
         ).join(",");
     }
+}
+
+function parse(tokens: string): (readonly [origin: string, count: bigint])[] {
+    return (tokens.trim() ? tokens.split(",") : []).map((token) => {
+        const [, origin, count] = TOKEN.exec(token.trim()) ?? [];
+        if (origin === undefined || count === undefined) {
+            throw new TypeError(
+                `"${token}" is not a position token of the form ORIGIN.N`,
+            );
+        }
+        return [origin, BigInt(count)] as const;
+    });
 }

@@ -1,11 +1,12 @@
-import type { Call, Cluster } from "./cluster.js";
+import type { Cluster } from "./cluster.js";
 import {
     asVerdigrisError,
     isResponseLost,
     OutcomeUnknownError,
+    ReplicationTimeoutError,
     type VerdigrisError,
 } from "./errors.js";
-import { sleep } from "./exchange.js";
+import { abortable, type Call, sleep } from "./exchange.js";
 import { ConnectError } from "./transport.js";
 import { decodeRow, decodeValue, type Row, type WireValue } from "./values.js";
 
@@ -15,6 +16,8 @@ export interface StatementResult {
     rows: Row[];
     /** The last key that the statement generated. */
     lastInsertRowid: number | bigint | undefined;
+    /** The notices of the transaction. Only `execute` sets this. */
+    notices?: string[];
 }
 
 export interface TransactionResult {
@@ -25,6 +28,8 @@ export interface TransactionResult {
     position: string | undefined;
     /** Whether an earlier request with the same idempotency key had already committed it. */
     replayed: boolean;
+    /** The node's warnings, such as that a new table exists only on this node. */
+    notices: string[];
 }
 
 interface WireResult {
@@ -40,57 +45,35 @@ type KeyedCall = Call & { idempotencyKey: string };
 const RETRY_DELAYS_MS = [100, 400, 1500];
 /** These statuses show that no earlier attempt has committed, because it would be replayed. */
 const REJECTED = [400, 409, 422];
-const PROBE_SILENCE_MS = 5000;
 
 /** Commits on the first node that accepts the request. Only that node ever gets it again. */
 export async function commit(
     cluster: Cluster,
-    nodes: readonly string[],
+    only: string | undefined,
     call: KeyedCall,
 ): Promise<TransactionResult> {
-    let failure: unknown;
-    for (const node of nodes) {
-        let sent = false;
-        try {
-            if (!cluster.transport.reportsConnectErrors) {
-                await probe(cluster, node, call.signal);
-            }
-            sent = true;
-            return await attempt(cluster, node, call);
-        } catch (thrown) {
-            const error = asVerdigrisError(thrown);
-            if (
-                isResponseLost(error) &&
-                sent &&
-                !(error.cause instanceof ConnectError)
-            ) {
-                return await repeat(cluster, call, error);
-            }
-            if (!isResponseLost(error) && error.status !== 503) {
+    const candidates = () => (only ? [only] : cluster.nodes.order);
+    try {
+        return await cluster.retry(call, candidates, async (node) => {
+            try {
+                return await attempt(cluster, node, call);
+            } catch (thrown) {
+                const error = asVerdigrisError(thrown);
+                if (
+                    isResponseLost(error) &&
+                    !(error.cause instanceof ConnectError)
+                ) {
+                    return await repeat(cluster, call, error);
+                }
                 throw error;
             }
-            cluster.demote(node);
-            failure = error;
+        });
+    } catch (error) {
+        if (error instanceof ReplicationTimeoutError) {
+            error.idempotencyKey = call.idempotencyKey;
         }
+        throw error;
     }
-    throw failure;
-}
-
-/**
- * Checks that a node is reachable. `fetch` reports a refused connection like a lost response, so
- * without this check a transaction could not fail over.
- */
-async function probe(
-    cluster: Cluster,
-    node: string,
-    signal?: AbortSignal,
-): Promise<void> {
-    const call = {
-        path: "/v1/health/live",
-        silenceMs: PROBE_SILENCE_MS,
-        signal,
-    };
-    await (await cluster.send(node, call)).json();
 }
 
 async function repeat(
@@ -99,6 +82,9 @@ async function repeat(
     lost: VerdigrisError,
 ): Promise<TransactionResult> {
     for (const delay of RETRY_DELAYS_MS) {
+        if (await abortable(cluster.nodes.isFrozen(lost.node), call.signal)) {
+            break;
+        }
         await sleep(delay, call.signal);
         try {
             return await attempt(cluster, lost.node, call);
@@ -109,7 +95,6 @@ async function repeat(
             }
         }
     }
-    cluster.demote(lost.node);
     throw new OutcomeUnknownError(call.idempotencyKey, lost);
 }
 
@@ -119,7 +104,10 @@ async function attempt(
     call: Call,
 ): Promise<TransactionResult> {
     const exchange = await cluster.send(node, call);
-    const { results } = await exchange.json<{ results: WireResult[] }>();
+    const { results, notices = [] } = await exchange.json<{
+        results: WireResult[];
+        notices?: string[];
+    }>();
     return {
         results: results.map((result) => ({
             rowsAffected: result.rows_affected,
@@ -132,5 +120,6 @@ async function attempt(
         node,
         position: exchange.header("verdigris-position"),
         replayed: exchange.header("verdigris-replayed") === "true",
+        notices,
     };
 }

@@ -17,6 +17,8 @@ export interface HttpResponse {
 export interface Transport {
     /** Whether `send` throws `ConnectError` if it cannot connect. */
     reportsConnectErrors: boolean;
+    /** Whether a probe is sent at once, however many requests to the node are in progress. */
+    canProbeMeanwhile(node: string): boolean;
     send(request: HttpRequest): Promise<HttpResponse>;
 }
 
@@ -25,6 +27,8 @@ export class ConnectError extends Error {}
 
 export const fetchTransport: Transport = {
     reportsConnectErrors: false,
+    // Without TLS, a browser uses at most six connections.
+    canProbeMeanwhile: (node) => node.startsWith("https:"),
     async send({ url, ...request }: HttpRequest): Promise<HttpResponse> {
         const response = await fetch(url, {
             ...request,

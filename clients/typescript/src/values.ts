@@ -3,7 +3,7 @@ import { VerdigrisError } from "./errors.js";
 /** An SQL value. An INTEGER is a `bigint` only if a `number` cannot represent it exactly. */
 export type Value = null | number | bigint | string | Uint8Array;
 export type Row = Record<string, Value>;
-export type Parameter = Value | boolean;
+export type Parameter = Value | boolean | Date;
 /** Values for each `?`, or by name. A name without a prefix refers to `:name`. */
 export type Params = readonly Parameter[] | Readonly<Record<string, Parameter>>;
 export type Statement = string | readonly [sql: string, params: Params];
@@ -13,6 +13,9 @@ export type WireValue = null | boolean | number | string | Tagged;
 
 /** Limits the number of arguments to `String.fromCharCode`. */
 const SLICE_BYTES = 8192;
+/** Matches the tokens that can look like a parameter, and captures those that are one. */
+const SQL_TOKEN =
+    /'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^\]]*\]?|--[^\n]*|\/\*.*?(?:\*\/|$)|::|(\?\d*|[:@$](?:[\w$\x80-\uffff]|::)+)|[\w$\x80-\uffff]+/gs;
 
 export function encodeStatement(statement: Statement): unknown {
     if (typeof statement === "string") {
@@ -32,11 +35,57 @@ export function encodeStatement(statement: Statement): unknown {
             `parameters must be an array or an object, but got ${params}`,
         );
     }
+    requireValues(sql, params);
     const named = Object.entries(params).map(([name, value]) => [
-        /^[:@$]/.test(name) ? name : `:${name}`,
+        prefixed(name),
         encodeValue(value),
     ]);
     return [sql, Object.fromEntries(named)];
+}
+
+/** Rejects a parameter without a value, which a node would take as NULL. */
+export function requireValues(sql: string, params: Params): void {
+    const names = new Set(Object.keys(params).map(prefixed));
+    const seen = new Set<string>();
+    let count = 0;
+    for (const [, parameter] of sql.matchAll(SQL_TOKEN)) {
+        if (parameter === undefined) {
+            continue;
+        }
+        if (/^\?\d/.test(parameter)) {
+            count = Math.max(count, Number(parameter.slice(1)));
+        } else if (parameter === "?" || !seen.has(parameter)) {
+            count++;
+        }
+        seen.add(parameter);
+        if (
+            Array.isArray(params)
+                ? count > params.length
+                : !names.has(parameter)
+        ) {
+            throw new TypeError(
+                `the parameter ${parameter} has no value; pass null for NULL`,
+            );
+        }
+    }
+}
+
+function prefixed(name: string): string {
+    return /^[:@$]/.test(name) ? name : `:${name}`;
+}
+
+/** Uses the format of SQLite's date functions, so that the values compare correctly. */
+function encodeDate(date: Date): string {
+    const year = date.getUTCFullYear();
+    if (!(year >= 0 && year <= 9999)) {
+        throw new RangeError(
+            `the year ${year} is outside SQLite's range of 0 to 9999`,
+        );
+    }
+    return date
+        .toISOString()
+        .replace("T", " ")
+        .replace(/\.?0{0,3}Z$/, "");
 }
 
 function encodeValue(value: Parameter): WireValue {
@@ -72,9 +121,12 @@ function encodeValue(value: Parameter): WireValue {
         }
         return { $blob: btoa(binary) };
     }
+    if (value instanceof Date) {
+        return encodeDate(value);
+    }
     const type = Object.prototype.toString.call(value);
     throw new TypeError(
-        `unsupported parameter ${type}; pass null, a boolean, number, bigint, string or Uint8Array`,
+        `unsupported parameter ${type}; pass null, a boolean, number, bigint, string, Date or Uint8Array`,
     );
 }
 

@@ -1,6 +1,6 @@
 """Client for the Verdigris HTTP API. Start with `Client` or `AsyncClient`."""
 
-from ._async import AsyncClient, AsyncLiveResult
+from ._async import AsyncClient
 from ._errors import (
     ConnectionFailedError,
     ConstraintError,
@@ -9,7 +9,7 @@ from ._errors import (
     ReplicationTimeoutError,
     VerdigrisError,
 )
-from ._live import Change, Disconnected, LiveEvent, Reset, Resumed
+from ._live import AsyncLiveResult, Change, Disconnected, LiveEvent, Reset, Resumed
 from ._positions import Positions
 from ._sync import Client, LiveResult
 from ._values import Params, Row, Statement, StatementResult, TransactionResult, Value

@@ -1,26 +1,27 @@
 """The asyncio client."""
 
-import asyncio
+import json
 import os
+import re
+import secrets
 from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Iterator, Sequence
 from contextlib import aclosing, asynccontextmanager
+from dataclasses import replace
+from functools import cache
 from typing import Literal, Self
 
-import httpx
-
-from ._cluster import LIMITS, Attempts, Call, Cluster, tls_context, translating_errors
-from ._errors import VerdigrisError, connection_failed, response_error
-from ._live import LiveEvent, LiveState
+from ._cluster import Cluster, whole_seconds
+from ._http import GRACE_SECONDS, Call, normalize, tls_context
+from ._live import AsyncLiveResult
 from ._positions import Positions
 from ._values import (
-    LineDecoder,
     Params,
     Row,
     RowDecoder,
     Statement,
     StatementResult,
     TransactionResult,
-    decode_transaction,
+    encode_statement,
 )
 
 
@@ -46,8 +47,16 @@ class AsyncClient:
     ) -> None:
         self.positions = Positions()
         """The writes that this client's requests wait for."""
-        self._cluster = Cluster(nodes, token, timeout, self.positions if read_your_writes else None)
-        self._http = httpx.AsyncClient(verify=tls_context(ca_file), limits=LIMITS)
+        self._timeout = timeout
+        positions = self.positions if read_your_writes else None
+        tls = tls_context(ca_file)
+        # A forked process must not use its parent's connections.
+        self._clusters = cache(lambda _pid: Cluster(nodes, token, tls, positions))
+        self._first = self._cluster.first
+
+    @property
+    def _cluster(self) -> Cluster:
+        return self._clusters(os.getpid())
 
     async def execute(
         self,
@@ -59,7 +68,7 @@ class AsyncClient:
     ) -> StatementResult:
         """Runs one statement as a transaction."""
         done = await self.transact([(sql, params)], timeout=timeout, replicas=replicas)
-        return done.results[0]
+        return replace(done.results[0], notices=done.notices)
 
     async def transact(
         self,
@@ -78,13 +87,16 @@ class AsyncClient:
                 knows a key, so the call goes to `node`, or else to the first address.
             node: the only node to send the transaction to.
         """
-        attempts = self._cluster.transaction(statements, timeout, replicas, idempotency_key, node)
-        while True:
-            try:
-                response = await self._send(attempts.node, attempts.call, stream=False)
-                return decode_transaction(attempts.node, response)
-            except VerdigrisError as error:
-                await asyncio.sleep(attempts.retry(error))
+        if isinstance(statements, str):
+            raise TypeError("expected a list of statements; use execute() for a single one")
+        key = secrets.token_hex(16) if idempotency_key is None else idempotency_key
+        if not re.fullmatch(r"(?! )[ -~]{1,255}(?<! )", key):
+            raise ValueError("an idempotency key must have 1 to 255 printable ASCII characters")
+        body = [encode_statement(statement) for statement in statements]
+        call = self._call("/v1/transactions", body, timeout)
+        call = replace(call, query={"replicas": replicas}, idempotency_key=key)
+        only = node or (idempotency_key and self._first)
+        return await self._cluster.commit(call, normalize(only) if only else None)
 
     async def query(
         self, sql: str, params: Params = (), *, timeout: float | None = None
@@ -102,13 +114,13 @@ class AsyncClient:
             await anext(chunks)
             yield (row async for chunk in chunks for row in chunk)
 
-    def live(self, sql: str, params: Params = (), *, heartbeat: float = 5) -> "AsyncLiveResult":
+    def live(self, sql: str, params: Params = (), *, heartbeat: float = 5) -> AsyncLiveResult:
         """Subscribes to a query. Three missed heartbeats count as a failure."""
-        return AsyncLiveResult(self, LiveState(self._cluster, (sql, params), heartbeat))
+        return AsyncLiveResult(self._cluster, sql, params, whole_seconds(heartbeat))
 
     async def aclose(self) -> None:
         """Closes the client's connections."""
-        await self._http.aclose()
+        await self._cluster.aclose()
 
     async def __aenter__(self) -> Self:
         return self
@@ -120,92 +132,15 @@ class AsyncClient:
         self, sql: str, params: Params, timeout: float | None
     ) -> AsyncGenerator[Iterator[Row], None]:
         """Yields no rows once a node has accepted the query, and then the rows of each read."""
-        node, response = await self._open(self._cluster.query((sql, params), timeout))
+        call = self._call("/v1/queries", encode_statement((sql, params)), timeout)
+        node, response = await self._cluster.read(call)
         decoder = RowDecoder(node)
-        async with aclosing(response):
+        async with aclosing(response), aclosing(self._cluster.chunks(node, response)) as chunks:
             yield iter(())
-            with translating_errors(node):
-                async for chunk in response.aiter_bytes():
-                    yield decoder.feed(chunk)
+            async for chunk in chunks:
+                yield decoder.feed(chunk)
         decoder.finish()
 
-    async def _open(self, attempts: Attempts) -> tuple[str, httpx.Response]:
-        while True:
-            try:
-                return attempts.node, await self._send(attempts.node, attempts.call, stream=True)
-            except VerdigrisError as error:
-                attempts.retry(error)
-
-    async def _send(self, node: str, call: Call, *, stream: bool) -> httpx.Response:
-        with translating_errors(node):
-            response = await self._http.send(self._cluster.request(node, call), stream=stream)
-            self._cluster.record(response)
-            if response.status_code != 200:
-                async with aclosing(response):
-                    raise response_error(node, response.status_code, await response.aread())
-            return response
-
-
-class AsyncLiveResult:
-    """The result of a query, kept up to date while it is iterated. Use it with `async with`.
-
-    It reconnects and fails over until it is closed. Iteration raises `VerdigrisError` if no node is
-    reachable at first, or if a node rejects the query. To end it from outside, cancel its task.
-    """
-
-    def __init__(self, client: AsyncClient, state: LiveState) -> None:
-        self._client = client
-        self._state = state
-        self._events = self._run()
-
-    @property
-    def rows(self) -> list[Row]:
-        """A copy of the result as of the last event. New rows are appended, despite `ORDER BY`."""
-        return list(self._state.rows.values())
-
-    @property
-    def node(self) -> str | None:
-        """The node that was connected last."""
-        return self._state.node or None
-
-    async def aclose(self) -> None:
-        """Closes the connection."""
-        await self._events.aclose()
-
-    async def __aenter__(self) -> Self:
-        return self
-
-    async def __aexit__(self, *exception: object) -> None:
-        await self.aclose()
-
-    def __aiter__(self) -> Self:
-        return self
-
-    async def __anext__(self) -> LiveEvent:
-        return await anext(self._events)
-
-    async def _run(self) -> AsyncGenerator[LiveEvent, None]:
-        state = self._state
-        node, response = await self._client._open(state.first_attempts())
-        while True:
-            try:
-                async with aclosing(response):
-                    for resumed in state.opened(node, response):
-                        yield resumed
-                    lines = LineDecoder(node)
-                    with translating_errors(node):
-                        async for chunk in response.aiter_bytes():
-                            for line in lines.feed(chunk):
-                                if event := state.apply(line):
-                                    yield event
-                raise connection_failed(node, "the node ended the stream")
-            except VerdigrisError as error:
-                yield state.stream_failed(error)
-            while True:
-                await asyncio.sleep(state.delay())
-                node, call = state.next_attempt()
-                try:
-                    response = await self._client._send(node, call, stream=True)
-                    break
-                except VerdigrisError as error:
-                    yield state.open_failed(error)
+    def _call(self, path: str, body: object, timeout: float | None) -> Call:
+        limit = whole_seconds(self._timeout if timeout is None else timeout)
+        return Call(path, {}, json.dumps(body), limit + GRACE_SECONDS, limit)

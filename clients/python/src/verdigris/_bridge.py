@@ -23,6 +23,10 @@ class _LoopThread(threading.Thread):
         self.loop.run_forever()
 
 
+def _is_in_finalizer() -> bool:
+    return isinstance(threading.current_thread(), _LoopThread) or sys.is_finalizing()
+
+
 def _submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
     thread = _threads.get(os.getpid())
     if thread is None:
@@ -32,7 +36,7 @@ def _submit(coroutine: Coroutine[Any, Any, T]) -> Future[T]:
             thread.start()
         else:
             created.loop.close()
-    if thread is threading.current_thread() or sys.is_finalizing():
+    if _is_in_finalizer():
         coroutine.close()  # Waiting for it would never end.
         raise RuntimeError("a blocking client cannot be used in a finalizer; close it earlier")
     return asyncio.run_coroutine_threadsafe(coroutine, thread.loop)
@@ -80,7 +84,8 @@ class BlockingIterator(Generic[T]):
 
     def close(self) -> None:
         """Closes the connection."""
-        run(self._close())
+        if not _is_in_finalizer():  # Otherwise the event loop closes the abandoned generator.
+            run(self._close())
 
     async def _next(self) -> T:
         async with self._running:

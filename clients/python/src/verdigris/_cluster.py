@@ -1,196 +1,189 @@
-"""Builds requests and decides where to send them. Both clients share it, so it performs no I/O."""
+"""Queues the requests of a client, and retries them."""
 
-import json
+import asyncio
 import math
-import os
-import re
-import secrets
+import random
 import ssl
-import threading
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
-from dataclasses import dataclass
-from pathlib import Path
-from typing import Literal
+import time
+from collections import Counter, defaultdict
+from collections.abc import AsyncGenerator, AsyncIterator, Sequence
+from contextlib import asynccontextmanager
 
 import httpx
 
 from ._errors import (
     OutcomeUnknownError,
+    ReplicationTimeoutError,
     VerdigrisError,
-    connection_failed,
     is_response_lost,
     may_have_run,
 )
+from ._http import Call, Transport, check_status, normalize, translating_errors
+from ._nodes import Nodes
 from ._positions import Positions
-from ._values import Statement, encode_statement
+from ._values import TransactionResult, decode_transaction
 
-LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=64)
-"""Each live result occupies a connection, so a limit on connections would block other requests."""
-_CONNECT_SECONDS_MAX = 5
-_GRACE_SECONDS = 5
-"""How long the client waits for a node beyond the request's time limit."""
+_RUNNING_MAX = 64
+"""The requests of one route that may await a response. A node accepts 128 from all clients."""
+_WAITING_MAX = 10_000
+_BUSY_SECONDS_MIN = 0.02
+_BUSY_SECONDS_MAX = 1
 _RETRY_DELAYS = (0.1, 0.4, 1.5)
 """The seconds before each repetition of a transaction whose response was lost."""
 _REJECTED = (400, 409, 422)
 """These statuses show that no earlier attempt has committed, because it would be replayed."""
 
 
-@dataclass(frozen=True)
-class Call:
-    """A request that is not yet addressed to a node."""
+class _Queue:
+    def __init__(self) -> None:
+        self._running = asyncio.Semaphore(_RUNNING_MAX)
+        self._size = 0
 
-    path: str
-    query: Mapping[str, str | int | None]
-    body: str | None
-    silence: float
-    after_writes: bool = True
-    idempotency_key: str | None = None
+    @asynccontextmanager
+    async def admit(self, seconds: float) -> AsyncIterator[None]:
+        if self._size == _RUNNING_MAX + _WAITING_MAX:
+            raise VerdigrisError(f"{_WAITING_MAX} requests are already waiting", code="queue_full")
+        self._size += 1
+        try:
+            try:
+                async with asyncio.timeout(seconds):
+                    await self._running.acquire()
+            except TimeoutError:
+                message = f"the request has waited {seconds} s for earlier ones"
+                raise VerdigrisError(message, code="queue_full") from None
+            try:
+                yield
+            finally:
+                self._running.release()
+        finally:
+            self._size -= 1
+
+
+class _Retries:
+    """Decides whether a request that had no effect is sent again."""
+
+    def __init__(self, call: Call, node_count: int) -> None:
+        self.failures = Counter[str]()
+        self._deadline = time.monotonic() + (call.timeout or 0)
+        self._backoff = _BUSY_SECONDS_MIN
+        # A single node gets two attempts, because a pooled connection may have been closed.
+        self._left = max(2, node_count)
+
+    async def wait(self, error: VerdigrisError) -> None:
+        """Returns when the next attempt is due, or raises `error`."""
+        self.failures[error.node] += 1
+        if error.code == "unavailable" and time.monotonic() < self._deadline:
+            await asyncio.sleep(random.uniform(self._backoff / 2, self._backoff))
+            self._backoff = min(2 * self._backoff, _BUSY_SECONDS_MAX)
+            return
+        self._left -= 1
+        if not is_response_lost(error) or self._left == 0:
+            raise error
 
 
 class Cluster:
-    """The nodes of a client, and which of them it tries first. Thread-safe."""
+    """Belongs to one event loop."""
 
     def __init__(
         self,
         nodes: str | Sequence[str],
         token: str | None,
-        timeout: float,
+        tls: ssl.SSLContext,
         positions: Positions | None,
     ) -> None:
-        self.nodes = [_normalize(node) for node in ([nodes] if isinstance(nodes, str) else nodes)]
-        if not self.nodes:
+        addresses = [normalize(node) for node in ([nodes] if isinstance(nodes, str) else nodes)]
+        if not addresses:
             raise ValueError("expected at least one node address")
-        self._token = (token or "").removeprefix("\ufeff").strip()
-        if not (self._token.isascii() and self._token.isprintable()):
-            raise ValueError("the token must consist of printable ASCII characters")
-        self._first = self.nodes[0]
-        self._timeout = timeout
+        self.first = addresses[0]
+        self._transport = Transport(token, tls)
+        self.nodes = Nodes(addresses, self._transport)
         self._positions = positions
-        self._lock = threading.Lock()
+        self._queues: defaultdict[str, _Queue] = defaultdict(_Queue)
 
-    def demote(self, node: str) -> None:
-        """Moves a node that has failed to the end of the order."""
-        with self._lock:
-            self.nodes = sorted(self.nodes, key=lambda other: other == node)
+    async def read(self, call: Call) -> tuple[str, httpx.Response]:
+        """Sends a request that is safe to repeat. Its failures do not move the client's writes."""
+        async with self._queues[call.path].admit(call.timeout or 0):
+            retries = _Retries(call, len(self.nodes.order))
+            while True:
+                candidates = sorted(self.nodes.order, key=retries.failures.__getitem__)
+                node = await self.nodes.select(candidates, call, self._after())
+                try:
+                    return node, await self.send(node, call, self._after())
+                except VerdigrisError as error:
+                    await retries.wait(error)
 
-    def request(self, node: str, call: Call) -> httpx.Request:
-        query = {"errors": "structured", "values": "lossless", **call.query}
-        headers = {
-            "authorization": self._token and f"Bearer {self._token}",
-            "content-type": call.body and "application/json",
-            "idempotency-key": call.idempotency_key,
-            "verdigris-after": str(self._positions or "") if call.after_writes else None,
-        }
-        timeout = httpx.Timeout(call.silence, connect=_CONNECT_SECONDS_MAX)
-        return httpx.Request(
-            "GET" if call.body is None else "POST",
-            node + call.path,
-            params={name: value for name, value in query.items() if value is not None},
-            headers={name: value for name, value in headers.items() if value},
-            content=call.body,
-            extensions={"timeout": timeout.as_dict()},
-        )
+    async def commit(self, call: Call, only: str | None) -> TransactionResult:
+        """A transaction that may have run is repeated only at the node that knows its key."""
+        async with self._queues[call.path].admit(call.timeout or 0):
+            retries = _Retries(call, len(self.nodes.order))
+            while True:
+                candidates = [only] if only else self.nodes.order
+                node = await self.nodes.select(candidates, call, self._after())
+                try:
+                    return await self._attempt(node, call)
+                except VerdigrisError as error:
+                    if may_have_run(error):
+                        return await self._repeat(call, error)
+                    await retries.wait(error)
 
-    def record(self, response: httpx.Response) -> None:
-        """Stores the position, which an error also has if the transaction has committed."""
-        if self._positions is not None:
-            self._positions.add(response.headers.get("verdigris-position", ""))
+    async def send(self, node: str, call: Call, after: str = "") -> httpx.Response:
+        """Makes one attempt, and returns the response if its status is 200."""
+        try:
+            async with self.nodes.watching(node):
+                response = await self._transport.send(node, call, after)
+            # An error response also has a position if the transaction has committed.
+            position = response.headers.get("verdigris-position", "")
+            self.nodes.record(node, position)
+            if self._positions is not None:
+                self._positions.add(position)
+            check_status(node, response)
+            return response
+        except VerdigrisError as error:
+            if not 0 < error.status < 500:
+                self.nodes.distrust(node, error)
+            raise
 
-    def query(self, statement: Statement, timeout: float | None) -> "Attempts":
-        limit = whole_seconds(self._timeout if timeout is None else timeout)
-        body = json.dumps(encode_statement(statement))
-        return self.read(Call("/v1/queries", {"timeout": limit}, body, limit + _GRACE_SECONDS))
+    async def chunks(self, node: str, response: httpx.Response) -> AsyncGenerator[bytes, None]:
+        """Yields the body of a response, and fails if the node freezes."""
+        source = response.aiter_bytes()
+        with translating_errors(node):
+            while True:
+                async with self.nodes.watching(node):
+                    chunk = await anext(source, None)
+                if chunk is None:
+                    return
+                yield chunk
 
-    def read(self, call: Call) -> "Attempts":
-        """A single node gets two attempts, because a pooled connection may have been closed."""
-        return Attempts(self, call, self.nodes if len(self.nodes) > 1 else self.nodes * 2)
+    async def aclose(self) -> None:
+        await self.nodes.aclose()
+        await self._transport.aclose()
 
-    def transaction(
-        self,
-        statements: Iterable[Statement],
-        timeout: float | None,
-        replicas: int | Literal["all"] | None,
-        key: str | None,
-        node: str | None,
-    ) -> "Attempts":
-        if isinstance(statements, str):
-            raise TypeError("expected a list of statements; use execute() for a single one")
-        if key is not None and not re.fullmatch(r"(?! )[ -~]{1,255}(?<! )", key):
-            raise ValueError("an idempotency key must have 1 to 255 printable ASCII characters")
-        limit = whole_seconds(self._timeout if timeout is None else timeout)
-        call = Call(
-            "/v1/transactions",
-            {"timeout": limit, "replicas": replicas},
-            json.dumps([encode_statement(statement) for statement in statements]),
-            limit + _GRACE_SECONDS,
-            idempotency_key=key or secrets.token_hex(16),
-        )
-        only = node or (key and self._first)
-        return Attempts(self, call, [_normalize(only)] if only else self.nodes)
+    def _after(self) -> str:
+        return str(self._positions or "")
 
+    async def _attempt(self, node: str, call: Call) -> TransactionResult:
+        try:
+            return decode_transaction(node, await self.send(node, call, self._after()))
+        except ReplicationTimeoutError as error:
+            error.idempotency_key = call.idempotency_key or ""
+            raise
 
-class Attempts:
-    """Selects the node for each attempt of one call.
-
-    A transaction that may have run is repeated only at the same node, which knows its key.
-    """
-
-    def __init__(self, cluster: Cluster, call: Call, nodes: list[str]) -> None:
-        self.call = call
-        self.node, *self._others = nodes
-        self._cluster = cluster
-        self._delays = list(_RETRY_DELAYS)
-        self._lost: VerdigrisError | None = None
-
-    def retry(self, error: VerdigrisError) -> float:
-        """Returns the seconds to wait before the next attempt, or raises if there is none."""
-        key = self.call.idempotency_key
-        if key is not None and (self._lost or may_have_run(error)):
-            self._lost = self._lost or error
-            if error.committed or error.status in _REJECTED:
-                raise error
-            if self._delays:
-                return self._delays.pop(0)
-            self._cluster.demote(self.node)
-            message = f"the transaction may have committed: {self._lost}"
-            raise OutcomeUnknownError(message, node=self.node, idempotency_key=key) from self._lost
-        if not is_response_lost(error) and error.status != 503:
-            raise error
-        self._cluster.demote(self.node)
-        if not self._others:
-            raise error
-        self.node = self._others.pop(0)
-        return 0
-
-
-@contextmanager
-def translating_errors(node: str) -> Iterator[None]:
-    try:
-        yield
-    except (httpx.RequestError, ssl.SSLError) as cause:
-        raise connection_failed(node, cause) from cause
+    async def _repeat(self, call: Call, lost: VerdigrisError) -> TransactionResult:
+        for delay in _RETRY_DELAYS:
+            if await self.nodes.is_frozen(lost.node):
+                break
+            await asyncio.sleep(delay)
+            try:
+                return await self._attempt(lost.node, call)
+            except VerdigrisError as error:
+                if error.committed or error.status in _REJECTED:
+                    raise
+        message = f"the transaction may have committed: {lost}"
+        key = call.idempotency_key or ""
+        raise OutcomeUnknownError(message, node=lost.node, idempotency_key=key) from lost
 
 
 def whole_seconds(seconds: float) -> int:
     if not 0 < seconds < math.inf:
         raise ValueError(f"expected a positive number of seconds, but got {seconds}")
     return math.ceil(seconds)
-
-
-def tls_context(ca_file: str | os.PathLike[str] | None) -> ssl.SSLContext:
-    if ca_file is None:
-        return ssl.create_default_context()
-    content = Path(ca_file).read_bytes()
-    try:
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.load_verify_locations(cadata=content.decode("ascii", errors="ignore"))
-    except (ssl.SSLError, ValueError) as cause:
-        raise ValueError(f"the CA file {ca_file} must contain PEM certificates in UTF-8") from cause
-    return context
-
-
-def _normalize(address: str) -> str:
-    if not re.fullmatch(r"https?://[^/?#@\s]+(/[^?#\s]*)?", address, re.IGNORECASE):
-        raise ValueError(f"expected an address such as http://127.0.0.1:8080, not {address!r}")
-    return address.rstrip("/")

@@ -49,7 +49,12 @@ class PositionTimeoutError(VerdigrisError):
 
 
 class ReplicationTimeoutError(VerdigrisError):
-    """The transaction is committed on its node, but too few other nodes confirmed it in time."""
+    """The transaction is committed on its node, but too few other nodes confirmed it in time.
+
+    To wait again, repeat it with this error's `node` and `idempotency_key`.
+    """
+
+    idempotency_key = ""
 
 
 class ConnectionFailedError(VerdigrisError):

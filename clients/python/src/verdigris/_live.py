@@ -1,16 +1,28 @@
-"""The state of a live result. Both clients share it, so it performs no I/O."""
+"""Live results: applies the lines of successive connections, and reconnects."""
 
+import asyncio
 import json
 import random
+from collections.abc import AsyncGenerator
+from contextlib import aclosing
 from dataclasses import dataclass, replace
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, Self, TypeAlias
 from urllib.parse import quote
 
 import httpx
 
-from ._cluster import Attempts, Call, Cluster, whole_seconds
+from ._cluster import Cluster
 from ._errors import VerdigrisError, connection_failed, is_response_lost
-from ._values import Row, Statement, decode_row, distinct_columns, encode_statement
+from ._http import Call, translating_errors
+from ._values import (
+    LineDecoder,
+    Params,
+    Row,
+    decode_row,
+    distinct_columns,
+    encode_statement,
+    require_values,
+)
 
 _HEARTBEATS_MISSED_MAX = 3
 _BACKOFF_SECONDS_MIN = 0.1
@@ -26,7 +38,7 @@ class Reset:
 
 @dataclass(frozen=True)
 class Change:
-    """One row changed. A delete has its last values."""
+    """One row changed. A delete has its last values. The rows include the whole transaction."""
 
     kind: Literal["insert", "update", "delete"]
     id: int
@@ -49,103 +61,176 @@ class Resumed:
 LiveEvent: TypeAlias = Reset | Change | Disconnected | Resumed
 
 
-class LiveState:
-    """Applies the lines of successive connections, and decides how to reconnect."""
+class _Rows:
+    """The rows of a live result, which advance by whole batches of transactions."""
 
-    def __init__(self, cluster: Cluster, statement: Statement, heartbeat: float) -> None:
-        self.rows: dict[int, Row] = {}
-        self.node = ""
-        """The node that was connected last."""
-        self._cluster = cluster
-        self._heartbeat = whole_seconds(heartbeat)
-        # The wait for earlier writes must end before the node counts as silent.
-        timeout = (_HEARTBEATS_MISSED_MAX - 1) * self._heartbeat
-        self._subscribe = Call(
-            "/v1/subscriptions",
-            {"heartbeat": self._heartbeat, "timeout": timeout},
-            json.dumps(encode_statement(statement)),
-            _HEARTBEATS_MISSED_MAX * self._heartbeat,
-        )
-        self._target = ""
-        self._query = ""
-        self._change: int | None = None
+    def __init__(self) -> None:
+        self.position: int | None = None
+        """The last change that the rows include; None if the stream cannot be resumed."""
+        self._rows: dict[int, tuple[str, int, Row]] = {}
+        """The sort key, ID and values of each row."""
         self._columns: list[str] = []
-        self._loading: dict[int, Row] = {}
-        self._backoff = _BACKOFF_SECONDS_MIN
-        self._stream_errors = 0
+        self.connect("", has_batches=False)
 
-    def first_attempts(self) -> Attempts:
-        return self._cluster.read(self._subscribe)
+    def connect(self, node: str, *, has_batches: bool) -> None:
+        """Drops an unfinished batch. A node of version 0.2.0 marks no batches."""
+        self._node = node
+        self._has_batches = has_batches
+        self._received = self.position
+        self._loading: dict[int, tuple[str, int, Row]] | None = None
+        self._batch: list[tuple[str, Change]] = []
 
-    def next_attempt(self) -> tuple[str, Call]:
-        """Does not wait for earlier writes, whose node may be the one that failed."""
-        call = replace(self._subscribe, after_writes=False)
-        if self._can_resume():
-            path = f"{call.path}/{quote(self._query)}"
-            query = {"heartbeat": self._heartbeat, "from": self._change}
-            call = replace(call, path=path, query=query, body=None)
-        return self._target, call
+    def sorted(self) -> list[Row]:
+        return [row for _, _, row in sorted(self._rows.values())]
 
-    def _can_resume(self) -> bool:
-        return self._change is not None and self._target == self.node
-
-    def delay(self) -> float:
-        seconds = random.uniform(0, self._backoff)
-        self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
-        return seconds
-
-    def opened(self, node: str, response: httpx.Response) -> list[Resumed]:
-        if self._can_resume():
-            return [Resumed()]
-        self.node = self._target = node
-        self._query = response.headers.get("corro-query-id", "")
-        self._change = None
-        return []
-
-    def open_failed(self, error: VerdigrisError) -> Disconnected:
-        """Selects the next node, or raises if a node has rejected the query."""
-        if is_response_lost(error) or error.status == 429 or error.status >= 500:
-            self._cluster.demote(self._target)
-            self._target = self._cluster.nodes[0]
-        elif self._can_resume():
-            self._change = None
-        else:
-            raise error
-        return Disconnected(error)
-
-    def stream_failed(self, error: VerdigrisError) -> Disconnected:
-        """Keeps the node, because only it can resume the stream. Raises if errors persist."""
-        if error.status == 200:
-            self._change = None
-            self._stream_errors += 1
-            if error.code == "duplicate_column" or self._stream_errors >= _STREAM_ERRORS_MAX:
-                raise error
-        return Disconnected(error)
-
-    def apply(self, line: dict[str, Any]) -> LiveEvent | None:
-        event: LiveEvent | None = None
+    def apply(self, line: dict[str, Any]) -> list[LiveEvent]:
         match line:
             case {"columns": columns}:
-                self._columns = distinct_columns(self.node, columns)
-                self._loading = {}
-                self._change = None
-            case {"row": [row_id, values]}:
-                self._loading[row_id] = decode_row(self._columns, values)
+                self._columns = distinct_columns(self._node, columns)
+                self._loading, self._batch = {}, []
+                self.position = self._received = None
+            case {"row": [row_id, values, *key]} if self._loading is not None:
+                self._loading[row_id] = "".join(key), row_id, decode_row(self._columns, values)
             case {"eoq": end}:
-                self.rows = self._loading
-                self._change = end.get("change_id", 0)
-                event = Reset()
-            case {"change": [kind, row_id, values, change]}:
-                if self._change != change - 1:
-                    self._change = None
-                    raise connection_failed(self.node, f"change {change} is out of sequence")
-                self._change = change
-                event = Change(kind, row_id, decode_row(self._columns, values))
-                if kind == "delete":
-                    self.rows.pop(row_id, None)
-                else:
-                    self.rows[row_id] = event.row
-        if self._change is not None:
-            self._backoff = _BACKOFF_SECONDS_MIN
-            self._stream_errors = 0
-        return event
+                self._received = end.get("change_id", 0)
+            case {"change": [kind, row_id, values, change, *key]}:
+                if self._received != change - 1:
+                    self.position = None
+                    raise connection_failed(self._node, f"change {change} is out of sequence")
+                self._received = change
+                row = decode_row(self._columns, values)
+                self._batch.append(("".join(key), Change(kind, row_id, row)))
+        is_complete = "eob" in line if self._has_batches else "eoq" in line or "change" in line
+        return self._publish() if is_complete else []
+
+    def _publish(self) -> list[LiveEvent]:
+        events: list[LiveEvent] = [change for _, change in self._batch]
+        if self._loading is not None:
+            self._rows, events = self._loading, [Reset()]
+        for key, change in self._batch:
+            if change.kind == "delete":
+                self._rows.pop(change.id, None)
+            else:
+                self._rows[change.id] = key, change.id, change.row
+        self.position, self._loading, self._batch = self._received, None, []
+        return events
+
+
+class AsyncLiveResult:
+    """The result of a query, kept up to date while it is iterated. Use it with `async with`.
+
+    It reconnects and fails over until it is closed. Iteration raises `VerdigrisError` if no node is
+    reachable at first, or if a node rejects the query. To end it from outside, cancel its task.
+    """
+
+    def __init__(self, cluster: Cluster, sql: str, params: Params, heartbeat: int) -> None:
+        self._subscribe = Call(
+            "/v1/subscriptions",
+            {"heartbeat": heartbeat, "batches": "true"},
+            json.dumps(encode_statement((sql, params))),
+            _HEARTBEATS_MISSED_MAX * heartbeat,
+            # The wait for earlier writes must end before the node counts as silent.
+            (_HEARTBEATS_MISSED_MAX - 1) * heartbeat,
+        )
+        require_values(sql, params)
+        self._cluster = cluster
+        self._rows = _Rows()
+        self._node = ""
+        self._query = ""
+        self._backoff = _BACKOFF_SECONDS_MIN
+        self._stream_errors = 0
+        self._events = self._run()
+
+    @property
+    def rows(self) -> list[Row]:
+        """A copy of the result as of the last event, in the order of the query's `ORDER BY`."""
+        return self._rows.sorted()
+
+    @property
+    def node(self) -> str | None:
+        """The node that was connected last."""
+        return self._node or None
+
+    async def aclose(self) -> None:
+        """Closes the connection."""
+        await self._events.aclose()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.aclose()
+
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> LiveEvent:
+        return await anext(self._events)
+
+    async def _run(self) -> AsyncGenerator[LiveEvent, None]:
+        self._node, response = await self._cluster.read(self._subscribe)
+        while True:
+            async with aclosing(response), aclosing(self._follow(response)) as events:
+                async for event in events:
+                    yield event
+            # Only the same node can resume the stream. After that, each node gets a turn.
+            candidates = sorted(self._cluster.nodes.order, key=lambda node: node != self._node)
+            while True:
+                await asyncio.sleep(random.uniform(0, self._backoff))
+                self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
+                try:
+                    response = await self._reconnect(candidates)
+                    break
+                except VerdigrisError as error:
+                    if not _is_transient(error):
+                        raise
+                    candidates.append(candidates.pop(candidates.index(error.node)))
+                    yield Disconnected(error)
+
+    async def _follow(self, response: httpx.Response) -> AsyncGenerator[LiveEvent, None]:
+        """Yields the events of one connection, and then why it ended. Raises if errors persist."""
+        rows, lines = self._rows, LineDecoder(self._node)
+        rows.connect(self._node, has_batches="verdigris-batches" in response.headers)
+        if rows.position is None:
+            self._query = response.headers.get("corro-query-id", "")
+        else:
+            yield Resumed()
+        try:
+            with translating_errors(self._node):
+                async for chunk in response.aiter_bytes():
+                    for line in lines.feed(chunk):
+                        events = rows.apply(line)
+                        if rows.position is not None:
+                            self._backoff, self._stream_errors = _BACKOFF_SECONDS_MIN, 0
+                        for event in events:
+                            yield event
+            raise connection_failed(self._node, "the node ended the stream")
+        except VerdigrisError as error:
+            await response.aclose()
+            self._cluster.nodes.distrust(self._node, error)
+            if error.status == 200:
+                rows.position = None
+                self._stream_errors += 1
+                if error.code == "duplicate_column" or self._stream_errors >= _STREAM_ERRORS_MAX:
+                    raise
+            yield Disconnected(error)
+
+    async def _reconnect(self, candidates: list[str]) -> httpx.Response:
+        """Does not wait for earlier writes, whose node may be the one that failed."""
+        call = self._subscribe
+        node = await self._cluster.nodes.select(candidates, call, "")
+        if node == self._node and self._rows.position is not None:
+            query = {**call.query, "from": self._rows.position}
+            resume = replace(call, path=f"{call.path}/{quote(self._query)}", query=query, body=None)
+            try:
+                return await self._cluster.send(node, resume)
+            except VerdigrisError as error:
+                if _is_transient(error):
+                    raise
+        response = await self._cluster.send(node, call)
+        self._node, self._rows.position = node, None
+        return response
+
+
+def _is_transient(error: VerdigrisError) -> bool:
+    return is_response_lost(error) or error.status == 429 or error.status >= 500

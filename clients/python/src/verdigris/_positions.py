@@ -21,12 +21,7 @@ class Positions:
 
     def add(self, tokens: str) -> None:
         """Adds the tokens that `str(positions)` returned, in this or another process."""
-        parsed = []
-        for token in tokens.split(",") if tokens.strip() else []:
-            match = _TOKEN.fullmatch(token.strip())
-            if not match:
-                raise ValueError(f"{token!r} is not a position token of the form ORIGIN.N")
-            parsed.append((match[1], int(match[2])))
+        parsed = _parse(tokens)
         with self._lock:
             for origin, count in parsed:
                 self._latest[origin] = max(count, self._latest.pop(origin, 0))
@@ -38,6 +33,20 @@ class Positions:
         with self._lock:
             self._latest.clear()
 
+    def _includes(self, tokens: str) -> bool:
+        with self._lock:
+            return all(self._latest.get(origin, -1) >= count for origin, count in _parse(tokens))
+
     def __str__(self) -> str:
         with self._lock:
             return ",".join(f"{origin}.{count}" for origin, count in self._latest.items())
+
+
+def _parse(tokens: str) -> list[tuple[str, int]]:
+    parsed = []
+    for token in tokens.split(",") if tokens.strip() else []:
+        match = _TOKEN.fullmatch(token.strip())
+        if not match:
+            raise ValueError(f"{token!r} is not a position token of the form ORIGIN.N")
+        parsed.append((match[1], int(match[2])))
+    return parsed

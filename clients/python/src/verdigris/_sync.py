@@ -6,9 +6,9 @@ from contextlib import closing, contextmanager
 from itertools import chain
 from typing import Literal, Self
 
-from ._async import AsyncClient, AsyncLiveResult
+from ._async import AsyncClient
 from ._bridge import BlockingIterator, run
-from ._live import LiveEvent
+from ._live import AsyncLiveResult, LiveEvent
 from ._values import Params, Row, Statement, StatementResult, TransactionResult
 
 

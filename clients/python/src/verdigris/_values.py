@@ -3,9 +3,14 @@
 import base64
 import json
 import math
+import re
+import sys
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from datetime import UTC, date, datetime, time
+from decimal import Decimal
 from typing import Any, TypeAlias
+from uuid import UUID
 
 import httpx
 
@@ -14,10 +19,17 @@ from ._errors import VerdigrisError, connection_failed, decode_error
 Value: TypeAlias = int | float | str | bytes | None
 Row: TypeAlias = dict[str, Any]
 """A `Value` for each column. The type is `Any` because only the caller knows a column's type."""
-_Parameter: TypeAlias = Value | bytearray | memoryview
+_Parameter: TypeAlias = Value | bytearray | memoryview | date | time | Decimal | UUID
 Params: TypeAlias = Sequence[_Parameter] | Mapping[str, _Parameter]
 """Values for each `?`, or by name. A name without a prefix refers to `:name`."""
 Statement: TypeAlias = str | tuple[str, Params]
+
+_TOKEN = re.compile(
+    r"""'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^]]*]?|--[^\n]*|/\*.*?(?:\*/|\Z)|::"""
+    r"|(\?\d*|[:@$](?:[\w$\x80-\U0010ffff]|::)+)|[\w$\x80-\U0010ffff]+",
+    re.ASCII | re.DOTALL,
+)
+"""Matches the tokens that can look like a parameter, and captures those that are one."""
 
 
 @dataclass(frozen=True)
@@ -29,6 +41,8 @@ class StatementResult:
     """The output of `RETURNING`."""
     last_insert_rowid: int | None
     """The last key that the statement generated."""
+    notices: list[str] = field(default_factory=list)
+    """The notices of the transaction. Only `execute` sets this."""
 
 
 @dataclass(frozen=True)
@@ -42,6 +56,8 @@ class TransactionResult:
     """The position token; None if the transaction changed no replicated row."""
     replayed: bool
     """Whether an earlier request with the same idempotency key had already committed it."""
+    notices: list[str] = field(default_factory=list)
+    """The node's warnings, such as that a new table exists only on this node."""
 
 
 def encode_statement(statement: Statement) -> object:
@@ -49,10 +65,26 @@ def encode_statement(statement: Statement) -> object:
         return statement
     sql, params = statement
     if isinstance(params, Mapping):
+        require_values(sql, params)
         return [sql, {_prefixed(name): _encode(value) for name, value in params.items()}]
     if isinstance(params, str | bytes | bytearray):
         raise TypeError("parameters must be a list, tuple or mapping; write [value] for one value")
     return [sql, [_encode(value) for value in params]]
+
+
+def require_values(sql: str, params: Params) -> None:
+    """Rejects a parameter without a value, which a node would take as NULL."""
+    names = set(map(_prefixed, params)) if isinstance(params, Mapping) else None
+    count = 0
+    seen = set()
+    for parameter in filter(None, _TOKEN.findall(sql)):
+        if parameter[1:].isdecimal() and parameter[0] == "?":
+            count = max(count, int(parameter[1:]))
+        elif parameter == "?" or parameter not in seen:
+            count += 1
+        seen.add(parameter)
+        if count > len(params) if names is None else parameter not in names:
+            raise ValueError(f"the parameter {parameter} has no value; pass None for NULL")
 
 
 def _prefixed(name: str) -> str:
@@ -71,9 +103,28 @@ def _encode(value: object) -> object:
             return value
         case bytes() | bytearray() | memoryview():
             return {"$blob": base64.b64encode(value).decode()}
-    raise TypeError(
-        f"unsupported parameter type {type(value).__name__}; pass None, int, float, str or bytes"
-    )
+        case datetime():
+            utc = value if value.utcoffset() is None else value.astimezone(UTC)
+            return f"{utc.date().isoformat()} {_encode(utc.time())}"
+        case time() if value.tzinfo is None:
+            return value.isoformat("microseconds").rstrip("0").removesuffix(".")
+        case date() | time():
+            return value.isoformat()
+        case Decimal():
+            return _encode(_number_or_text(value))
+        case UUID():
+            return str(value)
+    raise TypeError(f"unsupported parameter type {type(value).__name__}; pass a number or str")
+
+
+def _number_or_text(value: Decimal) -> int | float | str:
+    """Prefers a number, because SQLite orders any text after all numbers."""
+    if not value.is_finite():
+        return float(value)
+    if -(2**63) <= value < 2**63 and value == int(value):
+        return int(value)
+    is_exact = Decimal(f"{float(value):.{sys.float_info.dig}g}") == value
+    return float(value) if is_exact else f"{value:f}"
 
 
 def _decode(value: Any) -> Any:
@@ -107,6 +158,7 @@ def _parse(node: str, text: bytes | bytearray) -> Any:
 
 
 def decode_transaction(node: str, response: httpx.Response) -> TransactionResult:
+    body = _parse(node, response.content)
     return TransactionResult(
         [
             StatementResult(
@@ -114,11 +166,12 @@ def decode_transaction(node: str, response: httpx.Response) -> TransactionResult
                 [decode_row(result["columns"], row) for row in result.get("rows", [])],
                 _decode(result.get("last_insert_rowid")),
             )
-            for result in _parse(node, response.content)["results"]
+            for result in body["results"]
         ],
         node,
         response.headers.get("verdigris-position"),
         response.headers.get("verdigris-replayed") == "true",
+        body.get("notices", []),
     )
 
 

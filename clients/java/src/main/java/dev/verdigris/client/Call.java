@@ -9,8 +9,14 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// A request whose connection is open but that has not been sent yet.
-@FunctionalInterface
-interface Call {
+///
+/// @param abort fails the request; any thread may run it
+record Call(Sender sender, Runnable abort) {
+  @FunctionalInterface
+  interface Sender {
+    InputStream send(Consumer<Headers> listener) throws IOException;
+  }
+
   /// The headers of a response.
   @FunctionalInterface
   interface Headers {
@@ -22,21 +28,23 @@ interface Call {
   /// @param listener receives the headers, also those of an error response
   /// @return the response body, which the caller must close
   /// @throws ClientException if the node rejects the request
-  InputStream execute(Consumer<Headers> listener) throws IOException;
+  InputStream execute(Consumer<Headers> listener) throws IOException {
+    return sender.send(listener);
+  }
 
   /// Reuses an idle connection to the node, or opens a new one.
   static Call open(URI node, @Nullable SSLSocketFactory tls, Request request) throws IOException {
     var endpoint = Endpoint.of(node, tls, !isVirtual(Thread.currentThread()));
     Connection idle = IdleConnections.GLOBAL.take(endpoint, System.nanoTime());
     if (idle != null) {
-      return listener -> send(idle, request, listener);
+      return new Call(listener -> send(idle, request, listener), idle::abort);
     }
     if (JdkCall.isRequired(node)) {
       return JdkCall.open(node, tls, request);
     }
     var connection = new Connection(endpoint);
     connection.open(request.readTimeoutMillis());
-    return listener -> send(connection, request, listener);
+    return new Call(listener -> send(connection, request, listener), connection::abort);
   }
 
   /// Recognizes a virtual thread by the thread group name that JEP 444 specifies, because Java 17

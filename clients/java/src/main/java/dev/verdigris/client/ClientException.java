@@ -39,13 +39,16 @@ public final class ClientException extends RuntimeException {
     this.idempotencyKey = null;
   }
 
-  /// Reports that the response to a transaction was `lost` and that no repetition succeeded.
-  ClientException(URI node, String idempotencyKey, ClientException lost) {
-    super("the transaction may have committed: " + lost.getMessage(), lost);
-    this.status = 0;
-    this.code = ErrorCode.OUTCOME_UNKNOWN;
+  /// Reports a transaction that the caller can repeat safely. Unless `cause` reports a commit, the
+  /// outcome is unknown.
+  ClientException(URI node, String idempotencyKey, ClientException cause) {
+    super(
+        (cause.isCommitted ? "" : "the transaction may have committed: ") + cause.getMessage(),
+        cause);
+    this.isCommitted = cause.isCommitted;
+    this.status = isCommitted ? cause.status : 0;
+    this.code = isCommitted ? cause.code : ErrorCode.OUTCOME_UNKNOWN;
     this.statement = null;
-    this.isCommitted = false;
     this.node = node;
     this.idempotencyKey = idempotencyKey;
   }
@@ -126,13 +129,14 @@ public final class ClientException extends RuntimeException {
     return isCommitted;
   }
 
-  /// For [ErrorCode#OUTCOME_UNKNOWN], returns the node that received the transaction; otherwise
-  /// null.
+  /// For [ErrorCode#OUTCOME_UNKNOWN] and [ErrorCode#REPLICATION_TIMEOUT], returns the node that
+  /// received the transaction; otherwise null.
   public @Nullable URI node() {
     return node;
   }
 
-  /// For [ErrorCode#OUTCOME_UNKNOWN], returns the transaction's key; otherwise null.
+  /// For [ErrorCode#OUTCOME_UNKNOWN] and [ErrorCode#REPLICATION_TIMEOUT], returns the
+  /// transaction's key; otherwise null.
   public @Nullable String idempotencyKey() {
     return idempotencyKey;
   }

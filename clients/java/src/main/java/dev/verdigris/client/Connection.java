@@ -117,7 +117,7 @@ final class Connection implements AutoCloseable {
     requests++;
     socket.setSoTimeout(request.readTimeoutMillis());
     try {
-      send(request.head(endpoint), request.body());
+      send(request.head(endpoint), Objects.requireNonNullElse(request.body(), new byte[0]));
     } catch (IOException failure) {
       mustClose = true;
       try {
@@ -219,6 +219,15 @@ final class Connection implements AutoCloseable {
   /// Any thread may call this method.
   boolean isClosed() {
     return tcpSocket.isClosed();
+  }
+
+  /// Fails a request in progress. Unlike [#close], it does not wait for a blocked TLS write.
+  void abort() {
+    try {
+      tcpSocket.close();
+    } catch (IOException failure) {
+      // The request then fails at its read timeout.
+    }
   }
 
   @Override

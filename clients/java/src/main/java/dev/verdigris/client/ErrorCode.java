@@ -2,7 +2,7 @@ package dev.verdigris.client;
 
 import java.util.Arrays;
 
-/// The cause of a [ClientException]. Except for the first four, these are the codes of the HTTP
+/// The cause of a [ClientException]. Except for the first four and [#QUEUE_FULL], these are the codes of the HTTP
 /// API in uppercase. Later versions may add constants.
 public enum ErrorCode {
   /// The error has no code, or one that this client does not know. Use [ClientException#status].
@@ -17,7 +17,8 @@ public enum ErrorCode {
   UNEXPECTED_RESPONSE,
   /// The node has not applied the session's earlier writes in time. The request had no effect.
   POSITION_TIMEOUT,
-  /// The transaction is committed on its node, but too few other nodes confirmed it in time.
+  /// The transaction is committed on its node, but too few other nodes confirmed it in time. To
+  /// wait again, repeat it with the exception's node and key.
   REPLICATION_TIMEOUT,
   CANCELLED,
   CHANGES_EXPIRED,
@@ -39,7 +40,10 @@ public enum ErrorCode {
   TOO_LARGE,
   UNAUTHENTICATED,
   UNAVAILABLE,
-  UNIQUE_VIOLATION;
+  UNIQUE_VIOLATION,
+  NOT_REPLICATED,
+  /// Too many requests of this client were waiting. Nothing was sent.
+  QUEUE_FULL;
 
   static ErrorCode of(String code) {
     return Arrays.stream(values())

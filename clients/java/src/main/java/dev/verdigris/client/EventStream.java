@@ -21,6 +21,8 @@ final class EventStream implements AutoCloseable {
   /// The heartbeat interval that the client requests from the node.
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
+  static final Duration SESSION_HEARTBEAT = Duration.ofSeconds(5);
+
   /// The connection is considered dead after this many missed heartbeats.
   private static final int HEARTBEATS_MISSED_MAX = 3;
 
@@ -30,6 +32,7 @@ final class EventStream implements AutoCloseable {
   private final URI node;
   private final @Nullable String bearerToken;
   private final @Nullable SSLSocketFactory tls;
+  private final Duration heartbeat;
   private volatile @Nullable Connection connection;
   private volatile boolean closed;
   private @Nullable Response response;
@@ -41,7 +44,9 @@ final class EventStream implements AutoCloseable {
 
   private volatile SharedStream.@Nullable Cursor cursor;
 
-  EventStream(URI node, @Nullable String bearerToken, @Nullable SSLSocketFactory tls) {
+  EventStream(
+      URI node, @Nullable String bearerToken, @Nullable SSLSocketFactory tls, Duration heartbeat) {
+    this.heartbeat = heartbeat;
     this.tls = tls;
     this.node = node;
     this.bearerToken = bearerToken;
@@ -63,7 +68,7 @@ final class EventStream implements AutoCloseable {
       throw new IOException("the stream is closed");
     }
     next.open(HEADER_TIMEOUT_MILLIS);
-    String target = path + "?heartbeat=" + HEARTBEAT.toSeconds() + parameters;
+    String target = path + "?heartbeat=" + heartbeat.toSeconds() + parameters;
     Response head =
         next.post(new Request(target, bearerToken, content, HEADER_TIMEOUT_MILLIS, true));
     if (head.status() != HttpURLConnection.HTTP_OK) {
@@ -120,7 +125,7 @@ final class EventStream implements AutoCloseable {
   }
 
   private EventStream transferConnection() {
-    var recipient = new EventStream(node, bearerToken, tls);
+    var recipient = new EventStream(node, bearerToken, tls, heartbeat);
     recipient.connection = connection;
     recipient.response = response;
     recipient.events = events;

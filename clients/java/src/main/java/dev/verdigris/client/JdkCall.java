@@ -52,7 +52,6 @@ final class JdkCall {
     }
     connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
     connection.setReadTimeout(request.readTimeoutMillis());
-    connection.setRequestMethod("POST");
     connection.setRequestProperty("content-type", "application/json");
     connection.setRequestProperty(Request.ERRORS_HEADER, Request.ERRORS_PLAIN);
     if (request.bearerToken() != null) {
@@ -61,19 +60,23 @@ final class JdkCall {
     if (request.idempotencyKey() != null) {
       connection.setRequestProperty(Request.KEY_HEADER, request.idempotencyKey());
     }
-    connection.setDoOutput(true);
-    if (!request.isRepeatable()) { // otherwise the JDK may resend the buffered body
-      connection.setFixedLengthStreamingMode(request.body().length);
+    byte[] body = request.body();
+    connection.setRequestMethod(body == null ? "GET" : "POST");
+    connection.setDoOutput(body != null);
+    if (body != null && !request.isRepeatable()) { // otherwise the JDK may resend the buffered body
+      connection.setFixedLengthStreamingMode(body.length);
     }
     connection.connect();
-    return listener -> send(connection, request.body(), listener);
+    return new Call(listener -> send(connection, body, listener), connection::disconnect);
   }
 
   private static InputStream send(
-      HttpURLConnection connection, byte[] body, Consumer<Call.Headers> listener)
+      HttpURLConnection connection, byte @Nullable [] body, Consumer<Call.Headers> listener)
       throws IOException {
-    try (OutputStream out = connection.getOutputStream()) {
-      out.write(body);
+    if (body != null) {
+      try (OutputStream out = connection.getOutputStream()) {
+        out.write(body);
+      }
     }
     int status = connection.getResponseCode();
     listener.accept(connection::getHeaderField);

@@ -84,8 +84,7 @@ final class Json {
       }
       json.writeEndArray();
     } else {
-      throw new IllegalArgumentException(
-          "unsupported parameter type: " + value.getClass().getName());
+      write(json, Parameters.toNumberOrText(value));
     }
   }
 

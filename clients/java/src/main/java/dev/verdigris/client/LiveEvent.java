@@ -1,13 +1,12 @@
 package dev.verdigris.client;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An event of a [Subscription]. A subscription delivers a [Start], a [Row] for each existing row,
 /// and a [Complete]. After that it delivers a [Change] whenever a row is inserted, updated or
-/// deleted. Use [LiveRows] to maintain the current result from these events.
+/// deleted. Use [LiveRows] to maintain the current result from these events. In a [Session], the
+/// last steps towards a consistent initial result may be changes before the [Complete].
 ///
 /// Each value is null or a `Long`, `Double`, `String` or `byte[]`.
 public sealed interface LiveEvent {
@@ -26,7 +25,7 @@ public sealed interface LiveEvent {
   /// @param rowId identifies the row in later changes, until the next [Start]
   record Row(long rowId, List<@Nullable Object> values) implements LiveEvent {
     public Row {
-      values = Collections.unmodifiableList(new ArrayList<>(values));
+      values = LiveValues.of(values);
     }
   }
 
@@ -42,7 +41,7 @@ public sealed interface LiveEvent {
   record Change(Kind kind, long rowId, List<@Nullable Object> values, long changeId)
       implements LiveEvent {
     public Change {
-      values = Collections.unmodifiableList(new ArrayList<>(values));
+      values = LiveValues.of(values);
     }
   }
 

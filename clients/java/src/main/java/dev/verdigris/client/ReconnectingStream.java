@@ -3,6 +3,7 @@ package dev.verdigris.client;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -12,12 +13,15 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// An event stream that reconnects after a failure. It retries the same node first and then fails
-/// over to the next one.
+/// over to the next one. In a [Session], it skips the nodes that are not ready.
 ///
 /// Only one thread may read it, but any thread may call [#close].
 final class ReconnectingStream implements AutoCloseable {
   /// The number of failed attempts after which the next node is tried.
   static final int ATTEMPTS_PER_NODE = 5;
+
+  /// How long a node waits for earlier writes by default.
+  private static final int OPEN_SECONDS = 10;
 
   /// Sends the request that starts the stream.
   @FunctionalInterface
@@ -29,6 +33,8 @@ final class ReconnectingStream implements AutoCloseable {
   private final @Nullable String bearerToken;
   private final @Nullable SSLSocketFactory tls;
   private final StreamOptions options;
+  private final Session.@Nullable Shared session;
+  private final WritePositions after;
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private final CountDownLatch closing = new CountDownLatch(1);
   private volatile @Nullable EventStream stream;
@@ -44,6 +50,19 @@ final class ReconnectingStream implements AutoCloseable {
       @Nullable String bearerToken,
       @Nullable SSLSocketFactory tls,
       StreamOptions options) {
+    this(nodes, bearerToken, tls, options, null, new WritePositions());
+  }
+
+  /// @param after the writes that the first node must have
+  ReconnectingStream(
+      List<URI> nodes,
+      @Nullable String bearerToken,
+      @Nullable SSLSocketFactory tls,
+      StreamOptions options,
+      Session.@Nullable Shared session,
+      WritePositions after) {
+    this.session = session;
+    this.after = after;
     this.tls = tls;
     this.nodes = nodes;
     this.bearerToken = bearerToken;
@@ -57,20 +76,42 @@ final class ReconnectingStream implements AutoCloseable {
   ///
   /// @throws ClientException if a node rejects the request or no node responds
   void openFirst(Opener opener) {
+    if (session != null) {
+      Nodes known = session.nodes();
+      URI first = options.from() == null ? null : options.from().node();
+      session
+          .streams()
+          .run(() -> preferring(first, known), OPEN_SECONDS, after, node -> open(node, opener));
+      return;
+    }
     for (int attempt = 1; ; attempt++) {
       ClientException problem;
       try {
-        openCurrentNode(opener);
+        open(nodes.get(nodeIndex), opener);
         return;
-      } catch (IOException failure) {
-        problem = ClientException.noResponse(nodes.get(nodeIndex), failure);
-      } catch (ClientException rejection) {
-        problem = rejection;
+      } catch (ClientException failure) {
+        problem = failure;
       }
       if (attempt == nodes.size() || !problem.isRetryable()) {
         throw problem;
       }
       nodeIndex = (nodeIndex + 1) % nodes.size();
+    }
+  }
+
+  private static List<URI> preferring(@Nullable URI first, Nodes known) {
+    return known.order().stream()
+        .sorted(Comparator.comparing(node -> !node.equals(first)))
+        .toList();
+  }
+
+  private URI open(URI node, Opener opener) {
+    nodeIndex = nodes.indexOf(node);
+    try {
+      openCurrentNode(opener);
+      return node;
+    } catch (IOException failure) {
+      throw ClientException.noResponse(node, failure);
     }
   }
 
@@ -89,6 +130,10 @@ final class ReconnectingStream implements AutoCloseable {
         return null;
       }
       try {
+        if (session != null) {
+          List<URI> candidates = preferring(nodes.get(nodeIndex), session.nodes());
+          nodeIndex = nodes.indexOf(session.nodes().select(candidates, false, "", 0));
+        }
         openCurrentNode(opener);
       } catch (IOException failure) {
         handleFailure(failure.toString());
@@ -102,7 +147,9 @@ final class ReconnectingStream implements AutoCloseable {
   }
 
   private void openCurrentNode(Opener opener) throws IOException {
-    var next = new EventStream(nodes.get(nodeIndex), bearerToken, tls);
+    Duration heartbeat = session == null ? EventStream.HEARTBEAT : EventStream.SESSION_HEARTBEAT;
+    var next = new EventStream(nodes.get(nodeIndex), bearerToken, tls, heartbeat);
+    Runnable unwatch = session == null ? () -> {} : session.nodes().watch(next.node(), next::close);
     stream = next; // lets `close` abort the connection attempt
     boolean opened = false;
     try {
@@ -118,6 +165,7 @@ final class ReconnectingStream implements AutoCloseable {
         options.resumptions().run();
       }
     } finally {
+      unwatch.run();
       if (!opened) {
         closeStream();
       }

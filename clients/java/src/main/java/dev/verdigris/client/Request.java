@@ -3,17 +3,18 @@ package dev.verdigris.client;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP request to a node. The method is always `POST` and the body is JSON.
+/// An HTTP request to a node.
 ///
 /// @param target the path and query string
 /// @param bearerToken the token, or null to send none
+/// @param body the JSON to `POST`, or null for a `GET`
 /// @param readTimeoutMillis the read timeout; 0 for no limit
 /// @param isRepeatable whether the request is safe to send twice
 /// @param idempotencyKey the key by which the node recognizes a repetition, or null to send none
 record Request(
     String target,
     @Nullable String bearerToken,
-    byte[] body,
+    byte @Nullable [] body,
     int readTimeoutMillis,
     boolean isRepeatable,
     @Nullable String idempotencyKey) {
@@ -33,7 +34,7 @@ record Request(
   Request(
       String target,
       @Nullable String bearerToken,
-      byte[] body,
+      byte @Nullable [] body,
       int readTimeoutMillis,
       boolean isRepeatable) {
     this(target, bearerToken, body, readTimeoutMillis, isRepeatable, null);
@@ -41,7 +42,7 @@ record Request(
 
   /// Encodes the request line and headers (RFC 9112, section 3).
   byte[] head(Endpoint endpoint) {
-    return ("POST "
+    return ((body == null ? "GET " : "POST ")
             + target
             + " HTTP/1.1\r\n"
             + "host: "
@@ -49,7 +50,7 @@ record Request(
             + "\r\n"
             + "content-type: application/json\r\n"
             + "content-length: "
-            + body.length
+            + (body == null ? 0 : body.length)
             + "\r\n"
             + ERRORS_HEADER
             + ": "

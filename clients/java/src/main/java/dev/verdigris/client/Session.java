@@ -2,7 +2,6 @@ package dev.verdigris.client;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -30,24 +31,37 @@ public final class Session {
   /// These statuses show that no earlier attempt has committed, because it would be replayed.
   private static final Set<Integer> REJECTED = Set.of(400, 409, 422);
 
-  private final URI firstNode;
+  /// What the sessions of one client have in common.
+  record Shared(
+      Nodes nodes, RequestQueue transactions, RequestQueue queries, RequestQueue streams) {
+    Shared(Nodes nodes) {
+      this(
+          nodes,
+          new RequestQueue(nodes, true),
+          new RequestQueue(nodes, false),
+          new RequestQueue(nodes, false));
+    }
+  }
+
+  private final List<URI> addresses;
+  private final Shared shared;
+  private final Nodes nodes;
   private final @Nullable String bearerToken;
   private final @Nullable SSLSocketFactory tls;
   private final Duration grace;
   private final boolean requiresReady;
   private final WritePositions positions = new WritePositions();
 
-  /// The nodes in the order in which to try them.
-  private final AtomicReference<List<URI>> order;
-
   Session(
-      List<URI> nodes,
+      List<URI> addresses,
+      Shared shared,
       @Nullable String bearerToken,
       @Nullable SSLSocketFactory tls,
       Duration grace,
       boolean requiresReady) {
-    this.firstNode = nodes.get(0);
-    this.order = new AtomicReference<>(nodes);
+    this.addresses = addresses;
+    this.shared = shared;
+    this.nodes = shared.nodes;
     this.bearerToken = bearerToken;
     this.tls = tls;
     this.grace = grace;
@@ -64,12 +78,20 @@ public final class Session {
     return transact(List.of(statements), TransactionOptions.DEFAULT);
   }
 
-  /// Runs the statements in one transaction, on the first node that accepts the request. If the
+  /// Runs the statements in one transaction, on the first node that is ready. If the
   /// response is lost, the request is repeated at that node only.
   ///
   /// @throws ClientException if it fails. The transaction had no effect, unless the code is
   ///     [ErrorCode#OUTCOME_UNKNOWN] or the exception [reports a commit][ClientException#isCommitted]
   public Commit transact(List<Statement> statements, TransactionOptions options) {
+    return transact(statements, options, notice -> {});
+  }
+
+  /// Like [#transact(List, TransactionOptions)], but also reports notices.
+  ///
+  /// @param notices receives the node's warnings, such as that a new table exists only on this node
+  public Commit transact(
+      List<Statement> statements, TransactionOptions options, Consumer<String> notices) {
     String key =
         Objects.requireNonNullElseGet(options.idempotencyKey(), () -> UUID.randomUUID().toString());
     String replicas =
@@ -78,64 +100,79 @@ public final class Session {
           case TransactionOptions.ALL_REPLICAS -> "&replicas=all";
           default -> "&replicas=" + options.replicas();
         };
-    Request request =
-        request("/v1/transactions", options.timeout(), replicas, Json.statements(statements), key);
-    List<URI> nodes =
+    byte[] body = Json.statements(statements);
+    long seconds = VerdigrisClient.wholeSeconds(options.timeout());
+    Supplier<List<URI>> candidates =
         options.node() == null && options.idempotencyKey() == null
-            ? nodes()
-            : List.of(Objects.requireNonNullElse(options.node(), firstNode));
-    for (int i = 0; ; i++) {
-      URI node = nodes.get(i);
-      boolean isConnected = false;
-      try {
-        Call call = connect(node, request);
-        isConnected = true;
-        return commit(node, call);
-      } catch (ClientException error) {
-        if (isConnected && error.isResponseLost()) {
-          return repeat(node, request, key, error);
-        }
-        failOver(node, error, i == nodes.size() - 1);
-      }
-    }
+            ? nodes::order
+            : () -> List.of(Objects.requireNonNullElse(options.node(), addresses.get(0)));
+    var received = new ArrayList<String>();
+    Commit done =
+        shared.transactions.run(
+            candidates,
+            seconds,
+            positions,
+            node -> {
+              Request request = request("/v1/transactions", seconds, replicas, body, key);
+              Call call = connect(node, request);
+              try {
+                return commit(node, call, key, received);
+              } catch (ClientException error) {
+                if (!error.isResponseLost()) {
+                  throw error;
+                }
+                nodes.distrust(node, error);
+                return repeat(
+                    node, key, error, () -> commit(node, connect(node, request), key, received));
+              }
+            });
+    received.forEach(notices);
+    return done;
   }
 
-  private Commit repeat(URI node, Request request, String key, ClientException lost) {
+  private Commit repeat(URI node, String key, ClientException lost, Supplier<Commit> attempt) {
     for (long delay : RETRY_DELAYS_MILLIS) {
-      try {
-        Thread.sleep(delay);
-        return commit(node, connect(node, request));
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
+      if (nodes.isFrozen(node)) {
+        throw new ClientException(node, key, new ClientException(0, node + " does not respond"));
+      } else if (!RequestQueue.sleep(delay)) {
         break;
+      }
+      try {
+        return attempt.get();
       } catch (ClientException error) {
         if (error.isCommitted() || REJECTED.contains(error.status())) {
           throw error;
         }
       }
     }
-    demote(node);
     throw new ClientException(node, key, lost);
   }
 
-  private Commit commit(URI node, Call call) {
+  private Commit commit(URI node, Call call, String key, List<String> notices) {
     var received = new AtomicReference<Call.Headers>();
+    Runnable unwatch = nodes.watch(node, call.abort());
     try {
       InputStream body =
           call.execute(
               headers -> {
                 // An error response also has a position if the transaction has committed.
-                positions.add(Objects.requireNonNullElse(headers.get(POSITION_HEADER), ""));
+                String position = Objects.requireNonNullElse(headers.get(POSITION_HEADER), "");
+                nodes.markResponse(node, position);
+                positions.add(position);
                 received.set(headers);
               });
       Call.Headers headers = Objects.requireNonNull(received.get());
       return new Commit(
-          VerdigrisClient.readTransaction(body, notice -> {}),
+          VerdigrisClient.readTransaction(body, notices::add),
           node,
           headers.get(POSITION_HEADER),
           "true".equals(headers.get("verdigris-replayed")));
     } catch (IOException | JacksonException failure) {
       throw ClientException.noResponse(node, failure);
+    } catch (ClientException error) {
+      throw error.isCommitted() ? new ClientException(node, key, error) : error;
+    } finally {
+      unwatch.run();
     }
   }
 
@@ -145,54 +182,56 @@ public final class Session {
   ///     zero for no limit
   /// @throws ClientException if the query fails. `sink` may already have received some rows
   public void query(Statement statement, @Nullable Duration timeout, RowSink sink) {
-    Request request =
-        request(
-            "/v1/queries",
-            Objects.requireNonNullElse(timeout, TransactionOptions.DEFAULT.timeout()),
-            requiresReady ? "&require_ready=true" : "",
-            Json.statement(statement),
-            null);
-    List<URI> nodes = nodes();
-    // A single node gets two attempts, because a pooled connection may have been closed.
-    int attempts = Math.max(2, nodes.size());
-    for (int i = 0; ; i++) {
-      URI node = nodes.get(i % nodes.size());
-      InputStream body;
-      try {
-        body = openRows(node, request);
-      } catch (ClientException error) {
-        failOver(node, error, i == attempts - 1);
-        continue;
-      }
-      try {
-        VerdigrisClient.readRows(body, sink);
-        return;
-      } catch (IOException | JacksonException failure) {
-        throw ClientException.noResponse(node, failure);
-      }
+    long seconds =
+        VerdigrisClient.wholeSeconds(
+            Objects.requireNonNullElse(timeout, TransactionOptions.DEFAULT.timeout()));
+    String parameters = requiresReady ? "&require_ready=true" : "";
+    byte[] body = Json.statement(statement);
+    Rows rows =
+        shared.queries.run(
+            nodes::order,
+            seconds,
+            positions,
+            node -> openRows(node, request("/v1/queries", seconds, parameters, body, null)));
+    try {
+      VerdigrisClient.readRows(rows.body, sink);
+    } catch (IOException | JacksonException failure) {
+      throw ClientException.noResponse(rows.node, failure);
+    } finally {
+      rows.unwatch.run();
     }
   }
 
-  private InputStream openRows(URI node, Request request) {
+  private record Rows(URI node, InputStream body, Runnable unwatch) {}
+
+  private Rows openRows(URI node, Request request) {
+    Call call = connect(node, request);
+    Runnable unwatch = nodes.watch(node, call.abort());
     try {
-      return connect(node, request).execute(headers -> {});
-    } catch (IOException failure) {
-      throw ClientException.noResponse(node, failure);
+      return new Rows(node, call.execute(headers -> nodes.markResponse(node, "")), unwatch);
+    } catch (IOException | RuntimeException failure) {
+      unwatch.run();
+      throw failure instanceof RuntimeException error
+          ? error
+          : ClientException.noResponse(node, failure);
     }
   }
 
   /// Subscribes to a live query whose initial rows include this session's writes. After a
-  /// reconnection, the result includes them as soon as the new node has them.
+  /// reconnection, the result includes them as soon as the new node has them. With its events,
+  /// [LiveRows] advances by whole transactions and follows the query's `ORDER BY`.
   ///
   /// @throws ClientException if a node rejects the query or no node is reachable
+  /// @throws IllegalArgumentException if a parameter has no value
   public Subscription subscribe(Statement query, StreamOptions options) {
-    var connection = new ReconnectingStream(nodes(), bearerToken, tls, options);
-    return new Subscription(query, options, connection, FORMAT, afterWrites());
+    Parameters.requireValues(query);
+    var connection =
+        new ReconnectingStream(addresses, bearerToken, tls, options, shared, positions);
+    return new Subscription(query, options, connection, FORMAT + "&batches=true", afterWrites());
   }
 
   private Request request(
-      String path, Duration timeout, String parameters, byte[] body, @Nullable String key) {
-    long seconds = VerdigrisClient.wholeSeconds(timeout);
+      String path, long seconds, String parameters, byte[] body, @Nullable String key) {
     String target = path + "?timeout=" + seconds + FORMAT + parameters + afterWrites();
     int readTimeoutMillis = VerdigrisClient.readTimeoutMillis(seconds, grace);
     return new Request(target, bearerToken, body, readTimeoutMillis, key == null, key);
@@ -209,32 +248,5 @@ public final class Session {
     } catch (IOException failure) {
       throw ClientException.noResponse(node, failure);
     }
-  }
-
-  /// Rethrows `error`, unless another node remains that may be able to serve the request.
-  private void failOver(URI node, ClientException error, boolean isLast) {
-    if (!error.isResponseLost() && error.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
-      throw error;
-    }
-    demote(node);
-    if (isLast) {
-      throw error;
-    }
-  }
-
-  private List<URI> nodes() {
-    return Objects.requireNonNull(order.get());
-  }
-
-  /// Moves a node that has failed to the end of the order.
-  private void demote(URI node) {
-    order.updateAndGet(
-        nodes -> {
-          var reordered = new ArrayList<>(nodes);
-          if (reordered.remove(node)) {
-            reordered.add(node);
-          }
-          return reordered;
-        });
   }
 }

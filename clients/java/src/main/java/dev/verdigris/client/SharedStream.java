@@ -170,7 +170,7 @@ final class SharedStream implements Runnable {
   private static long changeId(@Nullable Map<?, ?> event, long previousId) {
     return event != null
             && event.get("change") instanceof List<?> change
-            && change.size() == 4
+            && change.size() >= 4
             && change.get(3) instanceof Long id
         ? id
         : previousId;

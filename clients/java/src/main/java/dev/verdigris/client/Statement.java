@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// An SQL statement and its positional parameters.
 ///
 /// @param params the parameter values; each is null or a `Boolean`, `Long`, `Integer`, `Double`
-///     (except NaN), `String` or `byte[]`
+///     (except NaN), `String`, `byte[]`, `BigDecimal`, `BigInteger`, `UUID`, `Instant`,
+///     `OffsetDateTime`, `ZonedDateTime`, `LocalDateTime`, `LocalDate` or `LocalTime`
 public record Statement(String sql, List<@Nullable Object> params) {
   public Statement {
     params = Collections.unmodifiableList(new ArrayList<>(params));

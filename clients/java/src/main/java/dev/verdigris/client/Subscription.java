@@ -1,10 +1,13 @@
 package dev.verdigris.client;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// A subscription to a live query. It delivers the rows of the result and then every change to
@@ -29,10 +32,19 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   private final String format;
   private final ReconnectingStream connection;
   private final Iterator<LiveEvent> events = new BlockingEvents<>(this::read);
+
+  /// The changes since the end of the last batch of transactions.
+  private final List<LiveEvent.Change> batch = new ArrayList<>();
+
+  /// The changes of a complete batch that have not been delivered.
+  private final Queue<LiveEvent.Change> ready = new ArrayDeque<>();
+
   private volatile @Nullable Position position;
   private @Nullable String id;
   private long lastChange = UNKNOWN;
   private boolean needsStartEvent;
+  private boolean isLoading;
+  private boolean hasBatches;
   private int failures;
 
   /// @param format query parameters that select the form of errors and values, each preceded by `&`
@@ -75,15 +87,19 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   }
 
   private void open(EventStream stream, String parameters) throws IOException {
+    batch.clear();
+    isLoading = false;
     Position last = position;
-    if (last != null && last.node().equals(stream.node()) && tryResume(stream, parameters, last)) {
-      return;
+    if (last == null
+        || !last.node().equals(stream.node())
+        || !tryResume(stream, parameters, last)) {
+      position = null;
+      lastChange = UNKNOWN;
+      needsStartEvent = skipRows;
+      stream.post(PATH, parameters + "&skip_rows=" + skipRows, statement);
+      id = stream.header("corro-query-id");
     }
-    position = null;
-    lastChange = UNKNOWN;
-    needsStartEvent = skipRows;
-    stream.post(PATH, parameters + "&skip_rows=" + skipRows, statement);
-    id = stream.header("corro-query-id");
+    hasBatches = stream.header("verdigris-batches") != null;
   }
 
   /// Tries to resume at `last`. The request includes the statement, so that the position cannot
@@ -118,6 +134,11 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
         needsStartEvent = false;
         return new LiveEvent.Start(List.of());
       }
+      LiveEvent.Change change = ready.poll();
+      if (change != null) {
+        advanceTo(change.changeId(), stream);
+        return change;
+      }
       Map<?, ?> event = connection.next(stream);
       LiveEvent decoded = event == null ? null : handleEvent(event, stream);
       if (decoded != null) {
@@ -130,17 +151,21 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   private @Nullable LiveEvent handleEvent(Map<?, ?> event, EventStream stream) {
     if (event.get("columns") instanceof List<?> names) {
       position = null;
+      isLoading = true;
       return new LiveEvent.Start(names.stream().map(String::valueOf).toList());
     }
     if (event.get("row") instanceof List<?> row) {
-      return new LiveEvent.Row(number(row.get(0)), Json.values(row.get(1)));
+      return new LiveEvent.Row(
+          number(row.get(0)), new LiveValues(Json.values(row.get(1)), sortKey(row, 2)));
     }
     if (event.get("eoq") instanceof Map<?, ?> end) {
-      long changeId = number(end.get("change_id"));
-      advanceTo(changeId, stream);
-      return new LiveEvent.Complete(changeId);
+      lastChange = number(end.get("change_id"));
+      return hasBatches ? null : endBatch(stream);
     }
-    if (event.get("change") instanceof List<?> change && change.size() == 4) {
+    if (event.containsKey("eob")) {
+      return endBatch(stream);
+    }
+    if (event.get("change") instanceof List<?> change && change.size() >= 4) {
       long changeId = number(change.get(3));
       if (lastChange != UNKNOWN && changeId != lastChange + 1) {
         fail(
@@ -148,12 +173,20 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
                 200, "expected change " + (lastChange + 1) + " but received change " + changeId));
         return null;
       }
-      advanceTo(changeId, stream);
-      return new LiveEvent.Change(
-          kind(change.get(0)),
-          number(change.get(1)),
-          stream.isShared() ? Json.copyValues(change.get(2)) : Json.values(change.get(2)),
-          changeId);
+      lastChange = changeId;
+      var values =
+          new LiveValues(
+              stream.isShared() ? Json.copyValues(change.get(2)) : Json.values(change.get(2)),
+              sortKey(change, 4));
+      var decoded =
+          new LiveEvent.Change(kind(change.get(0)), number(change.get(1)), values, changeId);
+      if (!hasBatches) {
+        advanceTo(changeId, stream);
+      } else if (!isLoading) {
+        batch.add(decoded);
+        return null;
+      }
+      return decoded;
     }
     if (event.containsKey("error")) {
       fail(ClientException.decode(200, event.get("error")));
@@ -161,11 +194,28 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     return null; // also ignores event types that newer nodes may add
   }
 
+  private @Nullable LiveEvent endBatch(EventStream stream) {
+    if (isLoading || !hasBatches) {
+      isLoading = false;
+      advanceTo(lastChange, stream);
+      return new LiveEvent.Complete(lastChange);
+    }
+    if (!batch.isEmpty()) {
+      LiveValues.of(batch.get(0).values()).rest = List.copyOf(batch.subList(1, batch.size()));
+      ready.addAll(batch);
+      batch.clear();
+    }
+    return null;
+  }
+
+  private static String sortKey(List<?> event, int index) {
+    return event.size() > index ? String.valueOf(event.get(index)) : "";
+  }
+
   private void advanceTo(long changeId, EventStream stream) {
-    lastChange = changeId;
     if (id != null && changeId != UNKNOWN) {
       position = new Position(stream.node(), id, changeId);
-      stream.share(id + format, changeId);
+      stream.share(id + format, lastChange);
     }
     failures = 0;
     connection.markHealthy();

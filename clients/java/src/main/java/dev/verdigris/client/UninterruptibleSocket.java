@@ -10,6 +10,8 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -113,13 +115,13 @@ final class UninterruptibleSocket extends Socket {
 
   /// @param timeoutMillis the timeout; 0 for no limit
   private void await(int operation, int timeoutMillis, String timeoutMessage) throws IOException {
-    if (key.interestOps() != operation) {
-      key.interestOps(operation);
-    }
     long startNanos = timeoutMillis == 0 ? 0 : System.nanoTime();
     long remainingMillis = timeoutMillis;
     boolean wasInterrupted = false;
     try {
+      if (key.interestOps() != operation) {
+        key.interestOps(operation);
+      }
       while (selector.select(ready -> {}, remainingMillis) == 0) {
         // clear the flag, or `select` would return immediately
         wasInterrupted |= Thread.interrupted();
@@ -131,6 +133,8 @@ final class UninterruptibleSocket extends Socket {
           }
         }
       }
+    } catch (ClosedSelectorException | CancelledKeyException closedByOtherThread) {
+      throw new SocketException("Socket closed");
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

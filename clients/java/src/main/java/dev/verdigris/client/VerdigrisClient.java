@@ -26,7 +26,7 @@ import tools.jackson.core.JsonParser;
 ///
 /// This class is thread-safe.
 public final class VerdigrisClient {
-  private static final int ERROR_BYTES_MAX = 64 * 1024;
+  static final int ERROR_BYTES_MAX = 64 * 1024;
 
   /// The timeout that a node applies to a query that does not specify one.
   private static final Duration QUERY_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
@@ -43,6 +43,7 @@ public final class VerdigrisClient {
   private final @Nullable SSLSocketFactory tls;
   private final Duration grace;
   private final boolean requiresReady;
+  private final Session.Shared sessions;
   private volatile int currentNode;
 
   /// Creates a client for one node.
@@ -76,6 +77,7 @@ public final class VerdigrisClient {
     this.grace = grace;
     this.nodes = List.copyOf(nodes);
     this.bearerToken = bearerToken;
+    this.sessions = new Session.Shared(new Nodes(this.nodes, bearerToken, tls));
     nodes.forEach(Endpoint::toUrl);
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException(
@@ -111,8 +113,9 @@ public final class VerdigrisClient {
 
   /// Returns a session with this client's nodes and settings. It adds read-your-writes, safe
   /// retries, waiting for replicas and error codes, and needs nodes of version 0.2.0 or later.
+  /// The sessions of one client share their choice of node and their request queues.
   public Session newSession() {
-    return new Session(nodes, bearerToken, tls, grace, requiresReady);
+    return new Session(nodes, sessions, bearerToken, tls, grace, requiresReady);
   }
 
   /// Returns the node that the next request is sent to first.

@@ -50,6 +50,17 @@ public final class WritePositions {
     }
   }
 
+  /// Returns whether these positions cover `tokens`, which [#toString] must have returned.
+  synchronized boolean includes(String tokens) {
+    for (Matcher token = TOKEN.matcher(tokens); token.find(); ) {
+      long known = latest.getOrDefault(token.group(1), 0L);
+      if (Long.compareUnsigned(known, Long.parseUnsignedLong(token.group(2))) < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Stops waiting for earlier writes, for example because their node is gone.
   public synchronized void clear() {
     latest.clear();

@@ -66,6 +66,11 @@ final class ScriptedNode implements AutoCloseable {
     return enqueue(200, text, End.FINISH, headers);
   }
 
+  /// Answers the probe that a session with several nodes sends first.
+  ScriptedNode isReady() {
+    return sendsAndFinishes("{\"ready\":true}", "connection: close");
+  }
+
   ScriptedNode rejects(int status, String text) {
     return enqueue(status, text, End.FINISH);
   }
