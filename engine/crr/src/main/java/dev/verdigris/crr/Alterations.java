@@ -218,9 +218,7 @@ public final class Alterations {
   }
 
   private boolean hasRow(String table) {
-    try (Statement row = sql.connection().prepare("SELECT 1 FROM " + quoted(table) + " LIMIT 1")) {
-      return row.step();
-    }
+    return sql.connection().query("SELECT 1 FROM " + quoted(table) + " LIMIT 1").exist();
   }
 
   /// Records which columns may have original values in shadow storage.
@@ -289,15 +287,12 @@ public final class Alterations {
   private UniqueKey uniqueKeyAddedBy(String table, String statement, List<UniqueKey> before) {
     try (Connection scratch = Connection.openMemory();
         var scratchSql = new EngineSql(scratch)) {
-      Statement rows =
-          sql.get(
+      sql.query(
               "SELECT sql FROM sqlite_schema WHERE tbl_name = ?1 "
-                  + "AND type IN ('table', 'index') AND sql IS NOT NULL ORDER BY type DESC");
-      rows.bindText(1, table);
-      while (rows.step()) {
-        scratch.exec(Objects.requireNonNull(rows.columnText(0)));
-      }
-      rows.reset();
+                  + "AND type IN ('table', 'index') AND sql IS NOT NULL ORDER BY type DESC",
+              table)
+          .texts()
+          .forEach(scratch::exec);
       scratch.exec(statement);
       return UniqueKeys.of(scratchSql, table).stream()
           .filter(
@@ -490,9 +485,9 @@ public final class Alterations {
                     + "WHERE type = 'trigger' AND tbl_name = ?1 COLLATE NOCASE")) {
       rows.bindText(1, table.name());
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
+        String name = rows.requireText(0);
         if (!Names.maintainsClocks(name)) {
-          triggers.put(name, Objects.requireNonNull(rows.columnText(1)));
+          triggers.put(name, rows.requireText(1));
         }
       }
     }
@@ -579,14 +574,7 @@ public final class Alterations {
   }
 
   private List<String> allColumns(String table) {
-    Statement rows = sql.get("SELECT name FROM pragma_table_xinfo(?1, 'main')");
-    rows.bindText(1, table);
-    var names = new ArrayList<String>();
-    while (rows.step()) {
-      names.add(Objects.requireNonNull(rows.columnText(0)));
-    }
-    rows.reset();
-    return names;
+    return sql.query("SELECT name FROM pragma_table_xinfo(?1, 'main')", table).texts();
   }
 
   /// Makes the table match the rebuilt one through ordinary local writes, which replicate.

@@ -8,11 +8,9 @@ import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.HiddenSchemaStats;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -72,36 +70,25 @@ public final class HiddenSchemaReader {
   }
 
   private static List<HiddenSchemaStats.Altered> altered(EngineSql sql) {
-    var altered = new ArrayList<HiddenSchemaStats.Altered>();
-    Statement rows =
-        sql.get(
+    return sql.query(
             "SELECT t.name, c.name, count(*) FROM __vg_attic a "
                 + "JOIN __vg_column c ON c.tbl = a.tbl AND c.id = a.col "
                 + "JOIN __vg_table t ON t.id = a.tbl WHERE c.present = "
                 + ReplicationObjects.ALTERED
-                + " GROUP BY c.tbl, c.id ORDER BY 1, 2");
-    while (rows.step()) {
-      altered.add(
-          new HiddenSchemaStats.Altered(
-              Objects.requireNonNull(rows.columnText(0)),
-              Objects.requireNonNull(rows.columnText(1)),
-              rows.columnLong(2)));
-    }
-    rows.reset();
-    return altered;
+                + " GROUP BY c.tbl, c.id ORDER BY 1, 2")
+        .map(
+            row ->
+                new HiddenSchemaStats.Altered(
+                    row.requireText(0), row.requireText(1), row.columnLong(2)));
   }
 
   private static Map<String, Long> parked(EngineSql sql) {
     var parked = new TreeMap<String, Long>();
-    Statement rows =
-        sql.get(
+    sql.query(
             "SELECT reason, count(*) FROM __vg_parked GROUP BY reason "
                 + "ORDER BY 2 DESC LIMIT "
-                + REASONS_MAX);
-    while (rows.step()) {
-      parked.put(Objects.requireNonNull(rows.columnText(0)), rows.columnLong(1));
-    }
-    rows.reset();
+                + REASONS_MAX)
+        .forEach(row -> parked.put(row.requireText(0), row.columnLong(1)));
     return parked;
   }
 }

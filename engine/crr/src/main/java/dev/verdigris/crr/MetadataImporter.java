@@ -164,9 +164,7 @@ public final class MetadataImporter implements AutoCloseable {
       }
       isOnRow = false;
       return new VersionLog.Entry(
-          new Seq(rows.columnLong(2)),
-          (int) rows.columnLong(3),
-          Objects.requireNonNull(rows.columnBlob(4)));
+          new Seq(rows.columnLong(2)), (int) rows.columnLong(3), rows.requireBlob(4));
     }
   }
 

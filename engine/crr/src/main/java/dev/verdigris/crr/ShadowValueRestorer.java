@@ -76,7 +76,7 @@ final class ShadowValueRestorer {
         sql.connection().prepare("SELECT key, value FROM __vg_attic WHERE tbl = ?1 AND col = ?2")) {
       values.bindLong(1, table.id()).bindLong(2, column);
       while (values.step()) {
-        var key = new PackedKey(Objects.requireNonNull(values.columnBlob(0)));
+        var key = new PackedKey(values.requireBlob(0));
         SqlValue value = SqlValues.read(values, 1);
         write(
             table,
@@ -191,13 +191,9 @@ final class ShadowValueRestorer {
     var clock = new ClockRow();
     try (Statement all = sql.connection().prepare(select)) {
       while (all.step()) {
-        var key = new ArrayList<SqlValue>();
-        for (int i = 0; i < keys; i++) {
-          key.add(SqlValues.read(all, i));
-        }
         clock.read(table, all, keys);
         rows.insertWithoutClock(
-            PackedKey.pack(key),
+            PackedKey.pack(SqlValues.read(all, 0, keys)),
             clock.cells(),
             column -> SqlValues.read(all, keys + ClockRow.COLUMNS + column));
       }
@@ -215,11 +211,7 @@ final class ShadowValueRestorer {
     var after = new TableRows(sql, sites, to);
     try (Statement all = sql.connection().prepare(new TableSql(from).selectAll())) {
       while (all.step()) {
-        var values = new ArrayList<SqlValue>();
-        for (int i = 0; i < keys; i++) {
-          values.add(SqlValues.read(all, i));
-        }
-        PackedKey key = PackedKey.pack(values);
+        PackedKey key = PackedKey.pack(SqlValues.read(all, 0, keys));
         clock.read(from, all, keys);
         before.remove(key);
         write(

@@ -4,7 +4,6 @@ import dev.verdigris.crdt.Stamp;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Iterates over the cr-sqlite clocks of a table, key by key.
@@ -49,7 +48,7 @@ final class ClockCursor implements AutoCloseable {
   }
 
   private void add(SourceClock clock, Map<String, Integer> columnIds) {
-    String name = Objects.requireNonNull(rows.columnText(1));
+    String name = rows.requireText(1);
     Stamp stamp = tally.versionVector().stamp(rows.columnLong(4), rows.columnLong(3));
     long columnVersion = rows.columnLong(2);
     long seq = rows.columnLong(5);

@@ -73,7 +73,7 @@ final class PartialVersions {
       while (rows.step()) {
         var range =
             new ReceivedRange(
-                Objects.requireNonNull(rows.columnBlob(0)),
+                rows.requireBlob(0),
                 rows.columnLong(1),
                 rows.columnLong(2),
                 rows.columnLong(3),
@@ -160,10 +160,10 @@ final class PartialVersions {
   }
 
   private static Change change(Statement row) {
-    String column = Objects.requireNonNull(row.columnText(2));
+    String column = row.requireText(2);
     long causalLength = row.columnLong(5);
     return new Change(
-        Objects.requireNonNull(row.columnText(0)),
+        row.requireText(0),
         new PackedKey(Objects.requireNonNullElse(row.columnBlob(1), new byte[0])),
         column,
         SqlValues.read(row, 3),

@@ -9,7 +9,6 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -66,13 +65,8 @@ final class SchemaCopy {
   }
 
   private String sqlOf(String table) {
-    try (Statement row =
-        source
-            .connection()
-            .prepare("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1")) {
-      row.bindText(1, table).step();
-      return Objects.requireNonNull(row.columnText(0));
-    }
+    String query = "SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1";
+    return source.connection().query(query, table).one(row -> row.requireText(0));
   }
 
   /// Copies the user's tables that are not replicated.
@@ -88,7 +82,7 @@ final class SchemaCopy {
                     + "sqlite_schema s JOIN pragma_table_list l ON l.name = s.name AND l.schema = "
                     + "'main' WHERE s.type = 'table' AND s.sql IS NOT NULL ORDER BY s.name")) {
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
+        String name = rows.requireText(0);
         if (created.contains(name) || isInternal(name)) {
           continue;
         }
@@ -96,7 +90,7 @@ final class SchemaCopy {
           notes.add("the " + rows.columnText(2) + " table " + Source.quoted(name) + " was skipped");
           continue;
         }
-        target.exec(Objects.requireNonNull(rows.columnText(1)));
+        target.exec(rows.requireText(1));
         copyRows(SourceTable.of(source, name));
         created.add(name);
         copied++;
@@ -129,32 +123,21 @@ final class SchemaCopy {
                     + String.join(", ", Collections.nCopies(count, "?"))
                     + ")")) {
       while (rows.step()) {
-        for (int i = 0; i < count; i++) {
-          SqlValues.bind(insert, i + 1, SqlValues.read(rows, i));
-        }
-        insert.run();
+        SqlValues.bind(insert, 1, SqlValues.read(rows, 0, count)).run();
       }
     }
   }
 
   /// Creates the indexes, views and triggers. Call it after the rows are loaded.
   void createDependentObjects() {
+    String query =
+        "SELECT name, tbl_name, sql FROM sqlite_schema WHERE type = ?1 AND sql IS NOT NULL ORDER BY"
+            + " rowid";
     for (String type : List.of("index", "view", "trigger")) {
-      try (Statement rows =
-          source
-              .connection()
-              .prepare(
-                  "SELECT name, tbl_name, sql FROM "
-                      + "sqlite_schema WHERE type = ?1 AND sql IS NOT NULL ORDER BY rowid")) {
-        rows.bindText(1, type);
-        while (rows.step()) {
-          create(
-              type,
-              Objects.requireNonNull(rows.columnText(0)),
-              Objects.requireNonNull(rows.columnText(1)),
-              Objects.requireNonNull(rows.columnText(2)));
-        }
-      }
+      source
+          .connection()
+          .query(query, type)
+          .forEach(row -> create(type, row.requireText(0), row.requireText(1), row.requireText(2)));
     }
   }
 

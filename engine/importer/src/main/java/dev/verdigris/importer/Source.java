@@ -4,7 +4,6 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -103,17 +102,12 @@ final class Source {
 
   /// Returns the names of the replicated tables.
   List<String> replicated() {
-    var names = new ArrayList<String>();
-    try (Statement rows =
-        connection.prepare(
-            "SELECT name FROM sqlite_schema WHERE type = "
-                + "'table' AND name LIKE '%\\_\\_crsql\\_clock' ESCAPE '\\' ORDER BY name")) {
-      while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
-        names.add(name.substring(0, name.length() - CLOCK_SUFFIX.length()));
-      }
-    }
-    return names;
+    String query =
+        "SELECT name FROM sqlite_schema WHERE type = "
+            + "'table' AND name LIKE '%\\_\\_crsql\\_clock' ESCAPE '\\' ORDER BY name";
+    return connection.query(query).texts().stream()
+        .map(name -> name.substring(0, name.length() - CLOCK_SUFFIX.length()))
+        .toList();
   }
 
   boolean hasTable(String table) {
@@ -122,22 +116,17 @@ final class Source {
   }
 
   boolean hasColumn(String table, String column) {
-    try (Statement row =
-        connection.prepare("SELECT 1 FROM pragma_table_info(?1) WHERE name = ?2")) {
-      return row.bindText(1, table).bindText(2, column).step();
-    }
+    return connection
+        .query("SELECT 1 FROM pragma_table_info(?1) WHERE name = ?2", table, column)
+        .exist();
   }
 
   long queryLong(String sql) {
-    try (Statement row = connection.prepare(sql)) {
-      return row.step() ? row.columnLong(0) : 0;
-    }
+    return connection.query(sql).number();
   }
 
   private @Nullable String queryString(String sql, String parameter) {
-    try (Statement row = connection.prepare(sql)) {
-      return row.bindText(1, parameter).step() ? row.columnText(0) : null;
-    }
+    return connection.query(sql, parameter).text();
   }
 
   static String quoted(String name) {

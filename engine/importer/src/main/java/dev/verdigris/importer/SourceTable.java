@@ -4,7 +4,6 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,7 +27,7 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
             .prepare("SELECT name, pk, hidden FROM pragma_table_xinfo(?1) ORDER BY cid")) {
       rows.bindText(1, name);
       while (rows.step()) {
-        String column = Objects.requireNonNull(rows.columnText(0));
+        String column = rows.requireText(0);
         if (rows.columnLong(1) > 0) {
           keys.put(rows.columnLong(1), column);
         } else if (rows.columnLong(2) == 0) { // generated columns are hidden

@@ -107,11 +107,7 @@ final class TableImport implements AutoCloseable {
               + clocks.columnsDropped()
               + " clocks belong to dropped columns and were skipped");
     }
-    try (Statement unknown = source.connection().prepare(table.selectRowsWithoutKey())) {
-      while (unknown.step()) {
-        importRowWithoutKey(unknown);
-      }
-    }
+    source.connection().query(table.selectRowsWithoutKey()).forEach(this::importRowWithoutKey);
     return new ImportReport.Table(table.name(), rows, tombstones);
   }
 
@@ -132,7 +128,7 @@ final class TableImport implements AutoCloseable {
     if (clock == null && !exists) {
       return null; // left over from a change that had no effect
     }
-    List<SqlValue> key = values(row, exists ? 2 + keyCount : 1, keyCount);
+    List<SqlValue> key = SqlValues.read(row, exists ? 2 + keyCount : 1, keyCount);
     if (key.contains(SqlValue.NULL)) {
       tally.addNote(
           "table "
@@ -144,7 +140,7 @@ final class TableImport implements AutoCloseable {
     }
     return new SourceRow(
         key,
-        exists ? values(row, 2 + 2 * keyCount, table.columns().size()) : List.of(),
+        exists ? SqlValues.read(row, 2 + 2 * keyCount, table.columns().size()) : List.of(),
         exists,
         clock);
   }
@@ -229,26 +225,16 @@ final class TableImport implements AutoCloseable {
   }
 
   private void importRowWithoutKey(Statement row) {
-    List<SqlValue> key = values(row, 0, table.keys().size());
+    List<SqlValue> key = SqlValues.read(row, 0, table.keys().size());
     if (!existsInTarget(key)) {
       write(
-          new SourceRow(key, values(row, table.keys().size(), table.columns().size()), true, null));
+          new SourceRow(
+              key, SqlValues.read(row, table.keys().size(), table.columns().size()), true, null));
     }
   }
 
   private boolean existsInTarget(List<SqlValue> key) {
-    bind(selectExists, key, 1);
-    boolean exists = selectExists.step();
-    selectExists.reset();
-    return exists;
-  }
-
-  private static List<SqlValue> values(Statement row, int first, int count) {
-    var values = new ArrayList<SqlValue>(count);
-    for (int i = first; i < first + count; i++) {
-      values.add(SqlValues.read(row, i));
-    }
-    return values;
+    return SqlValues.bind(selectExists, 1, key).rows().exist();
   }
 
   private void write(SourceRow sourceRow) {
@@ -295,8 +281,8 @@ final class TableImport implements AutoCloseable {
   }
 
   private void insert(SourceRow sourceRow) {
-    bind(insertRow, sourceRow.key(), 1);
-    bind(insertRow, sourceRow.values(), 1 + sourceRow.key().size());
+    SqlValues.bind(insertRow, 1, sourceRow.key());
+    SqlValues.bind(insertRow, 1 + sourceRow.key().size(), sourceRow.values());
     insertRow.run();
     rows++;
     tally.countRow();
@@ -320,7 +306,7 @@ final class TableImport implements AutoCloseable {
   /// Inserts a missing row whose clock marks it as live, with default values.
   private boolean insertWithDefaults(List<SqlValue> key) {
     try {
-      bind(insertKey, key, 1);
+      SqlValues.bind(insertKey, 1, key);
       insertKey.run();
       rows++;
       tally.countRow();
@@ -380,12 +366,6 @@ final class TableImport implements AutoCloseable {
               + VALUE_OVERHEAD_BYTES;
     }
     return size;
-  }
-
-  private static void bind(Statement statement, List<SqlValue> values, int first) {
-    for (int i = 0; i < values.size(); i++) {
-      SqlValues.bind(statement, first + i, values.get(i));
-    }
   }
 
   private static String formatKey(List<SqlValue> key) {

@@ -10,9 +10,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.NonDeterministicTerm;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sqlite.Statement;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiPredicate;
 
 /// Gives existing rows a value in a new column whose default is not constant, as PostgreSQL does.
@@ -53,11 +51,13 @@ final class AddedColumns {
         || column.constraints().stream().anyMatch(ImplicitDefault::isMarker)) {
       return column;
     }
-    try (Statement row = engine.sql().connection().prepare("SELECT quote(" + value.sql() + ")")) {
-      row.step();
-      String literal = Objects.requireNonNull(row.columnText(0));
-      return literal.equals("NULL") ? column : ImplicitDefault.withValue(column, literal);
-    }
+    String literal =
+        engine
+            .sql()
+            .connection()
+            .query("SELECT quote(" + value.sql() + ")")
+            .one(row -> row.requireText(0));
+    return literal.equals("NULL") ? column : ImplicitDefault.withValue(column, literal);
   }
 
   /// Writes a separate value to each row for the new columns whose default is random. User triggers

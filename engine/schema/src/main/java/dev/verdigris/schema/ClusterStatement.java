@@ -12,7 +12,6 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.PostgresScript;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.Statement;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -112,12 +111,11 @@ public record ClusterStatement(Command command, String table) {
     if (replicated != null || Names.isInternal(name)) {
       return replicated;
     }
-    try (Statement row =
-        connection.prepare(
-            "SELECT name FROM sqlite_schema WHERE name = ?1"
-                + " COLLATE NOCASE AND type = 'table' AND sql NOT LIKE 'CREATE VIRTUAL%'")) {
-      return row.bindText(1, name).step() ? row.columnText(0) : alter.ifExists() ? name : null;
-    }
+    String query =
+        "SELECT name FROM sqlite_schema WHERE name = ?1"
+            + " COLLATE NOCASE AND type = 'table' AND sql NOT LIKE 'CREATE VIRTUAL%'";
+    String local = connection.query(query, name).text();
+    return local == null && alter.ifExists() ? name : local;
   }
 
   private static boolean isMain(@Nullable Name schema) {
@@ -127,12 +125,10 @@ public record ClusterStatement(Command command, String table) {
   /// Returns the table that has this name or owns the index with this name, or null if there is
   /// none.
   private static @Nullable String tableOf(Connection connection, String name) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT tbl_name FROM sqlite_schema WHERE name = ?1"
-                + " COLLATE NOCASE AND type <> 'trigger'")) {
-      return row.bindText(1, name).step() ? row.columnText(0) : null;
-    }
+    String query =
+        "SELECT tbl_name FROM sqlite_schema WHERE name = ?1"
+            + " COLLATE NOCASE AND type <> 'trigger'";
+    return connection.query(query, name).text();
   }
 
   /// Returns the exact name of the replicated table that a name refers to, or null.

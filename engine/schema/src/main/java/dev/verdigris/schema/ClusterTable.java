@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -123,8 +122,11 @@ final class ClusterTable {
     var restatements = new ArrayList<Runnable>();
     while (rows.step()) {
       for (SchemaElement.Kind kind : SchemaElement.Kind.values()) {
-        if (text(rows, 1).startsWith(kind.name())) {
-          readRow(rows, kind, tables.computeIfAbsent(text(rows, 0), _ -> new ClusterNames.Rows()));
+        if (rows.requireText(1).startsWith(kind.name())) {
+          readRow(
+              rows,
+              kind,
+              tables.computeIfAbsent(rows.requireText(0), _ -> new ClusterNames.Rows()));
           readRestatement(rows, kind, tables, restatements);
         }
       }
@@ -140,7 +142,7 @@ final class ClusterTable {
       SchemaElement.Kind kind,
       Map<String, ClusterNames.Rows> tables,
       List<Runnable> restatements) {
-    String attribute = text(row, 1).substring(kind.name().length());
+    String attribute = row.requireText(1).substring(kind.name().length());
     boolean isDrop = attribute.startsWith(AFTER_DROP);
     if (!isDrop && !attribute.startsWith(AFTER_RENAME)) {
       return;
@@ -149,7 +151,7 @@ final class ClusterTable {
     boolean isTable = kind == SchemaElement.Kind.TABLE;
     SchemaElement.Id id = isTable ? SchemaElement.Id.TABLE : new SchemaElement.Id(kind, holder);
     ClusterNames.Rows table =
-        tables.computeIfAbsent(isTable ? holder : text(row, 0), _ -> new ClusterNames.Rows());
+        tables.computeIfAbsent(isTable ? holder : row.requireText(0), _ -> new ClusterNames.Rows());
     String name = row.columnText(4);
     if (isDrop) {
       restatements.add(() -> table.retireInAdvance(id));
@@ -159,10 +161,10 @@ final class ClusterTable {
   }
 
   private static void readRow(Statement row, SchemaElement.Kind kind, ClusterNames.Rows table) {
-    var id = new SchemaElement.Id(kind, text(row, 2));
+    var id = new SchemaElement.Id(kind, row.requireText(2));
     String definition = row.columnText(4);
     String past = row.columnText(5);
-    switch (text(row, 1).substring(kind.name().length())) {
+    switch (row.requireText(1).substring(kind.name().length())) {
       case "" ->
           table
               .elements()
@@ -170,7 +172,7 @@ final class ClusterTable {
                   id,
                   new ClusterNames.Row(
                       new SchemaElement(
-                          text(row, 0), kind, id.name(), row.columnLong(3), definition),
+                          row.requireText(0), kind, id.name(), row.columnLong(3), definition),
                       past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
       case RENAMED -> table.renames().compute(id, (_, _) -> definition);
       case RETIRED -> table.retired().add(id);
@@ -279,9 +281,11 @@ final class ClusterTable {
     Statement rows =
         sql.get("SELECT tbl, kind, name, definition, overruled, refused " + "FROM __vg_followed");
     while (rows.step()) {
-      var id = new SchemaElement.Id(SchemaElement.Kind.valueOf(text(rows, 1)), text(rows, 2));
+      var id =
+          new SchemaElement.Id(
+              SchemaElement.Kind.valueOf(rows.requireText(1)), rows.requireText(2));
       elements
-          .computeIfAbsent(text(rows, 0), _ -> new LinkedHashMap<>())
+          .computeIfAbsent(rows.requireText(0), _ -> new LinkedHashMap<>())
           .put(id, new Applied(id, rows.columnText(3), rows.columnText(4), rows.columnText(5)));
     }
     rows.reset();
@@ -305,9 +309,5 @@ final class ClusterTable {
     return row.bindText(1, element.table())
         .bindText(2, element.kind().name())
         .bindText(3, element.name());
-  }
-
-  private static String text(Statement row, int column) {
-    return Objects.requireNonNull(row.columnText(column));
   }
 }

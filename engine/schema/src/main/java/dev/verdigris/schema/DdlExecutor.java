@@ -11,7 +11,6 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -412,12 +411,9 @@ final class DdlExecutor {
   }
 
   private boolean isLocal(Name name) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT 1 FROM sqlite_schema WHERE type IN "
-                + "('table', 'view') AND name = ?1 COLLATE NOCASE")) {
-      return row.bindText(1, name.text()).step() && !engine.tables().contains(name.text());
-    }
+    String query =
+        "SELECT 1 FROM sqlite_schema WHERE type IN ('table', 'view') AND name = ?1 COLLATE NOCASE";
+    return connection.query(query, name.text()).exist() && !engine.tables().contains(name.text());
   }
 
   /// Returns a table including the foreign keys whose parents are still missing, so that altering
@@ -481,17 +477,7 @@ final class DdlExecutor {
 
   /// Deletes all rows of a table that is being dropped, which frees their space on all nodes. User triggers do not fire.
   private void deleteRows(String table, boolean enforcesForeignKeys) {
-    var triggers = new ArrayList<String>();
-    try (Statement names =
-        connection.prepare(
-            "SELECT name FROM sqlite_schema "
-                + "WHERE type = 'trigger' AND tbl_name = ?1 COLLATE NOCASE")) {
-      names.bindText(1, table);
-      while (names.step()) {
-        triggers.add(Objects.requireNonNull(names.columnText(0)));
-      }
-    }
-    triggers.stream()
+    engine.sql().triggersOn(table).stream()
         .filter(trigger -> !Names.maintainsClocks(trigger))
         .forEach(trigger -> connection.exec("DROP TRIGGER " + Names.quoted(trigger)));
     engine.sql().enforceForeignKeys(enforcesForeignKeys);

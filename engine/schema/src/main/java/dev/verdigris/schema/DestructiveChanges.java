@@ -3,7 +3,6 @@ package dev.verdigris.schema;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -107,10 +106,8 @@ final class DestructiveChanges {
   }
 
   private long count(String table, String expression) {
-    try (Statement row =
-        connection.prepare("SELECT count(" + expression + ") FROM " + Names.quoted(table))) {
-      row.step();
-      return row.columnLong(0);
-    }
+    return connection
+        .query("SELECT count(" + expression + ") FROM " + Names.quoted(table))
+        .number();
   }
 }

@@ -9,10 +9,7 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -147,24 +144,17 @@ final class LocalTables {
 
   private void requireKeys(String table, List<String> keys) {
     String names = String.join(", ", keys);
-    try (Statement row =
-        connection.prepare(
-            "SELECT 1 FROM "
-                + OLD_TABLE
-                + " WHERE "
-                + list(keys, key -> key + " IS NULL", " OR ")
-                + " LIMIT 1")) {
-      if (row.step()) {
-        throw new SchemaException(
-            Code.ROWS_DO_NOT_FIT,
-            "table '"
-                + table
-                + "' has rows with NULL in the primary key ("
-                + names
-                + "); update or delete them first",
-            null,
-            ResultCode.CONSTRAINT_NOTNULL);
-      }
+    String hasNull = list(keys, key -> key + " IS NULL", " OR ");
+    if (connection.query("SELECT 1 FROM " + OLD_TABLE + " WHERE " + hasNull + " LIMIT 1").exist()) {
+      throw new SchemaException(
+          Code.ROWS_DO_NOT_FIT,
+          "table '"
+              + table
+              + "' has rows with NULL in the primary key ("
+              + names
+              + "); update or delete them first",
+          null,
+          ResultCode.CONSTRAINT_NOTNULL);
     }
     try {
       exec(
@@ -204,14 +194,7 @@ final class LocalTables {
   }
 
   private List<String> queryStrings(String query, String table) {
-    var texts = new ArrayList<String>();
-    try (Statement rows = connection.prepare(query)) {
-      rows.bindText(1, table);
-      while (rows.step()) {
-        texts.add(Objects.requireNonNull(rows.columnText(0)));
-      }
-    }
-    return texts;
+    return connection.query(query, table).texts();
   }
 
   /// Joins one term per column.

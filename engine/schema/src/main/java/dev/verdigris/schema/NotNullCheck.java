@@ -48,21 +48,18 @@ final class NotNullCheck {
   }
 
   private static void require(Connection connection, String table, String column, String value) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT 1 FROM " + Names.quoted(table) + " WHERE " + value + " IS NULL LIMIT 1")) {
-      if (row.step()) {
-        throw new SchemaException(
-            Code.ROWS_DO_NOT_FIT,
-            "column '"
-                + column
-                + "' is NOT NULL, but table '"
-                + table
-                + "' has rows without a value for it; add a DEFAULT, or update the rows before"
-                + " ALTER COLUMN … SET NOT NULL",
-            null,
-            ResultCode.CONSTRAINT_NOTNULL);
-      }
+    String query = "SELECT 1 FROM " + Names.quoted(table) + " WHERE " + value + " IS NULL LIMIT 1";
+    if (connection.query(query).exist()) {
+      throw new SchemaException(
+          Code.ROWS_DO_NOT_FIT,
+          "column '"
+              + column
+              + "' is NOT NULL, but table '"
+              + table
+              + "' has rows without a value for it; add a DEFAULT, or update the rows before"
+              + " ALTER COLUMN … SET NOT NULL",
+          null,
+          ResultCode.CONSTRAINT_NOTNULL);
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -140,15 +139,11 @@ record ParsedSchema(Map<String, Table> tables) {
             WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'\
             """)) {
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
+        String name = rows.requireText(0);
         if (filter.test(name)) {
           tables.put(
               name,
-              table(
-                  connection,
-                  name,
-                  Objects.requireNonNull(rows.columnText(1)),
-                  indexes.getOrDefault(name, Map.of())));
+              table(connection, name, rows.requireText(1), indexes.getOrDefault(name, Map.of())));
         }
       }
     }
@@ -157,14 +152,10 @@ record ParsedSchema(Map<String, Table> tables) {
 
   private static Table table(
       Connection connection, String name, String sql, Map<String, String> indexes) {
-    var keys = new ArrayList<String>();
-    try (Statement rows =
-        connection.prepare("SELECT name FROM pragma_table_xinfo(?1) WHERE pk > 0 ORDER BY pk")) {
-      rows.bindText(1, name);
-      while (rows.step()) {
-        keys.add(Objects.requireNonNull(rows.columnText(0)));
-      }
-    }
+    List<String> keys =
+        connection
+            .query("SELECT name FROM pragma_table_xinfo(?1) WHERE pk > 0 ORDER BY pk", name)
+            .texts();
     var columns = new LinkedHashMap<String, Column>();
     var constraints = new ArrayList<String>();
     String unqualified = withoutQualifiers(sql);
@@ -223,31 +214,23 @@ record ParsedSchema(Map<String, Table> tables) {
       Connection connection, String table, Collection<String> keys) {
     var collations = new TreeMap<String, String>();
     keys.forEach(key -> collations.put(key, "BINARY"));
-    try (Statement rows =
-        connection.prepare(
-            "SELECT c.name, c.coll FROM pragma_index_list(?1) "
-                + "i, pragma_index_xinfo(i.name) c WHERE i.origin = 'pk' AND c.key")) {
-      rows.bindText(1, table);
-      while (rows.step()) {
-        collations.put(
-            Objects.requireNonNull(rows.columnText(0)),
-            Objects.requireNonNull(rows.columnText(1)).toUpperCase(Locale.ROOT));
-      }
-    }
+    String query =
+        "SELECT c.name, c.coll FROM pragma_index_list(?1) "
+            + "i, pragma_index_xinfo(i.name) c WHERE i.origin = 'pk' AND c.key";
+    connection
+        .query(query, table)
+        .forEach(
+            row -> collations.put(row.requireText(0), row.requireText(1).toUpperCase(Locale.ROOT)));
     return collations;
   }
 
   /// Returns the [folded][Name#folded()] names of all tables, views and indexes, which share one
   /// namespace.
   static Set<String> names(Connection connection) {
-    try (Statement rows =
-        connection.prepare("SELECT name FROM sqlite_schema WHERE type <> 'trigger'")) {
-      var names = new HashSet<String>();
-      while (rows.step()) {
-        names.add(Name.of(Objects.requireNonNull(rows.columnText(0))).folded());
-      }
-      return names;
-    }
+    return new HashSet<>(
+        connection
+            .query("SELECT name FROM sqlite_schema WHERE type <> 'trigger'")
+            .map(row -> Name.of(row.requireText(0)).folded()));
   }
 
   /// Returns the `CREATE INDEX` statements, by table and index name.
@@ -259,10 +242,8 @@ record ParsedSchema(Map<String, Table> tables) {
       var indexes = new HashMap<String, Map<String, String>>();
       while (rows.step()) {
         indexes
-            .computeIfAbsent(Objects.requireNonNull(rows.columnText(0)), _ -> new TreeMap<>())
-            .put(
-                Objects.requireNonNull(rows.columnText(1)),
-                Objects.requireNonNull(rows.columnText(2)));
+            .computeIfAbsent(rows.requireText(0), _ -> new TreeMap<>())
+            .put(rows.requireText(1), rows.requireText(2));
       }
       return indexes;
     }

@@ -8,7 +8,6 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -74,11 +73,8 @@ public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys)
 
   private static boolean references(
       Connection connection, Command.Drop child, Command.Drop parent) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT 1 FROM pragma_foreign_key_list(?1) " + "WHERE \"table\" = ?2 COLLATE NOCASE")) {
-      return row.bindText(1, child.name().text()).bindText(2, parent.name().text()).step();
-    }
+    String query = "SELECT 1 FROM pragma_foreign_key_list(?1) WHERE \"table\" = ?2 COLLATE NOCASE";
+    return connection.query(query, child.name().text(), parent.name().text()).exist();
   }
 
   private static List<String> renameIndex(Connection connection, Command.RenameIndex rename) {
@@ -88,7 +84,7 @@ public record PostgresSteps(List<String> statements, boolean ignoresForeignKeys)
             "SELECT sql FROM sqlite_schema "
                 + "WHERE type = 'index' AND sql IS NOT NULL AND name = ?1 COLLATE NOCASE")) {
       if (row.bindText(1, rename.index().text()).step()) {
-        var index = (Command.CreateIndex) Sql.parse(Objects.requireNonNull(row.columnText(0)));
+        var index = (Command.CreateIndex) Sql.parse(row.requireText(0));
         return List.of(
             drop,
             new Command.CreateIndex(

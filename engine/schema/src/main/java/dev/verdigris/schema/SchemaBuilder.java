@@ -10,12 +10,10 @@ import dev.verdigris.sql.Name;
 import dev.verdigris.sql.parser.Script;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.sqlite.UnicodeSpaceHint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /// Turns schema text into a [ParsedSchema] by running its statements in an empty scratch database.
@@ -164,20 +162,14 @@ final class SchemaBuilder implements AutoCloseable {
 
   /// Returns a number that changes whenever a statement creates something.
   private long schemaVersion() {
-    try (Statement row = scratch.prepare("PRAGMA schema_version")) {
-      row.step();
-      return row.columnLong(0);
-    }
+    return scratch.query("PRAGMA schema_version").number();
   }
 
   private String newestTable() {
-    try (Statement row =
-        scratch.prepare(
-            "SELECT name FROM sqlite_schema WHERE type = 'table' "
-                + "AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY rowid DESC LIMIT 1")) {
-      row.step();
-      return Objects.requireNonNull(row.columnText(0));
-    }
+    String query =
+        "SELECT name FROM sqlite_schema WHERE type = 'table' "
+            + "AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY rowid DESC LIMIT 1";
+    return scratch.query(query).one(row -> row.requireText(0));
   }
 
   private static SchemaException explain(SqliteException e, Command command) {
@@ -208,19 +200,17 @@ final class SchemaBuilder implements AutoCloseable {
   }
 
   private void requireNoSuchIndex(IndexDrop drop) {
-    try (Statement row =
-        scratch.prepare(
-            "SELECT name FROM sqlite_schema "
-                + "WHERE type = 'index' AND name = ? COLLATE NOCASE")) {
-      if (row.bindText(1, drop.index()).step()) {
-        throw new SchemaException(
-            Code.INDEX_MADE_AND_DROPPED,
-            "DROP INDEX conflicts with a "
-                + "CREATE INDEX in the same schema for '"
-                + row.columnText(0)
-                + "' (would cause create/destroy loop); remove one of the two",
-            drop.location());
-      }
+    String query =
+        "SELECT name FROM sqlite_schema WHERE type = 'index' AND name = ? COLLATE NOCASE";
+    String index = scratch.query(query, drop.index()).text();
+    if (index != null) {
+      throw new SchemaException(
+          Code.INDEX_MADE_AND_DROPPED,
+          "DROP INDEX conflicts with a "
+              + "CREATE INDEX in the same schema for '"
+              + index
+              + "' (would cause create/destroy loop); remove one of the two",
+          drop.location());
     }
   }
 

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /// The local definitions of the replicated tables, and their differences from the cluster schema.
@@ -74,12 +73,12 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
     var overruled = new ArrayList<String>();
     Statement rows = sql.get("SELECT tbl, kind, refused, overruled FROM __vg_followed");
     while (rows.step()) {
-      String identity = Objects.requireNonNull(rows.columnText(0));
+      String identity = rows.requireText(0);
       boolean isLive = naming.tables().isLive(identity);
       String table =
           isLive ? naming.tables().nameOf(identity) : naming.tables().requestedName(identity);
       if (!rows.columnIsNull(2)) {
-        failures.put(table, Objects.requireNonNull(rows.columnText(2)));
+        failures.put(table, rows.requireText(2));
       }
       if (!rows.columnIsNull(3)) {
         overruled.add(table + ": " + rows.columnText(3));

@@ -14,7 +14,6 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,25 +58,18 @@ public final class TableRules {
   ///
   /// @throws dev.verdigris.sqlite.SqliteException if a row has a NULL key
   static void forbidNullKeys(Connection connection, String table) {
-    var nullable = new ArrayList<String>();
-    try (Statement rows =
-        connection.prepare(
-            "SELECT name FROM pragma_table_xinfo(?1) "
-                + "WHERE pk > 0 AND NOT \"notnull\" AND EXISTS(SELECT 1 FROM pragma_index_list(?1) "
-                + "WHERE origin = 'pk')")) { // a key without an index is the rowid
-      rows.bindText(1, table);
-      while (rows.step()) {
-        nullable.add(Objects.requireNonNull(rows.columnText(0)));
-      }
+    String nullableKeys =
+        "SELECT name FROM pragma_table_xinfo(?1) "
+            + "WHERE pk > 0 AND NOT \"notnull\" AND EXISTS(SELECT 1 FROM pragma_index_list(?1) "
+            + "WHERE origin = 'pk')"; // a key without an index is the rowid
+    for (String column : connection.query(nullableKeys, table).texts()) {
+      connection.exec(
+          "ALTER TABLE "
+              + Names.quoted(table)
+              + " ALTER COLUMN "
+              + Names.quoted(column)
+              + " SET NOT NULL");
     }
-    nullable.forEach(
-        column ->
-            connection.exec(
-                "ALTER TABLE "
-                    + Names.quoted(table)
-                    + " ALTER COLUMN "
-                    + Names.quoted(column)
-                    + " SET NOT NULL"));
   }
 
   /// Validates a standalone table, which must not have foreign keys.
@@ -136,7 +128,7 @@ public final class TableRules {
     try (Statement rows = connection.prepare("SELECT name, pk FROM pragma_table_xinfo(?1)")) {
       rows.bindText(1, table);
       while (rows.step()) {
-        String column = Objects.requireNonNull(rows.columnText(0));
+        String column = rows.requireText(0);
         checkName("column", column);
         hasKey |= rows.columnLong(1) > 0;
       }
@@ -178,7 +170,7 @@ public final class TableRules {
         connection.prepare("SELECT name, origin FROM " + "pragma_index_list(?1)")) {
       rows.bindText(1, table);
       while (rows.step()) {
-        String index = Objects.requireNonNull(rows.columnText(0));
+        String index = rows.requireText(0);
         if ("pk".equals(rows.columnText(1))) {
           parsed
               .keyCollations()
@@ -249,8 +241,6 @@ public final class TableRules {
   }
 
   private static boolean exists(Connection connection, String sql, String name) {
-    try (Statement row = connection.prepare(sql)) {
-      return row.bindText(1, name).step();
-    }
+    return connection.query(sql, name).exist();
   }
 }

@@ -4,10 +4,8 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /// Inspects and updates user-defined triggers. A trigger that uses a dropped column or table makes
@@ -41,12 +39,9 @@ final class UserTriggers {
                 + "JOIN sqlite_schema t ON t.type = 'table' AND t.name = r.tbl_name COLLATE NOCASE "
                 + "WHERE r.type = 'trigger' ORDER BY r.name")) {
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(1));
+        String name = rows.requireText(1);
         if (!Names.maintainsClocks(name)) {
-          names.merge(
-              Objects.requireNonNull(rows.columnText(0)),
-              name,
-              (before, next) -> before + ", " + next);
+          names.merge(rows.requireText(0), name, (before, next) -> before + ", " + next);
         }
       }
     }
@@ -55,17 +50,13 @@ final class UserTriggers {
 
   private static List<String> writes(Connection connection, String table) {
     String quoted = Names.quoted(table);
-    try (Statement row = connection.prepare("SELECT name FROM pragma_table_info(?1)")) {
-      row.bindText(1, table);
-      var assignments = new ArrayList<String>();
-      while (row.step()) {
-        String column = Names.quoted(Objects.requireNonNull(row.columnText(0)));
-        assignments.add(column + " = " + column);
-      }
-      return List.of(
-          "INSERT INTO " + quoted + " DEFAULT VALUES",
-          "DELETE FROM " + quoted,
-          "UPDATE " + quoted + " SET " + String.join(", ", assignments));
-    }
+    List<String> assignments =
+        connection
+            .query("SELECT name FROM pragma_table_info(?1)", table)
+            .map(row -> "%1$s = %1$s".formatted(Names.quoted(row.requireText(0))));
+    return List.of(
+        "INSERT INTO " + quoted + " DEFAULT VALUES",
+        "DELETE FROM " + quoted,
+        "UPDATE " + quoted + " SET " + String.join(", ", assignments));
   }
 }

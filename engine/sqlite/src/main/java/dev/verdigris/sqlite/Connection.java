@@ -146,6 +146,13 @@ public final class Connection implements AutoCloseable {
     return prepareOne(sql, false);
   }
 
+  /// Compiles a query for a single use.
+  ///
+  /// @param parameters strings, integers or byte arrays
+  public Rows query(String sql, Object... parameters) {
+    return new Rows(prepare(sql), true, parameters);
+  }
+
   /// Compiles the first statement of `sql` and stores the rest as its [Statement#tail]. Returns
   /// null if `sql` contains no statement.
   public @Nullable Statement prepareFirst(String sql) {

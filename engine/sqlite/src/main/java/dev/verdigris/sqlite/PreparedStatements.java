@@ -39,6 +39,11 @@ public class PreparedStatements implements AutoCloseable {
     return prepared;
   }
 
+  /// Like [Connection#query], but reuses the statement.
+  public Rows query(String sql, Object... parameters) {
+    return new Rows(get(sql), false, parameters);
+  }
+
   private void evictOne() {
     for (var iterator = statements.values().iterator(); iterator.hasNext(); ) {
       Statement statement = iterator.next();
@@ -65,13 +70,7 @@ public class PreparedStatements implements AutoCloseable {
   ///
   /// @throws IllegalStateException if there is no row
   public long queryLong(String sql) {
-    Statement statement = get(sql);
-    try {
-      statement.step();
-      return statement.columnLong(0);
-    } finally {
-      statement.reset();
-    }
+    return query(sql).one(row -> row.columnLong(0));
   }
 
   @Override

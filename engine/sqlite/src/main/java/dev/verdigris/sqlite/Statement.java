@@ -223,6 +223,11 @@ public final class Statement implements AutoCloseable {
     reset();
   }
 
+  /// Returns the result with the current bindings. Reading it resets the statement.
+  public Rows rows() {
+    return new Rows(this, false);
+  }
+
   /// Ends the current execution, releases its read snapshot and readies the statement for the next
   /// one.
   public void reset() {
@@ -318,6 +323,16 @@ public final class Statement implements AutoCloseable {
       return null;
     }
     return bytes.toArray(ValueLayout.JAVA_BYTE);
+  }
+
+  /// Like [#columnText], for a column that cannot be NULL.
+  public String requireText(int column) {
+    return Objects.requireNonNull(columnText(column));
+  }
+
+  /// Like [#columnBlob], for a column that cannot be NULL.
+  public byte[] requireBlob(int column) {
+    return Objects.requireNonNull(columnBlob(column));
   }
 
   /// Returns SQLite's own memory for a blob or for the value's UTF-8 text; empty for NULL.

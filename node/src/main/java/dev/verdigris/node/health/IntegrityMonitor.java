@@ -2,7 +2,6 @@ package dev.verdigris.node.health;
 
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.database.Store;
 import java.io.IOException;
@@ -13,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -197,13 +195,11 @@ public final class IntegrityMonitor implements AutoCloseable {
   /// Returns the tables that have pages. Checking `sqlite_schema` includes the free pages.
   private List<String> tables() {
     var names = new ArrayList<>(List.of("sqlite_schema"));
-    try (Connection connection = store.openReader();
-        Statement rows =
-            connection.prepare(
-                "SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0")) {
-      while (rows.step()) {
-        names.add(Objects.requireNonNull(rows.columnText(0)));
-      }
+    try (Connection connection = store.openReader()) {
+      names.addAll(
+          connection
+              .query("SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0")
+              .texts());
     }
     return names;
   }
@@ -220,11 +216,8 @@ public final class IntegrityMonitor implements AutoCloseable {
       connection.stopWhen(() -> closed || activity.isInterrupted());
       activity.begin();
       activity.recordSql("PRAGMA " + pragma);
-      try (Statement rows = connection.prepare("SELECT * FROM pragma_" + pragma + "(?1)")) {
-        rows.bindText(1, table);
-        String first = rows.step() ? Objects.requireNonNull(rows.columnText(0)) : "ok";
-        return first.equals("ok") ? null : describe(table, first);
-      }
+      String first = connection.query("SELECT * FROM pragma_" + pragma + "(?1)", table).text();
+      return first == null || first.equals("ok") ? null : describe(table, first);
     } finally {
       store.removeReader(activity);
     }

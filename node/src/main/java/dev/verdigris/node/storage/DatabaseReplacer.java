@@ -72,10 +72,7 @@ public final class DatabaseReplacer {
   }
 
   private static long pageSize(Connection connection) {
-    try (var row = connection.prepare("PRAGMA page_size")) {
-      row.step();
-      return row.columnLong(0);
-    }
+    return connection.query("PRAGMA page_size").number();
   }
 
   /// Preserves an unreadable database under another name. The original path remains until the new

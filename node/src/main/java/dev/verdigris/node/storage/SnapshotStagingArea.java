@@ -3,7 +3,6 @@ package dev.verdigris.node.storage;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,8 +82,8 @@ public final class SnapshotStagingArea implements AutoCloseable {
   /// Tries to leave WAL mode, which succeeds only if no other program has the database open.
   /// Afterwards no WAL file remains that SQLite could mistake for that of the replacement.
   private static boolean tryLeaveWalMode(Connection database) {
-    try (Statement row = database.prepare("PRAGMA journal_mode = DELETE")) {
-      return row.step() && "delete".equals(row.columnText(0));
+    try {
+      return "delete".equals(database.query("PRAGMA journal_mode = DELETE").text());
     } catch (SqliteException e) {
       if (e.isBusy()) {
         return false;

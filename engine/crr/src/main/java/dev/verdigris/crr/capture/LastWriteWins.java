@@ -78,15 +78,7 @@ public final class LastWriteWins {
   /// @return false if the row has no clock, because its insert was rolled back
   private boolean readClock(ReplicatedTable table, TouchedRows touched, int row) {
     Statement select = sql.get(new TableSql(table).selectClock());
-    try {
-      if (!KeyBinder.of(select, 1).bind(touched, row).step()) {
-        return false;
-      }
-      clock.read(table, select, 0);
-      return true;
-    } finally {
-      select.reset();
-    }
+    return clock.load(table, KeyBinder.of(select, 1).bind(touched, row));
   }
 
   private Statement bindClock(Statement update, int first, long version, Timestamp timestamp) {

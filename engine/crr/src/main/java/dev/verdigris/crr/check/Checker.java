@@ -13,7 +13,6 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import java.util.Objects;
 
 /// Verifies that a database's rows, clocks, version logs and version vector are consistent. It only
 /// reads, in one transaction, and can run while a node writes.
@@ -106,14 +105,12 @@ public final class Checker {
 
   private void checkFile() {
     progress.report("file", 0);
-    Statement rows = sql.get("PRAGMA integrity_check(" + INTEGRITY_MESSAGES_MAX + ")");
-    while (rows.step()) {
-      String message = Objects.requireNonNull(rows.columnText(0));
+    for (String message :
+        sql.query("PRAGMA integrity_check(" + INTEGRITY_MESSAGES_MAX + ")").texts()) {
       if (!message.equals("ok")) {
         findings.add(Finding.Part.FILE, message.strip());
       }
     }
-    rows.reset();
   }
 
   private void checkSites(SiteNames sites) {

@@ -13,7 +13,6 @@ import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +75,7 @@ final class ClockCheck {
   }
 
   private static List<SqlValue> key(ReplicatedTable table, Statement row) {
-    var key = new ArrayList<SqlValue>(table.keys().size());
-    for (int i = 0; i < table.keys().size(); i++) {
-      key.add(SqlValues.read(row, i));
-    }
-    return key;
+    return SqlValues.read(row, 0, table.keys().size());
   }
 
   /// Checks one table in one pass. The first pass runs all checks. Every pass also compares the

@@ -15,7 +15,6 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +134,7 @@ final class LogCheck {
   private List<VersionLog.Entry> entries(
       Chunk chunk, Statement row, int pass, VersionVectorCheck versionVector) {
     try {
-      return VersionLog.entries(chunk.first(), Objects.requireNonNull(row.columnBlob(5)));
+      return VersionLog.entries(chunk.first(), row.requireBlob(5));
     } catch (InvariantViolationError | RuntimeException e) { // corrupt bytes can cause any of these
       if (pass == 0) {
         report(
@@ -203,13 +202,7 @@ final class LogCheck {
   }
 
   private boolean hasClock(ReplicatedTable table, List<SqlValue> key) {
-    Statement row = sql.get(new TableSql(table).selectClock());
-    for (int i = 0; i < key.size(); i++) {
-      SqlValues.bind(row, i + 1, key.get(i));
-    }
-    boolean exists = row.step();
-    row.reset();
-    return exists;
+    return SqlValues.bind(sql.get(new TableSql(table).selectClock()), 1, key).rows().exist();
   }
 
   private void report(Chunk chunk, VersionVectorCheck versionVector, String message) {

@@ -8,9 +8,7 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.Finding;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.sqlite.Statement;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -50,14 +48,8 @@ final class ReferenceCheck {
   }
 
   private void read(String kind, Consumer<RowKey> rows) {
-    Statement list = sql.get("SELECT table_name, pk FROM " + Names.CONFLICTS + " WHERE kind = ?1");
-    list.bindText(1, kind);
-    while (list.step()) {
-      rows.accept(
-          new RowKey(
-              Objects.requireNonNull(list.columnText(0)),
-              new PackedKey(Objects.requireNonNull(list.columnBlob(1)))));
-    }
-    list.reset();
+    sql.query("SELECT table_name, pk FROM " + Names.CONFLICTS + " WHERE kind = ?1", kind)
+        .forEach(
+            row -> rows.accept(new RowKey(row.requireText(0), new PackedKey(row.requireBlob(1)))));
   }
 }

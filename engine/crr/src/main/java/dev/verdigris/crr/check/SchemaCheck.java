@@ -8,7 +8,6 @@ import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.crr.types.Finding;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -113,24 +112,14 @@ final class SchemaCheck {
   }
 
   private List<String> keysOf(String clock) {
-    Statement rows =
-        sql.get("SELECT name FROM pragma_table_info(?1, 'main') WHERE pk > 0 " + "ORDER BY pk");
-    var keys = new ArrayList<String>();
-    rows.bindText(1, clock);
-    while (rows.step()) {
-      keys.add(rows.columnText(0));
-    }
-    rows.reset();
-    return keys;
+    return sql.query(
+            "SELECT name FROM pragma_table_info(?1, 'main') WHERE pk > 0 ORDER BY pk", clock)
+        .texts();
   }
 
   private @Nullable String sqlOf(String type, String name) {
-    Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = ?1 AND name = ?2");
-    try {
-      return row.bindText(1, type).bindText(2, name).step() ? row.columnText(0) : null;
-    } finally {
-      row.reset();
-    }
+    return sql.query("SELECT sql FROM sqlite_schema WHERE type = ?1 AND name = ?2", type, name)
+        .text();
   }
 
   private void report(ReplicatedTable table, String message) {

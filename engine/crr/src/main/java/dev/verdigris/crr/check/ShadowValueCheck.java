@@ -14,7 +14,6 @@ import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
-import java.util.Objects;
 
 /// Checks that shadow storage has values only for cells with clocks. A leftover value would be
 /// mistaken for the written one.
@@ -38,7 +37,7 @@ final class ShadowValueCheck {
       row.bindLong(1, table.id());
       PackedKey previous = null;
       while (row.step()) {
-        var key = new PackedKey(Objects.requireNonNull(row.columnBlob(0)));
+        var key = new PackedKey(row.requireBlob(0));
         if (!key.equals(previous)) {
           readClock(table, selectClock, key);
           previous = key;
@@ -77,18 +76,11 @@ final class ShadowValueCheck {
   }
 
   private boolean hasUniqueConflict(ReplicatedTable table, PackedKey key) {
-    if (!haveConflicts) {
-      return false;
-    }
-    Statement row =
-        sql.get(
-            "SELECT 1 FROM "
-                + Names.CONFLICTS
-                + " WHERE kind = 'unique' "
-                + "AND table_name = ?1 AND pk = ?2");
-    boolean hasUniqueConflict = row.bindText(1, table.name()).bindBlob(2, key.bytes()).step();
-    row.reset();
-    return hasUniqueConflict;
+    String query =
+        "SELECT 1 FROM "
+            + Names.CONFLICTS
+            + " WHERE kind = 'unique' AND table_name = ?1 AND pk = ?2";
+    return haveConflicts && sql.query(query, table.name(), key.bytes()).exist();
   }
 
   /// Reads a row's clock. A corrupt clock is skipped, because [ClockCheck] reports it.
@@ -101,10 +93,8 @@ final class ShadowValueCheck {
     }
     Statement row = KeyBinder.bind(sql.get(selectClock), key);
     try {
-      if (row.step()) {
-        clock.read(table, row, 0);
-        hasClock = true;
-      } else {
+      hasClock = clock.load(table, row);
+      if (!hasClock) {
         findings.addForRow(
             Finding.Part.ROW,
             table.name(),
@@ -113,8 +103,6 @@ final class ShadowValueCheck {
       }
     } catch (InvariantViolationError | IllegalArgumentException | IndexOutOfBoundsException e) {
       hasClock = false;
-    } finally {
-      row.reset();
     }
   }
 

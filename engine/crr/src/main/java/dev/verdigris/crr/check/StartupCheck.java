@@ -9,9 +9,7 @@ import dev.verdigris.crr.types.Finding;
 import dev.verdigris.crr.verify.DivergenceTable;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import java.util.List;
-import java.util.Objects;
 
 /// Checks the internal tables and the stored state that a node reads when it starts.
 final class StartupCheck {
@@ -33,11 +31,9 @@ final class StartupCheck {
     checkReadable("member list", () -> new MemberTable(sql).load());
     checkReadable("tombstone GC state", () -> new TombstoneGcStateTable(sql).load());
     checkReadable("list of unrepaired rows", () -> DivergenceTable.load(sql));
-    Statement views = sql.get("SELECT name FROM sqlite_schema WHERE type = 'view'");
-    while (views.step()) {
-      checkView(Objects.requireNonNull(views.columnText(0)));
-    }
-    views.reset();
+    sql.query("SELECT name FROM sqlite_schema WHERE type = 'view'")
+        .texts()
+        .forEach(this::checkView);
     return true;
   }
 

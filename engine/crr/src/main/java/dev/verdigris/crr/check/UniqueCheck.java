@@ -15,7 +15,6 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /// Checks that exactly the rows with placeholder values are listed as conflicts. An unlisted row
@@ -49,7 +48,7 @@ final class UniqueCheck {
     Statement cells = sql.get("SELECT key, value FROM __vg_attic WHERE tbl = ?1 AND col = ?2");
     cells.bindLong(1, table.id()).bindLong(2, column);
     while (cells.step()) {
-      var key = new PackedKey(Objects.requireNonNull(cells.columnBlob(0)));
+      var key = new PackedKey(cells.requireBlob(0));
       withShadowValue.add(key);
       if (!table.needsShadowStorage(column, SqlValues.read(cells, 1))
           && !HiddenRows.isMarked(sql, table, key)) {
@@ -66,7 +65,7 @@ final class UniqueCheck {
                 + "AND table_name = ?1 AND columns = ?2");
     listed.bindText(1, table.name()).bindText(2, columns);
     while (listed.step()) {
-      var key = new PackedKey(Objects.requireNonNull(listed.columnBlob(0)));
+      var key = new PackedKey(listed.requireBlob(0));
       withPlaceholder.remove(key);
       if (!withShadowValue.contains(key)) {
         findings.addForRow(

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +134,7 @@ final class VersionVectorCheck {
         report(site, version, chunk + " is not a valid range in 0.." + lastOfVersion);
         continue;
       }
-      String error = decodingError(Objects.requireNonNull(rows.columnBlob(5)), first, last);
+      String error = decodingError(rows.requireBlob(5), first, last);
       if (error != null) {
         report(site, version, chunk + " cannot be decoded: " + error);
       }

@@ -11,13 +11,13 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.Rows;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Evaluates the `CHECK` constraints of one table on its stored rows.
 public final class CheckedRows {
@@ -57,16 +57,14 @@ public final class CheckedRows {
   }
 
   private boolean isViolated(Check check, PackedKey key) {
-    Statement row = selectRow("NOT (" + check.condition() + ")", key);
+    Rows row = selectRow("NOT (" + check.condition() + ")", key).rows();
     try {
-      return row.step() && row.columnLong(0) != 0;
+      return row.number() != 0;
     } catch (SqliteException e) {
       if (!ForcedWrite.isRetryable(sql, e)) {
         throw e;
       }
       return true;
-    } finally {
-      row.reset();
     }
   }
 
@@ -74,13 +72,9 @@ public final class CheckedRows {
     if (check.columns().isEmpty()) {
       return List.of();
     }
-    Statement row = selectRow(quoted(check.columns()), key);
-    try {
-      row.step();
-      return read(row, check.columns().size());
-    } finally {
-      row.reset();
-    }
+    return selectRow(quoted(check.columns()), key)
+        .rows()
+        .one(row -> SqlValues.read(row, 0, check.columns().size()));
   }
 
   private Statement selectRow(String results, PackedKey key) {
@@ -104,15 +98,10 @@ public final class CheckedRows {
   }
 
   private void forEachKey(String query, Consumer<PackedKey> visitor) {
-    try (Statement rows = sql.connection().prepare(query)) {
-      while (rows.step()) {
-        visitor.accept(table.normalizeKey(read(rows, table.keys().size())));
-      }
-    }
-  }
-
-  private static List<SqlValue> read(Statement row, int count) {
-    return IntStream.range(0, count).mapToObj(column -> SqlValues.read(row, column)).toList();
+    sql.connection()
+        .query(query)
+        .forEach(
+            row -> visitor.accept(table.normalizeKey(SqlValues.read(row, 0, table.keys().size()))));
   }
 
   private static String quoted(List<String> columns) {

@@ -7,7 +7,6 @@ import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// Reads the table `verdigris_conflicts`.
 public final class ConflictTable {
@@ -27,22 +26,18 @@ public final class ConflictTable {
       while (row.step()) {
         listed.add(
             new ListedConflict(
-                text(row, 0),
-                text(row, 1),
+                row.requireText(0),
+                row.requireText(1),
                 SqlValues.read(row, 2),
-                text(row, 3),
+                row.requireText(3),
                 SqlValues.read(row, 4),
-                text(row, 5),
+                row.requireText(5),
                 SqlValues.read(row, 6),
-                text(row, 7)));
+                row.requireText(7)));
       }
       row.reset();
     }
     return listed;
-  }
-
-  private static String text(Statement row, int column) {
-    return Objects.requireNonNull(row.columnText(column));
   }
 
   /// Counts the conflicts, on any connection.

@@ -209,11 +209,11 @@ public final class Conflicts {
 
   /// Counts the conflicts of a kind, up to `max`.
   public long count(Kind kind, long max) {
-    Statement row = sql.get("SELECT count(*) FROM (SELECT 1" + FROM + " WHERE kind = ?1 LIMIT ?2)");
-    row.bindText(1, kind.text()).bindLong(2, max).step();
-    long count = row.columnLong(0);
-    row.reset();
-    return count;
+    return sql.query(
+            "SELECT count(*) FROM (SELECT 1" + FROM + " WHERE kind = ?1 LIMIT ?2)",
+            kind.text(),
+            max)
+        .number();
   }
 
   /// Returns the conflicts of a row.
@@ -275,20 +275,12 @@ public final class Conflicts {
   }
 
   private static List<Conflict> read(Kind kind, Statement rows) {
-    var found = new ArrayList<Conflict>();
-    while (rows.step()) {
-      found.add(
-          new Conflict(
-              kind, row(rows, 0), Objects.requireNonNull(rows.columnText(2)), row(rows, 3)));
-    }
-    rows.reset();
-    return found;
+    return rows.rows().map(row -> new Conflict(kind, row(row, 0), row.requireText(2), row(row, 3)));
   }
 
   private static RowKey row(Statement row, int table) {
     return new RowKey(
-        Objects.requireNonNull(row.columnText(table)),
-        new PackedKey(Objects.requireNonNull(row.columnBlob(table + 1))));
+        row.requireText(table), new PackedKey(Objects.requireNonNull(row.columnBlob(table + 1))));
   }
 
   private void touch(Conflict conflict) {

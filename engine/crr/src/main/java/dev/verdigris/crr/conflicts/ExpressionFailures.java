@@ -182,10 +182,7 @@ public final class ExpressionFailures implements MergedConstraint {
   }
 
   private boolean isInTable(ReplicatedTable table, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectPresence()), key);
-    boolean exists = row.step();
-    row.reset();
-    return exists;
+    return sql.queryByKey(new TableSql(table).selectPresence(), key).exist();
   }
 
   private boolean hasUniqueKeys(String table) {
@@ -397,11 +394,7 @@ public final class ExpressionFailures implements MergedConstraint {
         () -> {
           Statement update =
               KeyBinder.bind(sql.get(new MergeSql(table).updateRow(columns, of.orFail())), key);
-          int parameter = key.valueCount();
-          for (SqlValue value : changed.values()) {
-            SqlValues.bind(update, ++parameter, value);
-          }
-          return update;
+          return SqlValues.bind(update, key.valueCount() + 1, List.copyOf(changed.values()));
         });
   }
 

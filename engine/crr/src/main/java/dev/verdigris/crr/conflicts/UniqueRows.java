@@ -213,15 +213,7 @@ final class UniqueRows {
           .append(" = ")
           .append(unique.compared(i, "?" + (i + 1)));
     }
-    Statement row = sql.get(query + andCondition(unique));
-    for (int i = 0; i < values.size(); i++) {
-      SqlValues.bind(row, i + 1, values.get(i));
-    }
-    try {
-      return row.step() ? key(row) : null;
-    } finally {
-      row.reset();
-    }
+    return SqlValues.bind(sql.get(query + andCondition(unique)), 1, values).rows().first(this::key);
   }
 
   private static String andCondition(UniqueKey unique) {
@@ -236,20 +228,9 @@ final class UniqueRows {
     String isRow =
         String.join(
             " AND ", table.keys().stream().map(name -> Names.quoted(name) + " = ?").toList());
-    Statement row =
-        KeyBinder.bind(
-            sql.get(
-                "SELECT 1 FROM "
-                    + Names.quoted(table.name())
-                    + " WHERE "
-                    + isRow
-                    + andCondition(unique)),
-            key);
-    try {
-      return row.step();
-    } finally {
-      row.reset();
-    }
+    String query =
+        "SELECT 1 FROM " + Names.quoted(table.name()) + " WHERE " + isRow + andCondition(unique);
+    return sql.queryByKey(query, key).exist();
   }
 
   /// Evaluates the condition of a partial index on the values of a hidden row. If it fails, the row
@@ -280,11 +261,7 @@ final class UniqueRows {
                     .collect(Collectors.joining(", ")),
                 unique.condition());
     try (Statement matches = sql.connection().prepare(query)) {
-      int parameter = 0;
-      for (SqlValue value : stored.values()) {
-        SqlValues.bind(matches, ++parameter, value);
-      }
-      return matches.step();
+      return SqlValues.bind(matches, 1, List.copyOf(stored.values())).step();
     } catch (SqliteException e) {
       if (ForcedWrite.isRetryable(sql, e)) {
         return false;
@@ -314,62 +291,41 @@ final class UniqueRows {
       partitionBy.add(unique.compared(i, column));
       notNull.add(column + " IS NOT NULL");
     }
-    var found = new ArrayList<PackedKey>();
-    try (Statement row =
-        sql.connection()
-            .prepare(
-                "SELECT * FROM (SELECT "
-                    + keys
-                    + ", row_number() OVER (PARTITION BY "
-                    + String.join(", ", partitionBy)
-                    + " ORDER BY "
-                    + keys
-                    + ") AS n FROM "
-                    + Names.quoted(table.name())
-                    + " WHERE "
-                    + String.join(" AND ", notNull)
-                    + andCondition(unique)
-                    + ") WHERE n > 1")) {
-      while (row.step()) {
-        found.add(key(row));
-      }
-    }
-    return found;
+    return sql.connection()
+        .query(
+            "SELECT * FROM (SELECT "
+                + keys
+                + ", row_number() OVER (PARTITION BY "
+                + String.join(", ", partitionBy)
+                + " ORDER BY "
+                + keys
+                + ") AS n FROM "
+                + Names.quoted(table.name())
+                + " WHERE "
+                + String.join(" AND ", notNull)
+                + andCondition(unique)
+                + ") WHERE n > 1")
+        .map(this::key);
   }
 
   private PackedKey key(Statement row) {
-    var key = new ArrayList<SqlValue>();
-    for (int i = 0; i < table.keys().size(); i++) {
-      key.add(SqlValues.read(row, i));
-    }
-    return table.normalizeKey(key);
+    return table.normalizeKey(SqlValues.read(row, 0, table.keys().size()));
   }
 
   /// Returns whether a row certainly shows a placeholder: its value is in shadow storage although
   /// the column could hold it.
   boolean hasPlaceholder(UniqueKey unique, PackedKey key) {
     int column = table.columns().indexOf(unique.placeholderColumn());
-    Statement shadow =
-        sql.get("SELECT value FROM __vg_attic WHERE tbl = ?1 AND key = ?2 " + "AND col = ?3");
-    try {
-      return shadow.bindLong(1, table.id()).bindBlob(2, key.bytes()).bindLong(3, column).step()
-          && !table.needsShadowStorage(column, SqlValues.read(shadow, 0));
-    } finally {
-      shadow.reset();
-    }
+    String query = "SELECT value FROM __vg_attic WHERE tbl = ?1 AND key = ?2 AND col = ?3";
+    return sql.query(query, table.id(), key.bytes(), column)
+        .firstOr(false, row -> !table.needsShadowStorage(column, SqlValues.read(row, 0)));
   }
 
   /// Removes a row's shadow value if it is only the default of a cell that was never written.
   void dropShadowDefault(UniqueKey unique, PackedKey key) {
     int column = table.columns().indexOf(unique.placeholderColumn());
     Statement row = KeyBinder.bind(sql.get(tableSql.selectClock()), key);
-    boolean isWritten = false;
-    if (row.step()) {
-      clock.read(table, row, 0);
-      isWritten = clock.cells().isPresent(column);
-    }
-    row.reset();
-    if (!isWritten) {
+    if (!clock.load(table, row) || !clock.cells().isPresent(column)) {
       bindAfterKey(mergeSql.deleteShadowValue(), key, SqlValue.of(column)).run();
     }
   }

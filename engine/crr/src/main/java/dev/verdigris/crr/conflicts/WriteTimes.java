@@ -2,13 +2,10 @@ package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.sqlite.Statement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,29 +17,18 @@ public final class WriteTimes {
   /// Returns the timestamp of a version, or zero if it has no log. It has one as long as a row
   /// carries its stamp.
   public static Timestamp ofVersion(EngineSql sql, long site, long version) {
-    Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
-    try {
-      return row.bindLong(1, site).bindLong(2, version).step()
-          ? new Timestamp(row.columnLong(0))
-          : Timestamp.ZERO;
-    } finally {
-      row.reset();
-    }
+    return sql.query(
+            "SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1", site, version)
+        .firstOr(Timestamp.ZERO, row -> new Timestamp(row.columnLong(0)));
   }
 
   /// Returns the time of the latest write to these columns of a row. If none has a clock, as for
   /// key and generated columns, it is the time of the latest write to the row.
   static Timestamp latest(
       EngineSql sql, ReplicatedTable table, PackedKey key, List<String> columns) {
-    var clock = new ClockRow();
-    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key);
-    try {
-      if (!row.step()) {
-        return Timestamp.ZERO;
-      }
-      clock.read(table, row, 0);
-    } finally {
-      row.reset();
+    ClockRow clock = ClockRow.find(sql, table, key);
+    if (clock == null) {
+      return Timestamp.ZERO;
     }
     PackedCells cells = clock.cells();
     List<Integer> written =

@@ -8,7 +8,6 @@ import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.HiddenKey;
-import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -114,7 +113,7 @@ final class Int32KeyGenerator {
   }
 
   private KeyColumn readKeyColumn(ReplicatedTable table) {
-    CreateTable definition = definition(table.name());
+    CreateTable definition = sql.parseDefinitionOf(table.name());
     if (definition != null) {
       for (ColumnDefinition column : definition.columns()) {
         if (GeneratedDefault.isInt32Key(column)) {
@@ -127,13 +126,6 @@ final class Int32KeyGenerator {
       }
     }
     return new KeyColumn(table.keys().getFirst(), Width.INT64, true);
-  }
-
-  private @Nullable CreateTable definition(String table) {
-    var row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-    String create = row.bindText(1, table).step() ? row.columnText(0) : null;
-    row.reset();
-    return create != null && Sql.parse(create) instanceof CreateTable parsed ? parsed : null;
   }
 
   /// Returns the table's next key, or [#NONE] if it must have 64 bits. A client may already have
@@ -185,7 +177,9 @@ final class Int32KeyGenerator {
 
   /// Like [#advance], for a table of a dump that has its rows but not yet its primary key.
   void advanceOnceReplicated(String table, long value) {
-    if (value >= KeyBlocks.KEY_MIN && value < KeyBlocks.KEY_LIMIT && definition(table) != null) {
+    if (value >= KeyBlocks.KEY_MIN
+        && value < KeyBlocks.KEY_LIMIT
+        && sql.parseDefinitionOf(table) != null) {
       pendingAdvances.put(table, value);
     }
   }
@@ -257,10 +251,7 @@ final class Int32KeyGenerator {
   }
 
   private long stored(int table) {
-    var row = sql.get("SELECT value FROM __vg_state WHERE key = ?1");
-    long value = row.bindText(1, STATE_KEY_PREFIX + table).step() ? row.columnLong(0) : NONE;
-    row.reset();
-    return value;
+    return sql.state(STATE_KEY_PREFIX + table).firstOr(NONE, row -> row.columnLong(0));
   }
 
   /// Returns the greatest key in a range that a live or deleted row has, or 0 if there is none.
@@ -273,13 +264,9 @@ final class Int32KeyGenerator {
         table.keys().contains(column)
             ? " UNION ALL " + greatest + quoted(table.clock()) + inRange
             : "";
-    var row =
-        sql.get(
-            "SELECT max(used) FROM (" + greatest + quoted(table.name()) + inRange + deleted + ")");
-    row.bindLong(1, first).bindLong(2, limit).step();
-    long used = row.columnLong(0);
-    row.reset();
-    return used;
+    String query =
+        "SELECT max(used) FROM (" + greatest + quoted(table.name()) + inRange + deleted + ")";
+    return sql.query(query, first, limit).number();
   }
 
   /// Persists the last generated keys, within the transaction that generated them.

@@ -111,15 +111,9 @@ public final class KeyGenerator {
   /// Loads the stored state and starts generating keys from this clock.
   public void begin(HybridClock hybridClock) {
     clock = hybridClock;
-    Statement row = sql.get("SELECT value FROM __vg_state WHERE key = 'picked_key'");
-    last = row.step() ? row.columnLong(0) : 0;
-    row.reset();
-    Statement actors =
-        sql.get("SELECT site_id FROM __vg_site UNION ALL " + "SELECT actor FROM __vg_member");
-    while (actors.step()) {
-      addActor(ActorId.ofBytes(Objects.requireNonNull(actors.columnBlob(0))));
-    }
-    actors.reset();
+    last = sql.state("picked_key").number();
+    sql.query("SELECT site_id FROM __vg_site UNION ALL SELECT actor FROM __vg_member")
+        .forEach(row -> addActor(ActorId.ofBytes(row.requireBlob(0))));
   }
 
   /// Registers another actor, so that its slot is avoided.
@@ -185,9 +179,9 @@ public final class KeyGenerator {
                 "SELECT name, tbl_name, sql "
                     + "FROM sqlite_schema WHERE type = 'trigger' ORDER BY rowid")) {
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
-        String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
-        String text = Objects.requireNonNull(rows.columnText(2));
+        String name = rows.requireText(0);
+        String table = Names.lowerAscii(rows.requireText(1));
+        String text = rows.requireText(2);
         if (Names.maintainsClocks(name)) {
           continue;
         }
@@ -225,17 +219,11 @@ public final class KeyGenerator {
   /// Returns the columns whose values are generated under the table's name.
   private List<String> readGeneratedColumns(ReplicatedTable table) {
     boolean generatesKey = target(table) != null && !reservesKeys(table);
-    Statement rows =
-        sql.get(
-            "SELECT name FROM pragma_table_xinfo(?1, 'main')"
-                + " WHERE (pk AND ?2) OR instr(dflt_value, ?3) ORDER BY cid");
-    rows.bindText(1, table.name()).bindLong(2, generatesKey ? 1 : 0).bindText(3, FUNCTION + "(");
-    var names = new ArrayList<String>();
-    while (rows.step()) {
-      names.add(Objects.requireNonNull(rows.columnText(0)));
-    }
-    rows.reset();
-    return List.copyOf(names);
+    String query =
+        "SELECT name FROM pragma_table_xinfo(?1, 'main')"
+            + " WHERE (pk AND ?2) OR instr(dflt_value, ?3) ORDER BY cid";
+    return List.copyOf(
+        sql.query(query, table.name(), generatesKey ? 1 : 0, FUNCTION + "(").texts());
   }
 
   /// Returns the key of the last row that the client's last statement inserted, or null if there is
@@ -308,10 +296,8 @@ public final class KeyGenerator {
 
   /// Returns null unless the table has a rowid key, which is the only kind without an index.
   private @Nullable Target read(ReplicatedTable table) {
-    Statement indexes = sql.get("SELECT 1 FROM pragma_index_list(?1, 'main') WHERE origin = 'pk'");
-    boolean hasIndex = indexes.bindText(1, table.name()).step();
-    indexes.reset();
-    if (hasIndex) {
+    String keyIndex = "SELECT 1 FROM pragma_index_list(?1, 'main') WHERE origin = 'pk'";
+    if (sql.query(keyIndex, table.name()).exist()) {
       return null;
     }
     String key = table.keys().getFirst();
@@ -322,7 +308,7 @@ public final class KeyGenerator {
     int position = 0;
     int columns = 0;
     while (rows.step()) {
-      String name = Objects.requireNonNull(rows.columnText(0));
+      String name = rows.requireText(0);
       names.remove(Names.lowerAscii(name));
       position = name.equals(key) ? columns : position;
       columns += rows.columnLong(1) == 0 ? 1 : 0; // skip generated columns
@@ -432,10 +418,7 @@ public final class KeyGenerator {
     if (column == null) {
       return false;
     }
-    Statement row =
-        sql.get("SELECT 1 FROM " + quoted(table.name()) + " WHERE " + quoted(column) + " = ?1");
-    boolean taken = row.bindLong(1, key).step();
-    row.reset();
-    return taken;
+    String query = "SELECT 1 FROM " + quoted(table.name()) + " WHERE " + quoted(column) + " = ?1";
+    return sql.query(query, key).exist();
   }
 }

@@ -29,12 +29,10 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -94,7 +92,7 @@ final class MergedRowWriter {
     this.mergeSql = new MergeSql(table);
     this.implicitDefaults = ImplicitDefault.of(sql, table.name());
     this.placeholders = new UniquePlaceholders(sql, table);
-    Set<String> triggers = triggers();
+    List<String> triggers = sql.triggersOn(table.name());
     this.hasUserTriggers = !triggers.stream().allMatch(Names::maintainsClocks);
     this.orFail =
         !hasUserTriggers
@@ -102,20 +100,6 @@ final class MergedRowWriter {
             || RowExpressions.haveConflictClause(sql, table.name());
     this.deleteRow = mergeSql.deleteRow(triggers.contains(Names.deleteGuardOf(table.name())));
     this.storages = table.storages().toArray(Storage[]::new);
-  }
-
-  private Set<String> triggers() {
-    Statement rows =
-        sql.get(
-            "SELECT name FROM sqlite_schema WHERE type = 'trigger' "
-                + "AND tbl_name = ?1 COLLATE NOCASE");
-    rows.bindText(1, table.name());
-    var triggers = new HashSet<String>();
-    while (rows.step()) {
-      triggers.add(Objects.requireNonNull(rows.columnText(0)));
-    }
-    rows.reset();
-    return triggers;
   }
 
   private static Map<BitSet, String> newSqlCache() {
@@ -309,13 +293,10 @@ final class MergedRowWriter {
 
   /// Throws if an update or deletion was ignored although the row exists.
   private void requireNotIgnored() {
-    if (!orFail && sql.connection().changes() == 0) {
-      Statement found = withKey(tableSql.selectPresence());
-      boolean exists = found.step();
-      found.reset();
-      if (exists) {
-        throw new RowIgnoredException(table.name());
-      }
+    if (!orFail
+        && sql.connection().changes() == 0
+        && withKey(tableSql.selectPresence()).rows().exist()) {
+      throw new RowIgnoredException(table.name());
     }
   }
 
@@ -546,12 +527,9 @@ final class MergedRowWriter {
 
   /// Returns the written value of a cell, as it is stored now.
   SqlValue valueOf(int column) {
-    Statement found = withKey(mergeSql.selectValue(column));
-    try {
-      return found.step() ? SqlValues.read(found, 0) : SqlValue.NULL;
-    } finally {
-      found.reset();
-    }
+    return withKey(mergeSql.selectValue(column))
+        .rows()
+        .firstOr(SqlValue.NULL, found -> SqlValues.read(found, 0));
   }
 
   private RowKey rowKey() {

@@ -34,16 +34,10 @@ final class RowClocks {
 
   /// Begins the merge of a row with its stored clock, and returns whether it has one.
   boolean read(PackedKey key) {
-    Statement found = KeyBinder.bind(sql.get(selectClock), key);
     int columns = table.columns().size();
-    try {
-      if (!found.step()) {
-        row.begin(columns);
-        return false;
-      }
-      clock.read(table, found, 0);
-    } finally {
-      found.reset();
+    if (!clock.load(table, KeyBinder.bind(sql.get(selectClock), key))) {
+      row.begin(columns);
+      return false;
     }
     row.beginExisting(columns, clock.causalLength());
     if (clock.hasSentinel()) {

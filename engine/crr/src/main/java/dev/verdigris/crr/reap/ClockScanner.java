@@ -8,9 +8,7 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +68,6 @@ final class ClockScanner {
   }
 
   private static PackedKey key(Statement row, int keys) {
-    var key = new ArrayList<SqlValue>(keys);
-    for (int i = 0; i < keys; i++) {
-      key.add(SqlValues.read(row, i));
-    }
-    return PackedKey.pack(key);
+    return PackedKey.pack(SqlValues.read(row, 0, keys));
   }
 }

@@ -8,7 +8,6 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -133,10 +132,10 @@ public final class Reaper {
   /// age and never qualifies.
   private boolean isBefore(long site, long version, long seconds) {
     if (site != cachedSite || version != cachedVersion) {
-      Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
-      row.bindLong(1, site).bindLong(2, version);
-      cachedSeconds = row.step() ? row.columnLong(0) >>> Integer.SIZE : Long.MAX_VALUE;
-      row.reset();
+      cachedSeconds =
+          sql.query(
+                  "SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1", site, version)
+              .firstOr(Long.MAX_VALUE, row -> row.columnLong(0) >>> Integer.SIZE);
       cachedSite = site;
       cachedVersion = version;
     }
@@ -145,12 +144,7 @@ public final class Reaper {
 
   private boolean matchesFilter(ReplicatedTable table, PackedKey key, String filter) {
     try {
-      Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectIf(filter)), key);
-      try {
-        return row.step();
-      } finally {
-        row.reset();
-      }
+      return sql.queryByKey(new TableSql(table).selectIf(filter), key).exist();
     } catch (SqliteException e) {
       if (e.isDiskError() || e.isBusy()) {
         throw e;

@@ -7,7 +7,6 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import java.util.List;
 
 /// Applies remote deletions to rows that foreign keys may reference.
@@ -83,10 +82,7 @@ public final class Deletions {
   }
 
   private boolean hasChildren(Referrer referrer, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(referrer.childExistsSql()), key);
-    boolean hasChildren = row.step() && row.columnLong(0) != 0;
-    row.reset();
-    return hasChildren;
+    return sql.queryByKey(referrer.childExistsSql(), key).number() != 0;
   }
 
   private void runAction(Referrer referrer, RowKey parent) {

@@ -7,11 +7,9 @@ import dev.verdigris.crr.conflicts.MergedConstraint;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.types.SqlValues;
@@ -179,43 +177,25 @@ public final class Orphans implements MergedConstraint {
 
   /// Returns the key by which children reference a row, or null if the row does not exist.
   private @Nullable PackedKey referencedKey(Reference reference, PackedKey parent) {
-    Statement row = KeyBinder.bind(sql.get(reference.sql().selectParent()), parent);
-    PackedKey key =
-        row.step()
-            ? reference.parentKey().normalize(values(row, 0, reference.columns().size()))
-            : null;
-    row.reset();
-    return key;
+    int columns = reference.columns().size();
+    return sql.queryByKey(reference.sql().selectParent(), parent)
+        .first(row -> reference.parentKey().normalize(SqlValues.read(row, 0, columns)));
   }
 
   private List<PackedKey> children(Reference reference, List<PackedKey> parents) {
     sql.keyTable().setRows((row, visitor) -> parents.get(row).visit(visitor), 0, parents.size());
-    Statement rows = sql.get(reference.sql().selectChildren());
-    var children = new ArrayList<PackedKey>();
-    while (rows.step()) {
-      children.add(key(reference.child(), rows, 0));
-    }
-    rows.reset();
-    return children;
+    return sql.query(reference.sql().selectChildren()).map(row -> key(reference.child(), row, 0));
   }
 
   private static PackedKey key(ReplicatedTable table, Statement row, int first) {
-    return table.normalizeKey(values(row, first, table.keys().size()));
-  }
-
-  private static List<SqlValue> values(Statement row, int first, int count) {
-    var values = new ArrayList<SqlValue>();
-    for (int i = 0; i < count; i++) {
-      values.add(SqlValues.read(row, first + i));
-    }
-    return values;
+    return table.normalizeKey(SqlValues.read(row, first, table.keys().size()));
   }
 
   /// Updates the conflicts table for one child row.
   private void check(Reference reference, PackedKey child) {
-    Statement row = KeyBinder.bind(sql.get(reference.sql().selectMissing()), child);
-    List<SqlValue> missing = row.step() ? values(row, 0, reference.columns().size()) : List.of();
-    row.reset();
+    List<SqlValue> missing =
+        sql.queryByKey(reference.sql().selectMissing(), child)
+            .firstOr(List.of(), row -> SqlValues.read(row, 0, reference.columns().size()));
     if (mayHaveOrphans || !missing.isEmpty()) {
       updateConflict(reference, child, missing);
     }
@@ -286,11 +266,10 @@ public final class Orphans implements MergedConstraint {
   private void recheckAll(Reference reference) {
     int keys = reference.child().keys().size();
     var orphans = new LinkedHashMap<PackedKey, List<SqlValue>>();
-    Statement rows = sql.get(reference.sql().selectAllMissing());
-    while (rows.step()) {
-      orphans.put(key(reference.child(), rows, 0), values(rows, keys, reference.columns().size()));
-    }
-    rows.reset();
+    int columns = reference.columns().size();
+    sql.query(reference.sql().selectAllMissing())
+        .forEach(
+            row -> orphans.put(key(reference.child(), row, 0), SqlValues.read(row, keys, columns)));
     orphans.forEach((child, missing) -> updateConflict(reference, child, missing));
   }
 
@@ -349,12 +328,12 @@ public final class Orphans implements MergedConstraint {
   private boolean isParentDeleted(Reference reference, Conflict orphan) {
     PackedKey key =
         reference.parentKey().isDeclared() ? formerParents.get(orphan) : orphan.other().key();
-    ClockRow clockRow = key == null ? null : clockOf(reference.parent(), key);
+    ClockRow clockRow = key == null ? null : ClockRow.find(sql, reference.parent(), key);
     return clockRow != null && !clockRow.isAlive();
   }
 
   private boolean isWrittenLocally(Reference reference, PackedKey key) {
-    ClockRow row = clockOf(reference.child(), key);
+    ClockRow row = ClockRow.find(sql, reference.child(), key);
     return row != null
         && reference.columns().stream()
             .anyMatch(
@@ -365,16 +344,5 @@ public final class Orphans implements MergedConstraint {
                           : row.site())
                       == Sites.OWN;
                 });
-  }
-
-  private @Nullable ClockRow clockOf(ReplicatedTable table, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key);
-    ClockRow found = null;
-    if (row.step()) {
-      found = new ClockRow();
-      found.read(table, row, 0);
-    }
-    row.reset();
-    return found;
   }
 }

@@ -9,7 +9,6 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// The columns that a foreign key references.
 ///
@@ -32,11 +31,8 @@ record ParentKey(List<String> columns, List<KeyNormalization> normalizations, bo
       if (rows.columnLong(0) == 0) {
         unique.add(new ParentKey(new ArrayList<>(), new ArrayList<>(), true));
       }
-      unique.getLast().columns.add(Objects.requireNonNull(rows.columnText(1)));
-      unique
-          .getLast()
-          .normalizations
-          .add(KeyNormalization.forCollation(Objects.requireNonNull(rows.columnText(2))));
+      unique.getLast().columns.add(rows.requireText(1));
+      unique.getLast().normalizations.add(KeyNormalization.forCollation(rows.requireText(2)));
     }
     rows.reset();
     // The index is missing while concurrent DDL has replaced the key but not yet this foreign key.

@@ -7,7 +7,6 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.SqlValues;
-import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,15 +82,9 @@ public final class References {
   public void forEachOrphan(Consumer<RowKey> action) {
     for (Reference reference : all()) {
       ReplicatedTable child = reference.child();
-      Statement rows = sql.get(reference.sql().selectAllMissing());
-      while (rows.step()) {
-        var key = new ArrayList<SqlValue>();
-        for (int i = 0; i < child.keys().size(); i++) {
-          key.add(SqlValues.read(rows, i));
-        }
-        action.accept(new RowKey(child.name(), child.normalizeKey(key)));
-      }
-      rows.reset();
+      sql.query(reference.sql().selectAllMissing())
+          .map(row -> child.normalizeKey(SqlValues.read(row, 0, child.keys().size())))
+          .forEach(key -> action.accept(new RowKey(child.name(), key)));
     }
   }
 
@@ -104,18 +97,11 @@ public final class References {
 
   /// Returns the default values of the columns, as SQL.
   List<String> defaults(String table, List<String> columns) {
+    String query =
+        "SELECT ifnull(dflt_value, 'NULL') FROM "
+            + "pragma_table_info(?1, 'main') WHERE name = ?2 COLLATE NOCASE";
     return columns.stream()
-        .map(
-            column -> {
-              Statement row =
-                  sql.get(
-                      "SELECT ifnull(dflt_value, 'NULL') FROM "
-                          + "pragma_table_info(?1, 'main') WHERE name = ?2 COLLATE NOCASE");
-              row.bindText(1, table).bindText(2, column).step();
-              String value = Objects.requireNonNull(row.columnText(0));
-              row.reset();
-              return value;
-            })
+        .map(column -> sql.query(query, table, column).one(row -> row.requireText(0)))
         .toList();
   }
 
@@ -138,11 +124,11 @@ public final class References {
     var columns = new ArrayList<String>();
     var keys = new ArrayList<@Nullable String>();
     while (rows.step()) {
-      columns.addFirst(Objects.requireNonNull(rows.columnText(3)));
+      columns.addFirst(rows.requireText(3));
       keys.addFirst(rows.columnText(4));
       if (rows.columnLong(2) == 0) {
-        String child = Objects.requireNonNull(rows.columnText(0));
-        ReplicatedTable parent = findTable(Objects.requireNonNull(rows.columnText(1)));
+        String child = rows.requireText(0);
+        ReplicatedTable parent = findTable(rows.requireText(1));
         List<String> explicitKeys = keys.stream().filter(Objects::nonNull).toList();
         if (parent != null) {
           referrers.add(
@@ -152,9 +138,8 @@ public final class References {
                   columns,
                   parent,
                   explicitKeys.isEmpty() ? parent.keys() : explicitKeys,
-                  Reference.Action.of(Objects.requireNonNull(rows.columnText(5))),
-                  Reference.Action.of(Objects.requireNonNull(rows.columnText(6)))
-                      != Reference.Action.KEEP));
+                  Reference.Action.of(rows.requireText(5)),
+                  Reference.Action.of(rows.requireText(6)) != Reference.Action.KEEP));
         }
         columns.clear();
         keys.clear();

@@ -9,11 +9,9 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Records the referenced [declared keys][ParentKey#isDeclared] that rows give up when they are
@@ -40,12 +38,7 @@ final class ReleasedKeys {
 
   /// Makes the triggers match the current foreign keys, and flags the file format if it has any.
   void installTriggers() {
-    var existing = new ArrayList<String>();
-    Statement names = sql.get("SELECT name FROM sqlite_temp_schema");
-    while (names.step()) {
-      existing.add(Objects.requireNonNull(names.columnText(0)));
-    }
-    names.reset();
+    List<String> existing = sql.query("SELECT name FROM sqlite_temp_schema").texts();
     existing.stream()
         .filter(Names::isKeyRecorder)
         .forEach(name -> sql.connection().exec("DROP TRIGGER temp." + quoted(name)));
@@ -100,7 +93,7 @@ final class ReleasedKeys {
       rows.bindLong(1, after).bindLong(2, reference.parent().id());
       while (rows.step()) {
         after = rows.columnLong(0);
-        var key = new PackedKey(Objects.requireNonNull(rows.columnBlob(1)));
+        var key = new PackedKey(rows.requireBlob(1));
         page.put(
             reference.parentKey().normalize(Keys.values(key)),
             PackedKey.pack(List.of(SqlValue.of(rows.columnLong(2)))));

@@ -59,13 +59,8 @@ public enum Affinity {
     }
     boolean isIntegral = this == NUMERIC && value instanceof SqlValue.Real;
     Statement cast = sql.get("SELECT CAST(?1 AS " + (isIntegral ? "INTEGER" : name()) + ")");
-    try {
-      SqlValues.bind(cast, 1, value).step();
-      SqlValue stored = SqlValues.read(cast, 0);
-      return stored instanceof SqlValue.Real(var real) && real == 0 ? SqlValue.of(0.0) : stored;
-    } finally {
-      cast.reset();
-    }
+    SqlValue stored = SqlValues.bind(cast, 1, value).rows().one(row -> SqlValues.read(row, 0));
+    return stored instanceof SqlValue.Real(var real) && real == 0 ? SqlValue.of(0.0) : stored;
   }
 
   /// Returns whether this affinity converts every integer. Otherwise it converts none.

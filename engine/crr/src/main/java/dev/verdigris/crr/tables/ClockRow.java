@@ -1,6 +1,8 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
+import org.jspecify.annotations.Nullable;
 
 /// A decoded row of a clock table. The object is mutable and reused for successive rows.
 public final class ClockRow {
@@ -14,6 +16,29 @@ public final class ClockRow {
 
   /// Creates an empty instance; call [#read] before using it.
   public ClockRow() {}
+
+  /// Runs a bound [TableSql#selectClock] and resets it.
+  ///
+  /// @return false if the row has no clock, which leaves this object unchanged
+  public boolean load(ReplicatedTable table, Statement select) {
+    try {
+      boolean exists = select.step();
+      if (exists) {
+        read(table, select, 0);
+      }
+      return exists;
+    } finally {
+      select.reset();
+    }
+  }
+
+  /// Returns the clock of a row, or null if it has none.
+  public static @Nullable ClockRow find(EngineSql sql, ReplicatedTable table, PackedKey key) {
+    var clock = new ClockRow();
+    return clock.load(table, KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key))
+        ? clock
+        : null;
+  }
 
   public void read(ReplicatedTable table, Statement row, int first) {
     storedCausalLength = row.columnIsNull(first) ? -1 : row.columnLong(first);

@@ -2,7 +2,6 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.Statement;
 import java.util.Arrays;
 
 /// The format number of a database file, which stops an older release from misreading it.
@@ -100,12 +99,10 @@ public final class DatabaseFormat {
   /// Returns whether the triggers use the older test for changed columns, which is correct but
   /// slower.
   private static boolean hasLegacyColumnComparison(Connection connection) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT 1 FROM sqlite_schema WHERE type = 'trigger'"
-                + " AND instr(name, ?1) AND instr(sql, '((OLD.')")) {
-      return row.bindText(1, Names.TABLE_PREFIX).step();
-    }
+    String query =
+        "SELECT 1 FROM sqlite_schema WHERE type = 'trigger'"
+            + " AND instr(name, ?1) AND instr(sql, '((OLD.')";
+    return connection.query(query, Names.TABLE_PREFIX).exist();
   }
 
   /// Must be called in the transaction that recreates the triggers.
@@ -117,8 +114,6 @@ public final class DatabaseFormat {
   }
 
   private static long read(Connection connection) {
-    try (Statement row = connection.prepare("SELECT value FROM __vg_state WHERE key = 'format'")) {
-      return row.step() ? row.columnLong(0) : 0;
-    }
+    return connection.query("SELECT value FROM __vg_state WHERE key = 'format'").number();
   }
 }

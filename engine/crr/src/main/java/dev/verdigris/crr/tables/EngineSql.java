@@ -1,8 +1,13 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.PreparedStatements;
+import dev.verdigris.sqlite.Rows;
 import dev.verdigris.sqlite.Setting;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,38 @@ public final class EngineSql extends PreparedStatements {
 
   public TriggerRollbacks triggerRollbacks() {
     return triggerRollbacks;
+  }
+
+  /// Returns the result of a query whose parameters are the values of a key.
+  public Rows queryByKey(String sql, PackedKey key) {
+    return KeyBinder.bind(get(sql), key).rows();
+  }
+
+  /// Returns the entry of `__vg_state` with this key, if there is one.
+  public Rows state(String key) {
+    return query("SELECT value FROM __vg_state WHERE key = ?1", key);
+  }
+
+  /// Returns the `CREATE TABLE` statement of a table, or null if there is no such table.
+  public @Nullable String definitionOf(String table) {
+    return query("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1", table).text();
+  }
+
+  /// Like [#definitionOf], but parsed. Also returns null for a virtual table.
+  public @Nullable CreateTable parseDefinitionOf(String table) {
+    String definition = definitionOf(table);
+    return definition != null && Sql.parse(definition) instanceof CreateTable create
+        ? create
+        : null;
+  }
+
+  /// Returns the names of all triggers on a table.
+  public List<String> triggersOn(String table) {
+    return query(
+            "SELECT name FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = ?1 COLLATE"
+                + " NOCASE",
+            table)
+        .texts();
   }
 
   /// Returns the virtual table that passes many keys to one statement. A write connection has one.

@@ -75,14 +75,6 @@ public final class ForcedWrite {
   }
 
   private static boolean hasUserTriggers(EngineSql sql, String table) {
-    Statement row =
-        sql.get(
-            "SELECT 1 FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = ?1 COLLATE NOCASE"
-                + " AND NOT instr(name, '"
-                + Names.TABLE_PREFIX
-                + "')");
-    boolean found = row.bindText(1, table).step();
-    row.reset();
-    return found;
+    return sql.triggersOn(table).stream().anyMatch(name -> !name.contains(Names.TABLE_PREFIX));
   }
 }

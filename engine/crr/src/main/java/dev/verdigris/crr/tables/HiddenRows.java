@@ -3,7 +3,6 @@ package dev.verdigris.crr.tables;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.sqlite.Statement;
 
 /// Marks the live rows that their table cannot store, because a generated column or an index
 /// expression fails even with [placeholders][InputPlaceholders]. Such a row has a clock and all its
@@ -31,11 +30,8 @@ public final class HiddenRows {
   }
 
   public static boolean isMarked(EngineSql sql, ReplicatedTable table, PackedKey key) {
-    Statement row =
-        sql.get("SELECT 1 FROM __vg_attic WHERE tbl = ?1 AND key = ?2 AND col = " + MARK);
-    boolean isMarked = row.bindLong(1, table.id()).bindBlob(2, key.bytes()).step();
-    row.reset();
-    return isMarked;
+    String query = "SELECT 1 FROM __vg_attic WHERE tbl = ?1 AND key = ?2 AND col = " + MARK;
+    return sql.query(query, table.id(), key.bytes()).exist();
   }
 
   /// Returns the SQL condition that the row with a packed key is marked.

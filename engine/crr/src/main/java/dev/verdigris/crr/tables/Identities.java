@@ -3,7 +3,6 @@ package dev.verdigris.crr.tables;
 import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -101,8 +100,8 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
         Map<String, String> names =
             rows.columnLong(0) == 0
                 ? tables
-                : columns.computeIfAbsent(text(rows, 1), _ -> new HashMap<>());
-        names.put(text(rows, 2), text(rows, 3));
+                : columns.computeIfAbsent(rows.requireText(1), _ -> new HashMap<>());
+        names.put(rows.requireText(2), rows.requireText(3));
       }
     }
     var maps = new HashMap<String, NameMap>();
@@ -137,9 +136,5 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
                     .bindText(3, identity)
                     .bindText(4, name)
                     .run());
-  }
-
-  private static String text(Statement row, int column) {
-    return Objects.requireNonNull(row.columnText(column));
   }
 }

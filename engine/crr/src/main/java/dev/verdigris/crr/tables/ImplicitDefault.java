@@ -9,12 +9,9 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.NonDeterministicTerm;
 import dev.verdigris.sql.Span;
-import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /// The value of a column in rows where it was never written, because the row predates the column or
@@ -35,31 +32,19 @@ public record ImplicitDefault(String value, boolean isDefault) {
 
   /// Returns the implicit defaults of all columns of a table, by column name.
   public static Map<String, ImplicitDefault> of(EngineSql sql, String table) {
-    Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-    row.bindText(1, table);
     var values = new HashMap<String, ImplicitDefault>();
-    if (row.step()
-        && Sql.parse(Objects.requireNonNull(row.columnText(0))) instanceof CreateTable create) {
-      create
-          .columns()
-          .forEach(
-              column ->
-                  values.put(
-                      column.name().text(), create.strict() ? ofStrict(column) : of(column)));
+    CreateTable create = sql.parseDefinitionOf(table);
+    if (create != null) {
+      for (ColumnDefinition column : create.columns()) {
+        values.put(column.name().text(), create.strict() ? ofStrict(column) : of(column));
+      }
     }
-    row.reset();
     return values;
   }
 
   /// Evaluates the value as a column with the given affinity would store it.
   public SqlValue read(EngineSql sql, Affinity affinity) {
-    Statement row = sql.get("SELECT " + value);
-    row.step();
-    try {
-      return affinity.stored(sql, SqlValues.read(row, 0));
-    } finally {
-      row.reset();
-    }
+    return affinity.stored(sql, sql.query("SELECT " + value).one(row -> SqlValues.read(row, 0)));
   }
 
   /// Makes an altered column keep its previous implicit default. If the new definition implies a

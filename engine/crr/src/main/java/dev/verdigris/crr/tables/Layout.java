@@ -84,10 +84,9 @@ public final class Layout {
   }
 
   private static boolean hasTable(Connection connection, String name) {
-    try (Statement row =
-        connection.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1")) {
-      return row.bindText(1, name).step();
-    }
+    return connection
+        .query("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1", name)
+        .exist();
   }
 
   /// Returns whether the database contains cr-sqlite metadata.
@@ -118,10 +117,7 @@ public final class Layout {
 
   /// Returns whether no actor owns the database, as is the case for a backup.
   public static boolean isUnowned(Connection connection) {
-    try (Statement row =
-        connection.prepare("SELECT 1 FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'")) {
-      return row.step();
-    }
+    return connection.query("SELECT 1 FROM __vg_state WHERE key = ?1", UNOWNED_KEY).exist();
   }
 
   public static void markUnowned(EngineSql sql) {

@@ -12,7 +12,6 @@ import dev.verdigris.sqlite.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// Persists the last known cluster members and the cluster ID.
 public final class MemberTable {
@@ -24,10 +23,8 @@ public final class MemberTable {
 
   /// Returns the stored [ClusterId#value], or 0 if none was set.
   public int clusterId() {
-    Statement row = sql.get("SELECT value FROM __vg_state WHERE key = 'cluster_id'");
-    int id = row.step() ? (int) row.columnLong(0) : ClusterId.DEFAULT.value();
-    row.reset();
-    return id;
+    return sql.state("cluster_id")
+        .firstOr(ClusterId.DEFAULT.value(), row -> (int) row.columnLong(0));
   }
 
   public void setClusterId(int id) {
@@ -61,15 +58,14 @@ public final class MemberTable {
                 + "rtt_min_nanos FROM __vg_member ORDER BY actor");
     var members = new ArrayList<PersistedMember>();
     while (rows.step()) {
-      var address =
-          NodeAddress.of(Objects.requireNonNull(rows.columnBlob(1)), (int) rows.columnLong(2));
+      var address = NodeAddress.of(rows.requireBlob(1), (int) rows.columnLong(2));
       var identity =
           new Identity(
-              ActorId.ofBytes(Objects.requireNonNull(rows.columnBlob(0))),
+              ActorId.ofBytes(rows.requireBlob(0)),
               address,
               new Timestamp(rows.columnLong(3)),
               ClusterId.ofPacked(rows.columnLong(4)));
-      var liveness = Liveness.valueOf(Objects.requireNonNull(rows.columnText(6)));
+      var liveness = Liveness.valueOf(rows.requireText(6));
       Duration rttMin = rows.columnIsNull(7) ? null : Duration.ofNanos(rows.columnLong(7));
       members.add(
           new PersistedMember(new MemberUpdate(identity, rows.columnLong(5), liveness), rttMin));

@@ -10,7 +10,6 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Objects;
 
 /// Makes `RAISE` in the user triggers of replicated tables apply only to this node's clients, as in
 /// `CASE WHEN vg_is_local() THEN RAISE(ABORT, 'no') END`. A trigger then cannot reject a remote
@@ -34,9 +33,9 @@ public final class RaiseGuards {
                 "SELECT name, tbl_name, sql FROM sqlite_schema WHERE type = 'trigger' ORDER BY"
                     + " rowid")) {
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
-        String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
-        String text = Objects.requireNonNull(rows.columnText(2));
+        String name = rows.requireText(0);
+        String table = Names.lowerAscii(rows.requireText(1));
+        String text = rows.requireText(2);
         if (!Names.maintainsClocks(name) && tables.contains(table)) {
           String guarded = guarded(text);
           if (!guarded.equals(text) || changedTables.contains(table)) {

@@ -6,7 +6,6 @@ import dev.verdigris.sqlite.Statement;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -130,15 +129,9 @@ public final class ReplicationObjects {
           .bindText(2, column)
           .run();
     }
-    Statement row =
-        sql.get(
-            "SELECT EXISTS(SELECT 1 FROM __vg_column WHERE tbl = ?1 "
-                + "AND present = "
-                + ALTERED
-                + ")");
-    row.bindLong(1, table).step();
-    boolean any = row.columnLong(0) != 0;
-    row.reset();
+    boolean any =
+        sql.query("SELECT 1 FROM __vg_column WHERE tbl = ?1 AND present = ?2", table, ALTERED)
+            .exist();
     if (any) {
       DatabaseFormat.Feature.ALTERED_COLUMNS.markUsed(sql);
     }
@@ -150,11 +143,7 @@ public final class ReplicationObjects {
   }
 
   public long columnCount(int table) {
-    Statement row = sql.get("SELECT count(*) FROM __vg_column WHERE tbl = ?1");
-    row.bindLong(1, table).step();
-    long count = row.columnLong(0);
-    row.reset();
-    return count;
+    return sql.query("SELECT count(*) FROM __vg_column WHERE tbl = ?1", table).number();
   }
 
   /// Creates the triggers that maintain the clocks.
@@ -188,8 +177,8 @@ public final class ReplicationObjects {
                 "SELECT name, tbl_name FROM sqlite_schema "
                     + "WHERE type = 'trigger' ORDER BY rowid")) {
       while (rows.step()) {
-        String trigger = Objects.requireNonNull(rows.columnText(0));
-        String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
+        String trigger = rows.requireText(0);
+        String table = Names.lowerAscii(rows.requireText(1));
         if (Names.isDeleteGuard(trigger)) {
           withDeleteGuard.add(table);
         } else if (Names.maintainsClocks(trigger)) {

@@ -7,12 +7,10 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.OrderTerm;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -107,17 +105,10 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
 
   /// Returns the table's definition, followed by those of its indexes.
   private static List<Command> definitions(EngineSql sql, String table) {
-    Statement rows =
-        sql.get(
-            "SELECT sql FROM sqlite_schema WHERE tbl_name = ?1 COLLATE NOCASE"
-                + " AND type IN ('table', 'index') AND sql IS NOT NULL ORDER BY type DESC");
-    rows.bindText(1, table);
-    var texts = new ArrayList<String>();
-    while (rows.step()) {
-      texts.add(Objects.requireNonNull(rows.columnText(0)));
-    }
-    rows.reset();
-    return texts.stream().<Command>map(Sql::parse).toList();
+    String query =
+        "SELECT sql FROM sqlite_schema WHERE tbl_name = ?1 COLLATE NOCASE"
+            + " AND type IN ('table', 'index') AND sql IS NOT NULL ORDER BY type DESC";
+    return sql.query(query, table).map(row -> Sql.parse(row.requireText(0)));
   }
 
   private static void addChecks(
@@ -150,17 +141,14 @@ public record RowExpressions(List<Check> checks, List<String> inputs, boolean ca
   }
 
   private static boolean canHoldPlaceholder(EngineSql sql, String table, String column) {
-    Statement row =
-        sql.get(
-            """
-            SELECT 1 FROM pragma_table_xinfo(?1, 'main') WHERE name = ?2 AND pk = 0 AND hidden = 0
+    String query =
+        """
+        SELECT 1 FROM pragma_table_xinfo(?1, 'main') WHERE name = ?2 AND pk = 0 AND hidden = 0
               AND NOT EXISTS (SELECT 1 FROM pragma_foreign_key_list(?1, 'main') WHERE "from" = ?2)
               AND NOT EXISTS (
                 SELECT 1 FROM pragma_index_list(?1, 'main') i, pragma_index_info(i.name, 'main') c
                 WHERE i."unique" AND c.name = ?2)
-            """);
-    boolean found = row.bindText(1, table).bindText(2, column).step();
-    row.reset();
-    return found;
+        """;
+    return sql.query(query, table, column).exist();
   }
 }

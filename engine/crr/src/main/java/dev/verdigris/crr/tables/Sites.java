@@ -1,10 +1,8 @@
 package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Maps actor IDs to the small ordinals that represent them within one database.
@@ -31,13 +29,8 @@ public final class Sites {
     if (cached != null) {
       return cached;
     }
-    Statement row = sql.get("SELECT site_id FROM __vg_site WHERE ordinal = ?1");
-    try {
-      row.bindLong(1, ordinal).step();
-      return cache(ordinal, ActorId.ofBytes(Objects.requireNonNull(row.columnBlob(0))));
-    } finally {
-      row.reset();
-    }
+    return sql.query("SELECT site_id FROM __vg_site WHERE ordinal = ?1", ordinal)
+        .one(row -> cache(ordinal, ActorId.ofBytes(row.requireBlob(0))));
   }
 
   /// Returns the actor's ordinal, or null if it has none yet.
@@ -46,17 +39,13 @@ public final class Sites {
     if (cached != null) {
       return cached;
     }
-    Statement row = sql.get("SELECT ordinal FROM __vg_site WHERE site_id = ?1");
-    try {
-      if (!row.bindBlob(1, actor.toBytes()).step()) {
-        return null;
-      }
-      long ordinal = row.columnLong(0);
+    Long ordinal =
+        sql.query("SELECT ordinal FROM __vg_site WHERE site_id = ?1", actor.toBytes())
+            .first(row -> row.columnLong(0));
+    if (ordinal != null) {
       cache(ordinal, actor);
-      return ordinal;
-    } finally {
-      row.reset();
     }
+    return ordinal;
   }
 
   /// Returns the actor's ordinal, assigning one if necessary.

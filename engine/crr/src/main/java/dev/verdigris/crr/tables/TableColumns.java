@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /// The columns of a table as SQLite reports them.
@@ -34,9 +33,7 @@ public record TableColumns(
   }
 
   public static TableColumns of(EngineSql sql, String table) {
-    Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-    String definition = row.bindText(1, table).step() ? row.columnText(0) : null;
-    row.reset();
+    String definition = sql.definitionOf(table);
     return of(sql, table, definition == null ? "" : definition);
   }
 
@@ -57,8 +54,8 @@ public record TableColumns(
     long untypedKeys = 0;
     rows.bindText(1, table);
     while (rows.step()) {
-      String name = Objects.requireNonNull(rows.columnText(0));
-      String type = Objects.requireNonNull(rows.columnText(3));
+      String name = rows.requireText(0);
+      String type = rows.requireText(3);
       long key = rows.columnLong(1);
       if (key > 0) {
         keys.put(key, name);
@@ -122,9 +119,7 @@ public record TableColumns(
     var normalizations = new HashMap<String, KeyNormalization>();
     rows.bindText(1, table);
     while (rows.step()) {
-      normalizations.put(
-          Objects.requireNonNull(rows.columnText(0)),
-          KeyNormalization.forCollation(Objects.requireNonNull(rows.columnText(1))));
+      normalizations.put(rows.requireText(0), KeyNormalization.forCollation(rows.requireText(1)));
     }
     rows.reset();
     return normalizations;

@@ -98,19 +98,14 @@ public final class Tables {
 
   /// Loads one new or changed table.
   public void load(int id) {
-    Statement row = sql.get("SELECT name, originals, present FROM __vg_table WHERE id = ?1");
-    row.bindLong(1, id).step();
-    var header = readHeader(id, row, 0);
-    row.reset();
+    var header =
+        sql.query("SELECT name, originals, present FROM __vg_table WHERE id = ?1", id)
+            .one(row -> readHeader(id, row, 0));
     ReplicatedTable before = byId.get(id);
     if (before != null) {
       present.remove(before.name(), before);
     }
-    Statement definition =
-        sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-    boolean exists = definition.bindText(1, physicalName(header)).step();
-    String createSql = exists ? Objects.requireNonNull(definition.columnText(0)) : "";
-    definition.reset();
+    String createSql = Objects.requireNonNullElse(sql.definitionOf(physicalName(header)), "");
     Statement rows =
         sql.get("SELECT tbl, name, present FROM __vg_column WHERE tbl = ?1 ORDER BY id");
     add(withColumns(header, createSql, columns(rows.bindLong(1, id)).getOrDefault(id, List.of())));
@@ -138,12 +133,9 @@ public final class Tables {
     byName.clear();
     byId.clear();
     untypedKeys.clear();
-    Statement rows = sql.get("SELECT id, name, originals, present FROM __vg_table ORDER BY id");
-    var found = new ArrayList<ReplicatedTable>();
-    while (rows.step()) {
-      found.add(readHeader((int) rows.columnLong(0), rows, 1));
-    }
-    rows.reset();
+    List<ReplicatedTable> found =
+        sql.query("SELECT id, name, originals, present FROM __vg_table ORDER BY id")
+            .map(row -> readHeader((int) row.columnLong(0), row, 1));
     Map<String, String> definitions = definitions();
     Map<Integer, List<Column>> columns =
         columns(sql.get("SELECT tbl, name, present FROM __vg_column ORDER BY tbl, id"));
@@ -164,12 +156,9 @@ public final class Tables {
   }
 
   private Map<String, String> definitions() {
-    Statement rows = sql.get("SELECT name, sql FROM sqlite_schema WHERE type = 'table'");
     var definitions = new HashMap<String, String>();
-    while (rows.step()) {
-      definitions.put(rows.columnText(0), rows.columnText(1));
-    }
-    rows.reset();
+    sql.query("SELECT name, sql FROM sqlite_schema WHERE type = 'table'")
+        .forEach(row -> definitions.put(row.columnText(0), row.columnText(1)));
     return definitions;
   }
 
@@ -178,7 +167,7 @@ public final class Tables {
     while (rows.step()) {
       columns
           .computeIfAbsent((int) rows.columnLong(0), _ -> new ArrayList<>())
-          .add(new Column(Objects.requireNonNull(rows.columnText(1)), rows.columnLong(2)));
+          .add(new Column(rows.requireText(1), rows.columnLong(2)));
     }
     rows.reset();
     return columns;
@@ -196,7 +185,7 @@ public final class Tables {
   private static ReplicatedTable readHeader(int id, Statement row, int first) {
     return new ReplicatedTable(
         id,
-        Objects.requireNonNull(row.columnText(first)),
+        row.requireText(first),
         List.of(),
         List.of(),
         List.of(),

@@ -5,10 +5,8 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.TombstoneGcState.Absence;
-import dev.verdigris.sqlite.Statement;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /// Persists the tombstone GC state as one string in `__vg_state`.
@@ -76,9 +74,7 @@ public final class TombstoneGcStateTable {
   }
 
   private MemberRemovals loadRemovals() {
-    Statement row = sql.get("SELECT value FROM __vg_state WHERE key = '" + REMOVALS_KEY + "'");
-    String text = row.step() ? Objects.requireNonNull(row.columnText(0)) : "";
-    row.reset();
+    String text = sql.state(REMOVALS_KEY).firstOr("", row -> row.requireText(0));
     var entries = new TreeMap<ActorId, MemberRemovals.Entry>();
     for (String line : text.lines().toList()) {
       String[] fields = line.split(" ", -1);
@@ -92,13 +88,8 @@ public final class TombstoneGcStateTable {
   /// Returns the stored state, or [TombstoneGcState#NEW] if there is none.
   public TombstoneGcState load() {
     long initialCausalLength =
-        sql.queryLong(
-            "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
-                + Layout.INITIAL_CAUSAL_LENGTH_KEY
-                + "'), 1)");
-    Statement row = sql.get("SELECT value FROM __vg_state WHERE key = '" + KEY + "'");
-    String text = row.step() ? Objects.requireNonNull(row.columnText(0)) : "0 0 0 0";
-    row.reset();
+        sql.state(Layout.INITIAL_CAUSAL_LENGTH_KEY).firstOr(1L, row -> row.columnLong(0));
+    String text = sql.state(KEY).firstOr("0 0 0 0", row -> row.requireText(0));
     String[] lines = text.split("\n", -1);
     String[] first = lines[0].split(" ", -1);
     var members = new TreeMap<ActorId, Absence>();

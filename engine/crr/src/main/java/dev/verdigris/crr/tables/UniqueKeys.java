@@ -195,23 +195,15 @@ public final class UniqueKeys {
 
   /// Returns the resolutions declared with `ON CONFLICT`, keyed by the constraint's columns.
   private static Map<List<String>, Resolution> resolutions(EngineSql sql, String table) {
-    Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-    row.bindText(1, table);
     var resolutions = new HashMap<List<String>, Resolution>();
-    if (row.step()
-        && Sql.parse(Objects.requireNonNull(row.columnText(0))) instanceof CreateTable create) {
+    CreateTable create = sql.parseDefinitionOf(table);
+    if (create != null) {
       create.constraints().forEach(constraint -> addResolution(constraint, resolutions, null));
-      create
-          .columns()
-          .forEach(
-              column ->
-                  column
-                      .constraints()
-                      .forEach(
-                          constraint ->
-                              addResolution(constraint, resolutions, column.name().text())));
+      for (var column : create.columns()) {
+        String name = column.name().text();
+        column.constraints().forEach(constraint -> addResolution(constraint, resolutions, name));
+      }
     }
-    row.reset();
     return resolutions;
   }
 
@@ -250,13 +242,12 @@ public final class UniqueKeys {
     var others = new LinkedHashMap<String, Index>();
     try {
       while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
+        String name = rows.requireText(0);
         boolean isPrimary = "pk".equals(rows.columnText(1));
         String column = rows.columnText(3);
-        String collation = Objects.requireNonNull(rows.columnText(4));
+        String collation = rows.requireText(4);
         if (column == null) {
-          var definition =
-              (Command.CreateIndex) Sql.parse(Objects.requireNonNull(rows.columnText(5)));
+          var definition = (Command.CreateIndex) Sql.parse(rows.requireText(5));
           Expression term = definition.columns().get((int) rows.columnLong(6)).expression();
           column = foldedColumn(sql, table, term);
           if (column == null || !collation.equals("BINARY")) {
@@ -313,13 +304,8 @@ public final class UniqueKeys {
   }
 
   private static Index rowidIndex(EngineSql sql, String table) {
-    Statement row = sql.get("SELECT name FROM pragma_table_xinfo(?1, 'main') WHERE pk > 0");
-    row.bindText(1, table);
-    var columns = new ArrayList<String>();
-    while (row.step()) {
-      columns.add(Objects.requireNonNull(row.columnText(0)));
-    }
-    row.reset();
+    List<String> columns =
+        sql.query("SELECT name FROM pragma_table_xinfo(?1, 'main') WHERE pk > 0", table).texts();
     return new Index(columns, columns.stream().map(_ -> "BINARY").toList(), List.of());
   }
 
@@ -330,7 +316,7 @@ public final class UniqueKeys {
     rows.bindText(1, table);
     var columns = new LinkedHashMap<String, Column>();
     while (rows.step()) {
-      String name = Objects.requireNonNull(rows.columnText(0));
+      String name = rows.requireText(0);
       boolean isGenerated = rows.columnLong(3) != 0;
       columns.put(
           name,
@@ -339,7 +325,7 @@ public final class UniqueKeys {
               isGenerated,
               rows.columnLong(2) == 0,
               tableColumns.affinity(name),
-              Objects.requireNonNull(rows.columnText(4))));
+              rows.requireText(4)));
     }
     rows.reset();
     return columns;

@@ -6,7 +6,6 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -85,17 +84,16 @@ public final class UserObjects {
             "SELECT type, name, tbl_name, sql FROM main.sqlite_schema "
                 + "WHERE type IN ('view', 'trigger') ORDER BY type DESC, rowid")) {
       while (rows.step()) {
-        if (!Names.isInternal(text(rows, 1))) {
+        if (!Names.isInternal(rows.requireText(1))) {
           definitions.add(
               new Definition(
-                  text(rows, 0), text(rows, 1), Names.lowerAscii(text(rows, 2)), text(rows, 3)));
+                  rows.requireText(0),
+                  rows.requireText(1),
+                  Names.lowerAscii(rows.requireText(2)),
+                  rows.requireText(3)));
         }
       }
     }
     return definitions;
-  }
-
-  private static String text(Statement row, int column) {
-    return Objects.requireNonNull(row.columnText(column));
   }
 }

@@ -5,14 +5,12 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.TableRef;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,9 +34,7 @@ public final class DivergenceTable {
   }
 
   public static List<Difference> load(EngineSql sql) {
-    Statement row = sql.get("SELECT value FROM __vg_state WHERE key = 'divergence'");
-    String text = row.step() ? Objects.requireNonNull(row.columnText(0)) : "";
-    row.reset();
+    String text = sql.state("divergence").firstOr("", row -> row.requireText(0));
     return text.lines().map(DivergenceTable::parse).toList();
   }
 

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -46,7 +45,7 @@ final class LogPositions {
           firstSeq,
           new Timestamp(row.columnLong(1)),
           new Seq(row.columnLong(2)),
-          VersionLog.entries(firstSeq, Objects.requireNonNull(row.columnBlob(3))));
+          VersionLog.entries(firstSeq, row.requireBlob(3)));
     }
   }
 
@@ -120,13 +119,9 @@ final class LogPositions {
                 Chunk.SELECT + " ORDER BY first_seq > ?3, abs(first_seq - ?3) LIMIT 1",
                 position.stamp())
             .bindLong(3, seq);
-    try {
-      return chunk.step()
-          ? Chunk.read(chunk)
-          : new Chunk(seq, position.timestamp(), position.lastSeq(), List.of());
-    } finally {
-      chunk.reset();
-    }
+    return chunk
+        .rows()
+        .firstOr(new Chunk(seq, position.timestamp(), position.lastSeq(), List.of()), Chunk::read);
   }
 
   private Statement bind(String query, Stamp stamp) {

@@ -114,12 +114,7 @@ final class RangeScanner {
   /// Counting is much cheaper than looking up the clock of every row.
   private long countRows(KeyRange range) {
     Statement count = bind(rangeSql.countRows(range.after() != null, range.until() != null), range);
-    try {
-      count.step();
-      return count.columnLong(0);
-    } finally {
-      count.reset();
-    }
+    return count.rows().number();
   }
 
   /// Visits at most `max` rows. A later pass finds more once these have been repaired.

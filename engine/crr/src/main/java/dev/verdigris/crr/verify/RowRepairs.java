@@ -14,14 +14,12 @@ import dev.verdigris.crr.tables.RangeSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.verify.CellState;
 import dev.verdigris.verify.LogPosition;
 import dev.verdigris.verify.RowRepair;
@@ -29,6 +27,7 @@ import dev.verdigris.verify.RowState;
 import dev.verdigris.verify.TableRef;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -123,14 +122,7 @@ public final class RowRepairs {
 
   /// Makes the cells count as never written, so that any merged value replaces them.
   private void clearCellClocks(ReplicatedTable table, PackedKey key, Set<String> columns) {
-    var clock = new ClockRow();
-    Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key);
-    try {
-      row.step();
-      clock.read(table, row, 0);
-    } finally {
-      row.reset();
-    }
+    ClockRow clock = Objects.requireNonNull(ClockRow.find(sql, table, key));
     columns.stream()
         .mapToInt(table::columnWithIdentity)
         .filter(column -> column >= 0)

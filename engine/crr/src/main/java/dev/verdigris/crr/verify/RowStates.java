@@ -76,15 +76,8 @@ final class RowStates {
   /// A key that a peer's type or collation keeps distinct may match another row of this table. That
   /// row has a clock, so it is not selected.
   private boolean hasRowWithoutClock(PackedKey key) {
-    if (!table.isPresent()) {
-      return false;
-    }
-    Statement row = KeyBinder.bind(sql.get(new RangeSql(table).selectRowWithoutClock()), key);
-    try {
-      return row.step();
-    } finally {
-      row.reset();
-    }
+    return table.isPresent()
+        && sql.queryByKey(new RangeSql(table).selectRowWithoutClock(), key).exist();
   }
 
   private static RowState withoutClock(PackedKey key) {

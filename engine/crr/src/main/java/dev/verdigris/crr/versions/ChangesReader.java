@@ -15,7 +15,6 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -176,18 +175,11 @@ public final class ChangesReader {
 
   /// Returns up to [#PAGE_VERSIONS] versions in a range that have a log or buffered chunks.
   private List<Long> storedVersions(long site, long first, long last) {
-    Statement rows =
-        sql.get(
-            "SELECT version FROM __vg_log WHERE site = ?1 AND version BETWEEN "
-                + "?2 AND ?3 UNION SELECT version FROM __vg_buffer WHERE site = ?1 AND version "
-                + "BETWEEN ?2 AND ?3 ORDER BY version LIMIT ?4");
-    rows.bindLong(1, site).bindLong(2, first).bindLong(3, last).bindLong(4, PAGE_VERSIONS);
-    var versions = new ArrayList<Long>();
-    while (rows.step()) {
-      versions.add(rows.columnLong(0));
-    }
-    rows.reset();
-    return versions;
+    String query =
+        "SELECT version FROM __vg_log WHERE site = ?1 AND version BETWEEN "
+            + "?2 AND ?3 UNION SELECT version FROM __vg_buffer WHERE site = ?1 AND version "
+            + "BETWEEN ?2 AND ?3 ORDER BY version LIMIT ?4";
+    return sql.query(query, site, first, last, PAGE_VERSIONS).map(row -> row.columnLong(0));
   }
 
   /// Adds the remaining changes from the builder's next sequence number up to `last`.

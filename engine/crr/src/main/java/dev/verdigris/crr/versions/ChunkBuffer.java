@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the chunks of versions that are not merged, because they are incomplete or parked.
@@ -68,7 +67,7 @@ public final class ChunkBuffer {
           return new Page(chunks, seqs.first());
         }
         if (wanted.intersects(seqs.first().value(), seqs.last().value())) {
-          byte[] stored = Objects.requireNonNull(rows.columnBlob(4));
+          byte[] stored = rows.requireBlob(4);
           chunks.add(
               new Changeset.Full(
                   actor,
@@ -89,13 +88,10 @@ public final class ChunkBuffer {
   /// Returns the lowest last sequence number reported by the version's chunks, or null if there are
   /// none.
   @Nullable Seq lastSeq(long site, DbVersion version) {
-    Statement row =
-        sql.get(
-            "SELECT ifnull(min(last_of_version), -1) FROM __vg_buffer "
-                + "WHERE site = ?1 AND version = ?2");
-    row.bindLong(1, site).bindLong(2, version.value()).step();
-    long last = row.columnLong(0);
-    row.reset();
+    String query =
+        "SELECT ifnull(min(last_of_version), -1) FROM __vg_buffer "
+            + "WHERE site = ?1 AND version = ?2";
+    long last = sql.query(query, site, version.value()).number();
     return last < 0 ? null : new Seq(last);
   }
 
@@ -141,12 +137,7 @@ public final class ChunkBuffer {
   public record Parked(long site, DbVersion version) {}
 
   public List<Parked> parked() {
-    Statement rows = sql.get("SELECT site, version FROM __vg_parked ORDER BY site, version");
-    var parked = new ArrayList<Parked>();
-    while (rows.step()) {
-      parked.add(new Parked(rows.columnLong(0), new DbVersion(rows.columnLong(1))));
-    }
-    rows.reset();
-    return parked;
+    return sql.query("SELECT site, version FROM __vg_parked ORDER BY site, version")
+        .map(row -> new Parked(row.columnLong(0), new DbVersion(row.columnLong(1))));
   }
 }

@@ -7,7 +7,6 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /// Stores the [Epoch]s of all actors, within the caller's transaction.
 ///
@@ -44,7 +43,7 @@ public final class EpochTable {
       Statement rows =
           sql.get("SELECT actor, id, first, last, is_open FROM __vg_epoch ORDER BY actor, id");
       while (rows.step()) {
-        ActorId actor = ActorId.ofBytes(Objects.requireNonNull(rows.columnBlob(0)));
+        ActorId actor = ActorId.ofBytes(rows.requireBlob(0));
         boolean endsAtHead = actor.equals(self) && rows.columnLong(4) != 0;
         long last = Math.max(rows.columnLong(3), endsAtHead ? head : 0);
         epochs.add(new Epoch(actor, rows.columnLong(1), rows.columnLong(2), last));

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Finds version log entries whose changes have all been overwritten. Scanning works on any
@@ -106,7 +105,7 @@ public final class LogPruner {
     try {
       while ((more = rows.step()) && seen < entriesMax) {
         at = new Position(rows.columnLong(0), rows.columnLong(1), rows.columnLong(2));
-        byte[] packed = Objects.requireNonNull(rows.columnBlob(5));
+        byte[] packed = rows.requireBlob(5);
         List<VersionLog.Entry> entries = VersionLog.entries(at.firstSeq(), packed);
         seen += entries.size();
         List<VersionLog.Entry> surviving =

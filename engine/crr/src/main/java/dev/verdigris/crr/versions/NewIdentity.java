@@ -11,7 +11,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionResult;
-import dev.verdigris.sqlite.Statement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -128,17 +127,10 @@ public final class NewIdentity {
   public static Set<Long> owners(EngineSql sql) {
     var owners = new HashSet<Long>();
     owners.add(Sites.OWN);
-    Statement rows =
-        sql.get(
-            "SELECT CAST(substr(key, "
-                + (FORMER_OWNER_PREFIX.length() + 1)
-                + ") AS INTEGER) FROM __vg_state WHERE key GLOB '"
-                + FORMER_OWNER_PREFIX
-                + "*'");
-    while (rows.step()) {
-      owners.add(rows.columnLong(0));
-    }
-    rows.reset();
+    String query =
+        "SELECT CAST(substr(key, length(?1) + 1) AS INTEGER) FROM __vg_state WHERE key GLOB ?1 ||"
+            + " '*'";
+    sql.query(query, FORMER_OWNER_PREFIX).forEach(row -> owners.add(row.columnLong(0)));
     return owners;
   }
 

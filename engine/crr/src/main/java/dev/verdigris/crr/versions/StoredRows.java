@@ -78,14 +78,8 @@ final class StoredRows {
   /// Returns whether any change of a version may survive in a row. If the row has no clock, the
   /// result is true unless tombstones are garbage-collected.
   boolean maySurvive(long site, long version, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(selectClock), key);
-    try {
-      if (!row.step()) {
-        return table.initialCausalLength() == 1;
-      }
-      clock.read(table, row, 0);
-    } finally {
-      row.reset();
+    if (!clock.load(table, KeyBinder.bind(sql.get(selectClock), key))) {
+      return table.initialCausalLength() == 1;
     }
     PackedCells cells = clock.cells();
     boolean survives = clock.hasSentinel() && clock.site() == site && clock.version() == version;

@@ -12,7 +12,6 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -283,8 +282,7 @@ public final class VersionLog {
     void visit(EntryVisitor visitor) {
       boolean more = true;
       do {
-        for (Entry entry :
-            entries(rows.columnLong(0), Objects.requireNonNull(rows.columnBlob(1)))) {
+        for (Entry entry : entries(rows.columnLong(0), rows.requireBlob(1))) {
           if (more && entry.seq().value() >= fromSeq) {
             more = visitor.visit(entry);
           }

@@ -11,7 +11,7 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.versionvector.VersionVectorDelta;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,13 +32,9 @@ public final class VersionVectorTables {
   }
 
   public SortedMap<ActorId, ActorVersions> load() {
-    var knownSites = new ArrayList<Long>();
-    Statement rows = sql.get("SELECT site FROM __vg_book UNION SELECT ?1 ORDER BY site");
-    rows.bindLong(1, Sites.OWN);
-    while (rows.step()) {
-      knownSites.add(rows.columnLong(0));
-    }
-    rows.reset();
+    List<Long> knownSites =
+        sql.query("SELECT site FROM __vg_book UNION SELECT ?1 ORDER BY site", Sites.OWN)
+            .map(row -> row.columnLong(0));
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (long site : knownSites) {
       ActorVersions versions = load(site);
@@ -60,23 +56,13 @@ public final class VersionVectorTables {
 
   /// Returns the query's result, or 0 if there is no row.
   private long queryLong(String query, long site) {
-    Statement row = sql.get(query);
-    row.bindLong(1, site);
-    try {
-      return row.step() ? row.columnLong(0) : 0;
-    } finally {
-      row.reset();
-    }
+    return sql.query(query, site).number();
   }
 
   private ActorVersions load(long site, long head) {
-    var gaps = new ArrayList<RangeSet.Range>();
-    Statement rows = sql.get("SELECT first, last FROM __vg_gap WHERE site = ?1");
-    rows.bindLong(1, site);
-    while (rows.step()) {
-      gaps.add(new RangeSet.Range(rows.columnLong(0), rows.columnLong(1)));
-    }
-    rows.reset();
+    List<RangeSet.Range> gaps =
+        sql.query("SELECT first, last FROM __vg_gap WHERE site = ?1", site)
+            .map(row -> new RangeSet.Range(row.columnLong(0), row.columnLong(1)));
     return new ActorVersions(new DbVersion(head), RangeSet.ofAll(gaps), partials(site));
   }
 

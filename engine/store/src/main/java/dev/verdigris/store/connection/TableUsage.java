@@ -12,7 +12,6 @@ import dev.verdigris.store.TablePolicy;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -139,9 +138,9 @@ final class TableUsage {
             "SELECT s.name, l.type, s.sql FROM pragma_table_list(?1) l"
                 + " JOIN sqlite_schema s ON s.name = l.name AND s.type <> 'trigger'")) {
       if (row.bindText(1, name).step()) {
-        String table = Objects.requireNonNull(row.columnText(0));
-        switch (Objects.requireNonNull(row.columnText(1))) {
-          case "view" -> addUnreported(Objects.requireNonNull(row.columnText(2)));
+        String table = row.requireText(0);
+        switch (row.requireText(1)) {
+          case "view" -> addUnreported(row.requireText(2));
           case "shadow" -> tables.add(table.substring(0, table.lastIndexOf('_')));
           default -> tables.add(table);
         }
@@ -150,15 +149,10 @@ final class TableUsage {
   }
 
   private void addUnreportedOfTrigger(Connection connection, String name) {
-    try (Statement row =
-        connection.prepare(
-            "SELECT sql FROM sqlite_schema WHERE type IN ('trigger', 'view')"
-                + " AND name = ?1 COLLATE NOCASE")) {
-      row.bindText(1, name);
-      while (row.step()) {
-        addUnreported(Objects.requireNonNull(row.columnText(0)));
-      }
-    }
+    String query =
+        "SELECT sql FROM sqlite_schema WHERE type IN ('trigger', 'view') AND name = ?1 COLLATE"
+            + " NOCASE";
+    connection.query(query, name).texts().forEach(this::addUnreported);
   }
 
   private void addUnreported(String sql) {

@@ -169,11 +169,7 @@ final class BlameReader {
   }
 
   private @Nullable String address(ActorId actor) {
-    Statement row = sql.get("SELECT address FROM __corro_members WHERE actor_id = ?1");
-    try {
-      return row.bindBlob(1, actor.toBytes()).step() ? row.columnText(0) : null;
-    } finally {
-      row.reset();
-    }
+    return sql.query("SELECT address FROM __corro_members WHERE actor_id = ?1", actor.toBytes())
+        .text();
   }
 }

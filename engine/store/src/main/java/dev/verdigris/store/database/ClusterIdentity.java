@@ -68,14 +68,10 @@ public record ClusterIdentity(List<String> authorities, boolean acceptsNewAuthor
   }
 
   static ClusterIdentity load(Connection connection) {
-    try (Statement row = connection.prepare("SELECT value FROM __vg_state WHERE key = ?1")) {
-      List<String> lines =
-          row.bindText(1, KEY).step()
-              ? Objects.requireNonNullElse(row.columnText(0), "").lines().toList()
-              : List.of();
-      return new ClusterIdentity(
-          lines.stream().filter(line -> !line.equals(ANY)).toList(), lines.contains(ANY));
-    }
+    String text = connection.query("SELECT value FROM __vg_state WHERE key = ?1", KEY).text();
+    List<String> lines = Objects.requireNonNullElse(text, "").lines().toList();
+    return new ClusterIdentity(
+        lines.stream().filter(line -> !line.equals(ANY)).toList(), lines.contains(ANY));
   }
 
   void save(Connection connection) {

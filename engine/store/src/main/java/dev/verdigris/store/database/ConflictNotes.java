@@ -123,14 +123,7 @@ final class ConflictNotes {
       for (int i = 0; i < unique.columns().size(); i++) {
         SqlValues.bind(row, i + 1, written.getOrDefault(unique.columns().get(i), SqlValue.NULL));
       }
-      if (!row.step()) {
-        return null;
-      }
-      var key = new ArrayList<SqlValue>();
-      for (int i = 0; i < row.columnCount(); i++) {
-        key.add(SqlValues.read(row, i));
-      }
-      return key;
+      return row.step() ? SqlValues.read(row, 0, row.columnCount()) : null;
     }
   }
 

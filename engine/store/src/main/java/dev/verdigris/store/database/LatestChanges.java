@@ -6,10 +6,8 @@ import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.DatabaseFiles;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -42,19 +40,14 @@ public final class LatestChanges {
 
   private static List<Need> latest(EngineSql sql, int limit) {
     var sites = new Sites(sql);
-    var latest = new ArrayList<Need>();
-    try (Statement rows =
-        sql.connection()
-            .prepare(
-                "SELECT site, version FROM __vg_log"
-                    + " GROUP BY site, version ORDER BY max(ts) DESC LIMIT ?1")) {
-      rows.bindLong(1, limit);
-      while (rows.step()) {
-        long version = rows.columnLong(1);
-        latest.add(
-            new Need.Whole(sites.actor(rows.columnLong(0)), VersionRange.of(version, version)));
-      }
-    }
-    return latest;
+    String query =
+        "SELECT site, version FROM __vg_log"
+            + " GROUP BY site, version ORDER BY max(ts) DESC LIMIT ?1";
+    return sql.query(query, limit)
+        .map(
+            row ->
+                new Need.Whole(
+                    sites.actor(row.columnLong(0)),
+                    VersionRange.of(row.columnLong(1), row.columnLong(1))));
   }
 }

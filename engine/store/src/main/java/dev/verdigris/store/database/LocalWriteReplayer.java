@@ -59,9 +59,7 @@ public final class LocalWriteReplayer {
 
     private void run(Statement statement) {
       try (statement) {
-        for (int i = 0; i < values.size(); i++) {
-          SqlValues.bind(statement, i + 1, values.get(i));
-        }
+        SqlValues.bind(statement, 1, values);
         statement.run();
       }
     }

@@ -14,7 +14,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.store.replica.BuiltInObjects;
@@ -23,7 +22,6 @@ import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -168,26 +166,18 @@ public final class PeerSnapshot {
   }
 
   private static List<String> names(Connection connection, String condition) {
-    var names = new ArrayList<String>();
-    try (Statement rows = connection.prepare("SELECT name FROM sqlite_schema WHERE " + condition)) {
-      while (rows.step()) {
-        names.add(Objects.requireNonNull(rows.columnText(0)));
-      }
-    }
-    return names;
+    return connection.query("SELECT name FROM sqlite_schema WHERE " + condition).texts();
   }
 
   /// Runs an integrity check. `CHECK` and `NOT NULL` violations are accepted, because merged rows
   /// and placeholders can cause them on the peer too.
   private static void requireIntegrity(Connection connection) {
     connection.exec("PRAGMA ignore_check_constraints = ON");
-    try (Statement rows = connection.prepare("PRAGMA quick_check(" + INTEGRITY_ERRORS_MAX + ")")) {
-      while (rows.step()) {
-        String error = Objects.requireNonNull(rows.columnText(0));
-        if (!error.equals("ok") && !error.startsWith("NULL value in ")) {
+    for (String error :
+        connection.query("PRAGMA quick_check(" + INTEGRITY_ERRORS_MAX + ")").texts()) {
+      if (!error.equals("ok") && !error.startsWith("NULL value in ")) {
 
-          throw new IllegalStateException("the snapshot is corrupt: " + error.strip());
-        }
+        throw new IllegalStateException("the snapshot is corrupt: " + error.strip());
       }
     }
   }

@@ -11,7 +11,6 @@ import dev.verdigris.store.replica.WriteSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,17 +92,13 @@ public final class ProtectedRecords {
         return records;
       }
     }
-    try (Statement rows =
-        connection.prepare(
-            "SELECT name, value FROM "
-                + ProtectedTable.NAME
-                + " WHERE space = ?1 AND value IS NOT NULL")) {
-      rows.bindText(1, space);
-      while (rows.step()) {
-        records.put(
-            Objects.requireNonNull(rows.columnText(0)), Objects.requireNonNull(rows.columnText(1)));
-      }
-    }
+    String query =
+        "SELECT name, value FROM "
+            + ProtectedTable.NAME
+            + " WHERE space = ?1 AND value IS NOT NULL";
+    connection
+        .query(query, space)
+        .forEach(row -> records.put(row.requireText(0), row.requireText(1)));
     return records;
   }
 

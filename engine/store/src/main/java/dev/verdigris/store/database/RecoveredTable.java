@@ -137,11 +137,7 @@ final class RecoveredTable {
     backupSql.connection().set(Setting.DOUBLE_QUOTED_STRINGS, false);
     try (Statement rows = prepare(query, where)) {
       while (rows.step()) {
-        visitor.accept(
-            backup.normalizeKey(
-                IntStream.range(0, backup.keys().size())
-                    .mapToObj(i -> SqlValues.read(rows, i))
-                    .toList()));
+        visitor.accept(backup.normalizeKey(SqlValues.read(rows, 0, backup.keys().size())));
       }
     }
   }
@@ -235,14 +231,7 @@ final class RecoveredTable {
 
   private static SqlValue visibleValue(
       EngineSql sql, ReplicatedTable table, int column, PackedKey key) {
-    Statement row =
-        KeyBinder.bind(
-            sql.get(new TableSql(table).selectOfRow(Names.quoted(table.columns().get(column)))),
-            key);
-    try {
-      return row.step() ? SqlValues.read(row, 0) : SqlValue.NULL;
-    } finally {
-      row.reset();
-    }
+    String query = new TableSql(table).selectOfRow(Names.quoted(table.columns().get(column)));
+    return sql.queryByKey(query, key).firstOr(SqlValue.NULL, row -> SqlValues.read(row, 0));
   }
 }

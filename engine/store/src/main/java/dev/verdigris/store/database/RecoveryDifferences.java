@@ -59,19 +59,12 @@ final class RecoveryDifferences implements AutoCloseable {
   }
 
   void forEach(Consumer<Difference> visitor) {
-    Statement rows = sql.get("SELECT key, columns FROM difference");
-    try {
-      while (rows.step()) {
-        visitor.accept(read(rows));
-      }
-    } finally {
-      rows.reset();
-    }
+    sql.query("SELECT key, columns FROM difference").forEach(row -> visitor.accept(read(row)));
   }
 
   private static Difference read(Statement row) {
     return new Difference(
-        new PackedKey(Objects.requireNonNull(row.columnBlob(0))),
+        new PackedKey(row.requireBlob(0)),
         BitSet.valueOf(Objects.requireNonNullElse(row.columnBlob(1), new byte[0])));
   }
 

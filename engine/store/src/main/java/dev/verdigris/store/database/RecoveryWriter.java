@@ -129,9 +129,7 @@ final class RecoveryWriter {
 
   private static long run(LocalSession session, String sql, List<SqlValue> parameters) {
     try (Statement statement = session.prepare(sql)) {
-      for (int i = 0; i < parameters.size(); i++) {
-        SqlValues.bind(statement, i + 1, parameters.get(i));
-      }
+      SqlValues.bind(statement, 1, parameters);
       statement.run();
     }
     return session.changes();
@@ -151,13 +149,9 @@ final class RecoveryWriter {
       rows.bindText(1, current.name());
       while (rows.step()) {
         ReplicatedTable parent =
-            BlameReader.requireTable(
-                table.currentTables(), Objects.requireNonNull(rows.columnText(0)));
+            BlameReader.requireTable(table.currentTables(), rows.requireText(0));
         int position = (int) rows.columnLong(1);
-        String from =
-            Names.quoted(current.name())
-                + "."
-                + Names.quoted(Objects.requireNonNull(rows.columnText(2)));
+        String from = Names.quoted(current.name()) + "." + Names.quoted(rows.requireText(2));
         String to = Objects.requireNonNullElse(rows.columnText(3), parent.keys().get(position));
         present.add(from + " IS NOT NULL");
         matches.add("\"referenced row\"." + Names.quoted(to) + " = " + from);

@@ -21,7 +21,6 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.connection.DatabaseFiles;
@@ -30,7 +29,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -250,17 +248,7 @@ public final class SnapshotFile {
   }
 
   private static List<String> internalObjects(EngineSql sql, String type) {
-    var names = new ArrayList<String>();
-    try (Statement rows =
-        sql.connection().prepare("SELECT name FROM sqlite_schema WHERE type = ?1")) {
-      rows.bindText(1, type);
-      while (rows.step()) {
-        String name = Objects.requireNonNull(rows.columnText(0));
-        if (Names.isInternal(name)) {
-          names.add(name);
-        }
-      }
-    }
-    return names;
+    List<String> names = sql.query("SELECT name FROM sqlite_schema WHERE type = ?1", type).texts();
+    return names.stream().filter(Names::isInternal).toList();
   }
 }

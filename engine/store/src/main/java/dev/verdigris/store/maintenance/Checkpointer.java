@@ -5,7 +5,6 @@ import static dev.verdigris.store.StoreLog.LOG;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.WalStats;
@@ -95,10 +94,7 @@ public final class Checkpointer implements AutoCloseable {
     this.writer = writer;
     this.disk = disk;
     this.prefetcher = new WalPrefetcher(file);
-    try (Statement pageSize = connection.prepare("PRAGMA page_size")) {
-      pageSize.step();
-      frameBytes = (int) pageSize.columnLong(0) + FRAME_HEADER_BYTES;
-    }
+    frameBytes = (int) connection.query("PRAGMA page_size").number() + FRAME_HEADER_BYTES;
   }
 
   /// Replaces the policy. May be called from any thread.

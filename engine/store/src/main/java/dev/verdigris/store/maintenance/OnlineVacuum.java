@@ -3,7 +3,6 @@ package dev.verdigris.store.maintenance;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.Vacuum;
@@ -154,10 +153,7 @@ public final class OnlineVacuum implements Vacuum {
   }
 
   private static long pragmaValue(Connection connection, String pragma) {
-    try (Statement statement = connection.prepare("PRAGMA " + pragma)) {
-      statement.step();
-      return statement.columnLong(0);
-    }
+    return connection.query("PRAGMA " + pragma).number();
   }
 
   /// Waits for the background checkpoint to copy most of the write-ahead log, then truncates the

@@ -24,12 +24,8 @@ public final class BuiltInObjects {
   /// Creates the tables that existing built-in views read, within the current transaction. A reseed
   /// drops them with the other internal tables.
   static void createMissingTables(Connection connection) {
-    boolean hasViews;
-    try (Statement view =
-        connection.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'view' AND instr(sql, ?1)")) {
-      hasViews = view.bindText(1, VIEW_MARKER).step();
-    }
-    if (hasViews) {
+    String views = "SELECT 1 FROM sqlite_schema WHERE type = 'view' AND instr(sql, ?1)";
+    if (connection.query(views, VIEW_MARKER).exist()) {
       createDownNodes(connection);
     }
   }
@@ -41,11 +37,10 @@ public final class BuiltInObjects {
         select == null
             ? null
             : "CREATE VIEW " + SqlNames.quoted(name) + " AS " + VIEW_MARKER + " " + select.strip();
-    String existing;
-    try (Statement row =
-        connection.prepare("SELECT sql FROM sqlite_schema WHERE name = ?1 COLLATE NOCASE")) {
-      existing = row.bindText(1, name).step() ? row.columnText(0) : null;
-    }
+    String existing =
+        connection
+            .query("SELECT sql FROM sqlite_schema WHERE name = ?1 COLLATE NOCASE", name)
+            .text();
     if (Objects.equals(wanted, existing)) {
       return;
     }
@@ -82,12 +77,9 @@ public final class BuiltInObjects {
     transactions.inTransaction(
         () -> {
           var stored = new HashMap<String, Long>();
-          try (Statement rows =
-              connection.prepare("SELECT name, since FROM " + SqlNames.DOWN_NODES)) {
-            while (rows.step()) {
-              stored.put(Objects.requireNonNull(rows.columnText(0)), rows.columnLong(1));
-            }
-          }
+          connection
+              .query("SELECT name, since FROM " + SqlNames.DOWN_NODES)
+              .forEach(row -> stored.put(row.requireText(0), row.columnLong(1)));
           var names = new TreeSet<>(stored.keySet());
           names.addAll(sinceByName.keySet());
           names.removeIf(name -> Objects.equals(stored.get(name), sinceByName.get(name)));

@@ -39,24 +39,15 @@ public final class IdempotencyTable {
     if (!exists()) {
       return null;
     }
-    Statement row =
-        sql.get(
-            "SELECT request, result, position FROM "
-                + NAME
-                + " WHERE user = ?1 AND key = ?2 AND created > ?3");
-    try {
-      row.bindText(1, key.user())
-          .bindText(2, key.text())
-          .bindLong(3, now - IdempotencyKeys.RETENTION.toSeconds());
-      return row.step()
-          ? new IdempotencyKeys.Entry(
-              Objects.requireNonNull(row.columnText(0)),
-              Objects.requireNonNull(row.columnText(1)),
-              row.columnText(2))
-          : null;
-    } finally {
-      row.reset();
-    }
+    String query =
+        "SELECT request, result, position FROM "
+            + NAME
+            + " WHERE user = ?1 AND key = ?2 AND created > ?3";
+    return sql.query(query, key.user(), key.text(), now - IdempotencyKeys.RETENTION.toSeconds())
+        .first(
+            row ->
+                new IdempotencyKeys.Entry(
+                    row.requireText(0), row.requireText(1), row.columnText(2)));
   }
 
   /// @param now in Unix seconds
@@ -130,10 +121,7 @@ public final class IdempotencyTable {
       while (rows.step()) {
         Statement insert =
             sql.get("INSERT INTO " + NAME + " (" + COLUMNS + ") VALUES (?, ?, ?, ?, ?, ?, ?)");
-        for (int i = 0; i < rows.columnCount(); i++) {
-          SqlValues.bind(insert, i + 1, SqlValues.read(rows, i));
-        }
-        insert.run();
+        SqlValues.bind(insert, 1, SqlValues.read(rows, 0, rows.columnCount())).run();
       }
     }
     sql.connection().exec("COMMIT");
