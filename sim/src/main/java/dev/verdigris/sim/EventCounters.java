@@ -12,34 +12,12 @@ final class EventCounters {
   long actorResets;
 
   void count(Event event) {
-    switch (event) {
-      case Event.MemberSuspected _ -> suspicions++;
-      case Event.SyncStarted _ -> syncs++;
-      case Event.ChangesDropped(_, var count) -> dropped += count;
-      case Event.MemberUp _,
-          Event.MemberCleared _,
-          Event.MemberDown _,
-          Event.SuspicionRefuted _,
-          Event.Rejoined _,
-          Event.LeftCluster _,
-          Event.CaughtUp _,
-          Event.CatchUpTimedOut _,
-          Event.MemberRemoved _,
-          Event.SyncEnded _,
-          Event.ClockDrift _,
-          Event.HistoryLost _,
-          Event.ForkRecovery _,
-          Event.ActorForked _,
-          Event.NodeStale _,
-          Event.StalenessReported _,
-          Event.DuplicateActorId _,
-          Event.ClockBehind _,
-          Event.LocalClockSkewed _,
-          Event.ClockSetBack _,
-          Event.ClockUnset _,
-          Event.Unreachable _,
-          Event.ReachableAgain _,
-          Event.Isolated _ -> {}
+    if (event instanceof Event.MemberSuspected) {
+      suspicions++;
+    } else if (event instanceof Event.SyncStarted) {
+      syncs++;
+    } else if (event instanceof Event.ChangesDropped(_, var count)) {
+      dropped += count;
     }
   }
 }

@@ -176,10 +176,6 @@ public record FleetConfig(
     public FaultConfig withStarved(double share) {
       return new FaultConfig(loss, crashed, rejoining, flapping, share, faults);
     }
-
-    public FaultConfig withFaults(Set<Fault> newFaults) {
-      return new FaultConfig(loss, crashed, rejoining, flapping, starved, newFaults);
-    }
   }
 
   /// Returns a configuration on the 19-region map in which every node commits one transaction, at a

@@ -153,39 +153,13 @@ final class FleetObserver implements SimObserver {
 
   @Override
   public void onEvent(SimHost host, Event event) {
-    switch (event) {
-      case Event.MemberSuspected(var member, _) -> membership.suspected(isAlive(member));
-      case Event.MemberDown(var member, var reason) -> {
-        int index = SimHost.indexOf(member.address());
-        boolean healthy = !Objects.requireNonNull(hosts).get(index).isStarved;
-        membership.declaredDown(
-            index, isAlive(member), healthy, reason == Event.DownReason.UNRESPONSIVE, now());
-      }
-      case Event.MemberUp _,
-          Event.MemberCleared _,
-          Event.SuspicionRefuted _,
-          Event.Rejoined _,
-          Event.LeftCluster _,
-          Event.CaughtUp _,
-          Event.CatchUpTimedOut _,
-          Event.MemberRemoved _,
-          Event.ChangesDropped _,
-          Event.SyncStarted _,
-          Event.SyncEnded _,
-          Event.ClockDrift _,
-          Event.HistoryLost _,
-          Event.ForkRecovery _,
-          Event.ActorForked _,
-          Event.NodeStale _,
-          Event.StalenessReported _,
-          Event.DuplicateActorId _,
-          Event.ClockBehind _,
-          Event.LocalClockSkewed _,
-          Event.ClockSetBack _,
-          Event.ClockUnset _,
-          Event.Unreachable _,
-          Event.ReachableAgain _,
-          Event.Isolated _ -> {}
+    if (event instanceof Event.MemberSuspected(var member, _)) {
+      membership.suspected(isAlive(member));
+    } else if (event instanceof Event.MemberDown(var member, var reason)) {
+      int index = SimHost.indexOf(member.address());
+      boolean healthy = !Objects.requireNonNull(hosts).get(index).isStarved;
+      membership.declaredDown(
+          index, isAlive(member), healthy, reason == Event.DownReason.UNRESPONSIVE, now());
     }
   }
 

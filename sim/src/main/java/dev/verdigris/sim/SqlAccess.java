@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sim.check.RowKey;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Accesses a database with plain SQL, as a client would.
@@ -66,13 +68,10 @@ final class SqlAccess {
           replica,
           tableColumns.select(),
           row -> {
-            var keys = new ArrayList<SqlValue>();
-            for (int i = 0; i < tableColumns.keys().size(); i++) {
-              keys.add(value(row, i));
-            }
+            List<SqlValue> keys = SqlValues.read(row, 0, tableColumns.keys().size());
             var values = new TreeMap<String, SqlValue>();
             for (int i = 0; i < tableColumns.columns().size(); i++) {
-              values.put(tableColumns.columns().get(i), value(row, tableColumns.keys().size() + i));
+              values.put(tableColumns.columns().get(i), SqlValues.read(row, keys.size() + i));
             }
             rows.put(new RowKey(tableColumns.table(), PackedKey.pack(keys)), values);
           });
@@ -96,57 +95,22 @@ final class SqlAccess {
     return rows;
   }
 
-  private interface RowReader {
-    void read(Statement row);
-  }
-
-  private static void read(Replica replica, String sql, RowReader reader) {
+  private static void read(Replica replica, String sql, Consumer<Statement> reader) {
     replica.transact(
         session -> {
           try (Statement statement = session.prepare(sql)) {
-            while (statement.step()) {
-              reader.read(statement);
-            }
+            statement.rows().forEach(reader);
           }
           return true;
         });
-  }
-
-  private static SqlValue value(Statement row, int column) {
-    return switch (row.columnType(column)) {
-      case INTEGER -> SqlValue.of(row.columnLong(column));
-      case FLOAT -> SqlValue.of(row.columnDouble(column));
-      case TEXT -> {
-        byte[] utf8 = row.columnTextUtf8(column);
-        yield utf8 == null ? SqlValue.NULL : new SqlValue.Text(utf8);
-      }
-      case BLOB -> {
-        byte[] bytes = row.columnBlob(column);
-        yield bytes == null ? SqlValue.NULL : new SqlValue.Blob(bytes);
-      }
-      case NULL -> SqlValue.NULL;
-    };
   }
 
   /// Runs statements within a client's transaction.
   static void run(LocalSession session, List<Workload.Sql> statements) {
     for (Workload.Sql sql : statements) {
       try (Statement statement = session.prepare(sql.text())) {
-        for (int i = 0; i < sql.values().size(); i++) {
-          bind(statement, i + 1, sql.values().get(i));
-        }
-        statement.run();
+        SqlValues.bind(statement, 1, sql.values()).run();
       }
-    }
-  }
-
-  private static void bind(Statement statement, int parameter, SqlValue value) {
-    switch (value) {
-      case SqlValue.Null _ -> statement.bindNull(parameter);
-      case SqlValue.Int(var number) -> statement.bindLong(parameter, number);
-      case SqlValue.Real(var number) -> statement.bindDouble(parameter, number);
-      case SqlValue.Text(var utf8) -> statement.bindTextUtf8(parameter, utf8);
-      case SqlValue.Blob(var bytes) -> statement.bindBlob(parameter, bytes);
     }
   }
 }

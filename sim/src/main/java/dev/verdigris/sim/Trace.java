@@ -1,5 +1,7 @@
 package dev.verdigris.sim;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 /// A running hash of all events. Barring collisions, two runs have the same hash exactly when they
 /// are identical.
 final class Trace {
@@ -20,13 +22,5 @@ final class Trace {
 
   long events() {
     return events;
-  }
-
-  /// Applies the SplitMix64 finalizer to the combined value.
-  private static long mix(long digest, long value) {
-    long z = (digest ^ value) + 0x9e3779b97f4a7c15L;
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
   }
 }

@@ -24,8 +24,4 @@ public record BroadcastConfig(
   public BroadcastConfig with(BroadcastLimits other) {
     return new BroadcastConfig(mode, tree, gossip, other);
   }
-
-  public BroadcastConfig with(TreeConfig other) {
-    return new BroadcastConfig(mode, other, gossip, limits);
-  }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.broadcast;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RelayInstruction;
@@ -173,13 +175,5 @@ public final class ClusterMap {
     return position == RelayInstruction.Slice.POSITION_MAX
         ? positions.length
         : indexFrom(position + 1);
-  }
-
-  /// The SplitMix64 finalizer.
-  static long mix(long value) {
-    long z = value + 0x9e3779b97f4a7c15L;
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
   }
 }

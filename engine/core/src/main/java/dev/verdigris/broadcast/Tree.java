@@ -1,5 +1,7 @@
 package dev.verdigris.broadcast;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RelayInstruction;
@@ -217,7 +219,7 @@ final class Tree {
     if (count == 0) {
       return null;
     }
-    long position = first + Long.remainderUnsigned(ClusterMap.mix(salt ^ first), last - first + 1);
+    long position = first + Long.remainderUnsigned(mix(salt ^ first), last - first + 1);
     int start = map.indexFrom(position) - from;
     Peer suspected = null;
     for (int i = 0; i < count; i++) {
@@ -300,7 +302,7 @@ final class Tree {
     }
     int step = zoneOffset % others + (listed ? 1 : 0);
     ClusterMap.Zone remoteZone = map.zones().get((at + step) % count);
-    int start = (int) Long.remainderUnsigned(ClusterMap.mix(self), remoteZone.size());
+    int start = (int) Long.remainderUnsigned(mix(self), remoteZone.size());
     return firstUnsuspected(map, remoteZone, start, self, List.of());
   }
 

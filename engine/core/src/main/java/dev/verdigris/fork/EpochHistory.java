@@ -1,5 +1,7 @@
 package dev.verdigris.fork;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
@@ -103,13 +105,5 @@ final class EpochHistory {
       byActor.values().forEach(epochs -> missing.add(epochs.lastEntry().getValue()));
     }
     return missing;
-  }
-
-  /// Mixes a value into a running hash with the SplitMix64 finalizer.
-  private static long mix(long hash, long value) {
-    long z = (hash ^ value) + 0x9e3779b97f4a7c15L;
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
   }
 }

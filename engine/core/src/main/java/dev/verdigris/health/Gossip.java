@@ -1,5 +1,7 @@
 package dev.verdigris.health;
 
+import static dev.verdigris.hash.SplitMix64.avalanche;
+
 import dev.verdigris.health.HealthEntry.Presence;
 import dev.verdigris.health.HealthPacket.Delta;
 import dev.verdigris.health.HealthPacket.Digest;
@@ -198,17 +200,11 @@ final class Gossip {
     for (HealthLog log : logs.values()) {
       if (isOffered(log, now)) {
         int bucket = (int) Math.unsignedMultiplyHigh(log.source.high(), buckets);
-        hashes[bucket] ^= Long.hashCode(mix(mix(log.source.low() + log.run) + log.sequence));
+        hashes[bucket] ^=
+            Long.hashCode(avalanche(avalanche(log.source.low() + log.run) + log.sequence));
       }
     }
     return hashes;
-  }
-
-  /// The finalizer of SplitMix64.
-  private static long mix(long value) {
-    long x = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
-    x = (x ^ x >>> 27) * 0x94d049bb133111ebL;
-    return x ^ x >>> 31;
   }
 
   void onDigest(Identity sender, Digest digest, Moment now) {

@@ -1,5 +1,7 @@
 package dev.verdigris.protocol;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
@@ -37,13 +39,5 @@ public record SyncState(SortedMap<ActorId, ActorVersions> actors) {
       digest = mix(mix(digest, range.first()), range.last());
     }
     return digest;
-  }
-
-  /// Mixes a value into the running digest with the SplitMix64 finalizer.
-  private static long mix(long digest, long value) {
-    long z = (digest ^ value) + 0x9e3779b97f4a7c15L;
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
   }
 }

@@ -249,10 +249,6 @@ public record SwimConfig(
     return new SwimConfig(probing, suspecting, gossiping, joining, other);
   }
 
-  public SwimConfig with(Suspecting other) {
-    return new SwimConfig(probing, other, gossiping, joining, limits);
-  }
-
   public SwimConfig withPacketBytesMax(int bytes) {
     return with(new Limits(limits.membersMax(), limits.backlogMax(), bytes));
   }

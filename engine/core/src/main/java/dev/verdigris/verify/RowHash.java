@@ -1,5 +1,7 @@
 package dev.verdigris.verify;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
@@ -45,13 +47,5 @@ public final class RowHash {
       case SqlValue.Text(var utf8) -> mix(mix(hash, 3), SeaHash.of(utf8));
       case SqlValue.Blob(var bytes) -> mix(mix(hash, 4), SeaHash.of(bytes));
     };
-  }
-
-  /// The SplitMix64 finalizer.
-  private static long mix(long hash, long word) {
-    long z = (hash ^ word) + 0x9e3779b97f4a7c15L;
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
   }
 }

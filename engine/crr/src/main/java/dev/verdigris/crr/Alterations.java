@@ -552,7 +552,7 @@ public final class Alterations {
         "INSERT INTO "
             + REBUILT
             + "("
-            + quotedList(values.keySet())
+            + Names.quotedList(values.keySet())
             + ") SELECT "
             + String.join(", ", values.values())
             + new TableSql(table).fromClockAndRow()
@@ -579,7 +579,7 @@ public final class Alterations {
 
   /// Makes the table match the rebuilt one through ordinary local writes, which replicate.
   private void syncWithRebuilt(String table, TableColumns tableColumns) {
-    String keys = quotedList(tableColumns.keys());
+    String keys = Names.quotedList(tableColumns.keys());
     String match =
         tableColumns.keys().stream()
             .map(key -> "r." + quoted(key) + " = " + quoted(table) + "." + quoted(key))
@@ -604,19 +604,15 @@ public final class Alterations {
         "INSERT INTO "
             + quoted(table)
             + "("
-            + quotedList(all)
+            + Names.quotedList(all)
             + ") SELECT "
-            + quotedList(all)
+            + Names.quotedList(all)
             + " FROM "
             + REBUILT
             + " WHERE true ON CONFLICT("
             + keys
             + ") DO "
             + update);
-  }
-
-  private static String quotedList(Collection<String> names) {
-    return names.stream().map(Names::quoted).collect(Collectors.joining(", "));
   }
 
   /// Renames a table in legacy mode, in which SQLite does not rewrite user triggers and views. They

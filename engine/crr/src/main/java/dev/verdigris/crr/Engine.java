@@ -279,11 +279,6 @@ public final class Engine implements AutoCloseable {
         .toList();
   }
 
-  /// Returns the tracker of rows whose foreign key parent is missing.
-  public Orphans orphans() {
-    return orphans;
-  }
-
   /// Returns the generator of primary keys for clients' rows.
   public KeyGenerator keys() {
     return keys;

@@ -300,17 +300,7 @@ final class AlterTableEvaluator {
 
   private static CreateTable with(
       CreateTable table, List<ColumnDefinition> columns, List<Constraint> constraints) {
-    return new CreateTable(
-        false,
-        false,
-        null,
-        table.name(),
-        columns,
-        constraints,
-        table.withoutRowid(),
-        table.strict(),
-        null,
-        Span.SYNTHETIC);
+    return TableDecomposer.with(table.name(), table, columns, constraints);
   }
 
   /// Removes the constraints of one kind, together with their names.

@@ -58,7 +58,7 @@ final class TableDecomposer {
             SchemaElement.Kind.TABLE,
             "",
             0,
-            with(table.name(), create, keys, create.constraints()).sql()));
+            with(Name.of(table.name()), create, keys, create.constraints()).sql()));
     table
         .indexes()
         .forEach(
@@ -84,16 +84,14 @@ final class TableDecomposer {
         "another node wrote a definition that this node cannot parse: " + definition);
   }
 
-  private static CreateTable with(
-      String name,
-      CreateTable table,
-      List<ColumnDefinition> columns,
-      List<Constraint> constraints) {
+  /// Returns a table with the options of `table`.
+  static CreateTable with(
+      Name name, CreateTable table, List<ColumnDefinition> columns, List<Constraint> constraints) {
     return new CreateTable(
         false,
         false,
         null,
-        Name.of(name),
+        name,
         columns,
         constraints,
         table.withoutRowid(),
@@ -228,7 +226,7 @@ final class TableDecomposer {
     }
 
     private boolean isValid(List<ColumnDefinition> candidates) {
-      return canBeBuilt(List.of(with(name, head, candidates, constraints).sql()));
+      return canBeBuilt(List.of(with(Name.of(name), head, candidates, constraints).sql()));
     }
 
     private static boolean canBeBuilt(List<String> statements) {
@@ -260,7 +258,7 @@ final class TableDecomposer {
 
     List<String> statements() {
       var statements = new ArrayList<String>();
-      statements.add(with(name, head, columns, constraints).sql());
+      statements.add(with(Name.of(name), head, columns, constraints).sql());
       statements.addAll(indexes);
       return statements;
     }

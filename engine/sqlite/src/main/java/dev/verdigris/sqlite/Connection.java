@@ -227,11 +227,6 @@ public final class Connection implements AutoCloseable {
     return Native.changes(requireOpen());
   }
 
-  /// Returns the number of rows changed since the connection was opened, including by triggers.
-  public long totalChanges() {
-    return Native.totalChanges(requireOpen());
-  }
-
   /// Returns the value of `last_insert_rowid()`.
   public long lastInsertRowid() {
     return Native.lastInsertRowid(requireOpen());

@@ -53,7 +53,7 @@ final class Native {
   private static final MemorySegment INTERRUPT = link("interrupt", 64);
   private static final MemorySegment BUSY_TIMEOUT = link("busy_timeout", 14);
   private static final MemorySegment CHANGES = link("changes64", 253);
-  private static final MemorySegment TOTAL_CHANGES = link("total_changes64", 254);
+
   private static final MemorySegment LAST_ROWID = link("last_insert_rowid", 65);
   private static final MemorySegment SET_LAST_ROWID = link("set_last_insert_rowid", 216);
   private static final MemorySegment AUTOCOMMIT = link("get_autocommit", 60);
@@ -88,7 +88,7 @@ final class Native {
 
   // Parameters.
   private static final MemorySegment PARAM_COUNT = link("bind_parameter_count", 7);
-  private static final MemorySegment PARAM_NAME = link("bind_parameter_name", 9);
+
   private static final MemorySegment PARAM_INDEX = link("bind_parameter_index", 8);
   private static final MemorySegment BIND_NULL = link("bind_null", 6);
   private static final MemorySegment BIND_LONG = link("bind_int64", 5);
@@ -162,10 +162,6 @@ final class Native {
 
   static long changes(long db) {
     return Downcalls.critical(CHANGES, db);
-  }
-
-  static long totalChanges(long db) {
-    return Downcalls.words(TOTAL_CHANGES, db);
   }
 
   static long lastInsertRowid(long db) {
@@ -323,10 +319,6 @@ final class Native {
 
   static int parameterCount(long statement) {
     return (int) Downcalls.critical(PARAM_COUNT, statement);
-  }
-
-  static @Nullable String parameterName(long statement, int parameter) {
-    return string(Downcalls.critical(PARAM_NAME, statement, parameter));
   }
 
   static int parameterIndex(long statement, MemorySegment name) {

@@ -99,11 +99,6 @@ public final class Statement implements AutoCloseable {
     return Native.parameterCount(requireOpen());
   }
 
-  /// Returns the parameter's name with its prefix, such as `:id`, or null if it has no name.
-  public @Nullable String parameterName(int parameter) {
-    return Native.parameterName(requireOpen(), parameter);
-  }
-
   /// Returns the number of the parameter with this name (including its prefix), or 0.
   public int parameterIndex(String name) {
     try (Arena arena = Arena.ofConfined()) {

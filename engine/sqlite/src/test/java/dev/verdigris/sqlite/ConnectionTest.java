@@ -154,7 +154,7 @@ class ConnectionTest {
   void changesAreCounted() {
     connection.exec("CREATE TABLE t (a); INSERT INTO t VALUES (1), (2); UPDATE t SET a = 0");
     assertThat(connection.changes()).isEqualTo(2);
-    assertThat(connection.totalChanges()).isEqualTo(4);
+    assertThat(connection.query("SELECT total_changes()").number()).isEqualTo(4);
     assertThat(connection.lastInsertRowid()).isEqualTo(2);
   }
 

@@ -157,8 +157,6 @@ class StatementTest {
   void parametersHaveNumbersAndNames() {
     try (var select = connection.prepare("SELECT ?3, :name, @other, $third, ?")) {
       assertThat(select.parameterCount()).isEqualTo(7);
-      assertThat(select.parameterName(1)).isNull();
-      assertThat(select.parameterName(4)).isEqualTo(":name");
       assertThat(select.parameterIndex("@other")).isEqualTo(5);
       assertThat(select.parameterIndex(":absent")).isZero();
       var failure = catchThrowableOfType(SqliteException.class, () -> select.bindLong(8, 1));

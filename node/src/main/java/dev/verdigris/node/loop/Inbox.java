@@ -78,6 +78,19 @@ public final class Inbox {
   private boolean closed;
   private long dropped;
 
+  /// Adds an input for the state machine, blocking while the queue is full. An interrupt
+  /// ends the wait, and the interrupt status is kept.
+  ///
+  /// @return false if the inbox is closed or the thread was interrupted
+  public boolean submit(Input input) {
+    try {
+      return put(new Item.ForNode(input));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   /// Adds items atomically, blocking while the queue is full.
   ///
   /// @return false if the inbox is closed, in which case no item was added

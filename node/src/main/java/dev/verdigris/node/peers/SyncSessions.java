@@ -377,13 +377,8 @@ public final class SyncSessions implements AutoCloseable {
 
     /// Notifies the state machine that the session has ended, unless it already knows.
     private void reportEnd(SyncEnd end) {
-      if (detached.getAndSet(true)) {
-        return;
-      }
-      try {
-        inbox.put(new Inbox.Item.ForNode(new Input.SyncClosed(id, end)));
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
+      if (!detached.getAndSet(true)) {
+        inbox.submit(new Input.SyncClosed(id, end));
       }
     }
 

@@ -478,11 +478,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         .storedVersionVector(
             stored -> {
               stored.remove(actor());
-              try {
-                submit(new Input.VersionsReloaded(stored));
-              } catch (InterruptedException _) {
-                Thread.currentThread().interrupt(); // the node is stopping
-              }
+              inbox.submit(new Input.VersionsReloaded(stored));
             });
   }
 

@@ -56,14 +56,14 @@ final class ChangeApplier {
       }
       // Without a result the state machine would never apply another batch. Another thread reports
       // it, because the event loop must not wait for space in its own inbox.
-      Thread.ofVirtual().name("apply-failed").start(this::reportFailure);
+      Thread.ofVirtual().name("apply-failed").start(() -> inbox.submit(new Input.ApplyFailed()));
     }
   }
 
   /// Runs on the writer thread.
   private void onApplied(List<Changeset> batch, long queuedAt, @Nullable RemoteResult result) {
     if (result == null) {
-      reportFailure();
+      inbox.submit(new Input.ApplyFailed());
       return;
     }
     long nanos = System.nanoTime() - queuedAt;
@@ -100,14 +100,6 @@ final class ChangeApplier {
           parked.reason());
     }
     inbox.putApplied(new Input.Applied(result.updatedVersions(), result.hasParked()));
-  }
-
-  private void reportFailure() {
-    try {
-      inbox.put(new Inbox.Item.ForNode(new Input.ApplyFailed()));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private record ListenerPair(MergeListener first, MergeListener second) implements MergeListener {

@@ -96,7 +96,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.JoinCompleted _ ->
           Thread.ofPlatform()
               .name("replay-writes")
-              .start(() -> retiredDatabases.replayWrites(store, this::submit));
+              .start(() -> retiredDatabases.replayWrites(store, inbox::submit));
       case Effect.EmitEvent(var event) -> {
         eventLog.accept(event);
         if (event instanceof Event.ClockBehind(var peer, var offset)) {
@@ -147,7 +147,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
 
   /// May be called on any thread.
   void resolveBootstrap() {
-    Thread.ofVirtual().name("bootstrap").start(() -> submit(bootstrap.resolve()));
+    Thread.ofVirtual().name("bootstrap").start(() -> inbox.submit(bootstrap.resolve()));
   }
 
   private void saveMembers(List<PersistedMember> members) {
@@ -168,21 +168,13 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
 
   private void raiseInitialCausalLength(long from) {
     try {
-      submit(new Input.InitialCausalLengthRaised(store.raiseInitialCausalLength(from)));
+      inbox.submit(new Input.InitialCausalLengthRaised(store.raiseInitialCausalLength(from)));
     } catch (StoreException failure) { // the next sync triggers a retry
       LOG.log(
           Level.WARNING,
           "cannot raise the initial causal length, so the node has not joined yet; the next sync"
               + " will retry reason={0}",
           failure.getMessage());
-    }
-  }
-
-  private void submit(Input input) {
-    try {
-      inbox.put(new Inbox.Item.ForNode(input));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -233,7 +233,7 @@ public final class Positions implements AutoCloseable {
         long id = lastId.incrementAndGet();
         results.put(id, new ArrayBlockingQueue<>(1));
         begun.add(id);
-        result = new Effect.WaitEnded(id, submit(new Input.BeginWait(id, rest.next())), 0);
+        result = new Effect.WaitEnded(id, inbox.submit(new Input.BeginWait(id, rest.next())), 0);
       } else {
         result = awaitEnd(begun.remove(), deadline);
       }
@@ -261,7 +261,7 @@ public final class Positions implements AutoCloseable {
   /// Also works on an interrupted thread, which would otherwise leave the wait running.
   private boolean cancel(long id) {
     boolean wasInterrupted = Thread.interrupted();
-    boolean isSubmitted = submit(new Input.CancelWait(id));
+    boolean isSubmitted = inbox.submit(new Input.CancelWait(id));
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
@@ -275,15 +275,6 @@ public final class Positions implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return null;
-    }
-  }
-
-  private boolean submit(Input input) {
-    try {
-      return inbox.put(new Inbox.Item.ForNode(input));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

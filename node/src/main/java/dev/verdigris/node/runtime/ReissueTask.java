@@ -23,13 +23,13 @@ record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implem
   @Override
   public void run() {
     try {
-      submit(new Input.Reissued(true, reissue()));
+      inbox.submit(new Input.Reissued(true, reissue()));
     } catch (RuntimeException failure) {
       LOG.log(
           Level.WARNING,
           "cannot reissue the transactions of a forked actor; will retry reason={0}",
           String.valueOf(failure.getMessage()));
-      submit(new Input.Reissued(false, null));
+      inbox.submit(new Input.Reissued(false, null));
     }
   }
 
@@ -60,20 +60,12 @@ record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implem
         List.of(version),
         result -> {
           if (result != null) { // on the writer thread, to keep the order with other batches
-            submit(new Input.VersionsReloaded(result.updatedVersions()));
+            inbox.submit(new Input.VersionsReloaded(result.updatedVersions()));
           }
           stored.complete(result != null && result.updatedVersions().containsKey(version.actor()));
         });
     if (!stored.join()) {
       throw new IllegalStateException("the database did not store version " + version.version());
-    }
-  }
-
-  private void submit(Input input) {
-    try {
-      inbox.put(new Inbox.Item.ForNode(input));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt(); // the node is stopping
     }
   }
 }

@@ -11,11 +11,7 @@ record StoreEvents(LocalChangePublisher publisher, Inbox inbox, ActorResetHandle
     implements StoreListener {
   @Override
   public void initialCausalLengthRaised(long from) {
-    try {
-      inbox.put(new Inbox.Item.ForNode(new Input.InitialCausalLengthRaised(from)));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    inbox.submit(new Input.InitialCausalLengthRaised(from));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.check;
 
+import static dev.verdigris.hash.SplitMix64.avalanche;
+
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.PackedCells;
@@ -128,7 +130,7 @@ public final class Digests {
     }
 
     Hash number(long number) {
-      state = mix(state ^ number) * PRIME;
+      state = avalanche(state ^ number) * PRIME;
       return this;
     }
 
@@ -156,13 +158,7 @@ public final class Digests {
     }
 
     long finish() {
-      return mix(state);
-    }
-
-    private static long mix(long z) {
-      z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-      z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-      return z ^ z >>> 31;
+      return avalanche(state);
     }
   }
 }

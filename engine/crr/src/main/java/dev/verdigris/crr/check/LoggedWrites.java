@@ -1,5 +1,7 @@
 package dev.verdigris.crr.check;
 
+import static dev.verdigris.hash.SplitMix64.avalanche;
+
 /// A set of hashes of the (site, version, table, key) log entries in one pass. With four million
 /// entries, the probability of a false positive is 2⁻⁴².
 final class LoggedWrites {
@@ -66,18 +68,11 @@ final class LoggedWrites {
   }
 
   static long hash(long site, long version, int table, byte[] key) {
-    long hash = mix(site * 0x9e3779b97f4a7c15L + version);
-    hash = mix(hash ^ table);
+    long hash = avalanche(site * 0x9e3779b97f4a7c15L + version);
+    hash = avalanche(hash ^ table);
     for (byte b : key) {
       hash = (hash ^ b & 0xff) * 0x100000001b3L;
     }
-    return mix(hash);
-  }
-
-  /// The SplitMix64 finalizer.
-  private static long mix(long z) {
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
+    return avalanche(hash);
   }
 }

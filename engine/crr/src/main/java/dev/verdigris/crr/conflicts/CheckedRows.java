@@ -17,7 +17,6 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /// Evaluates the `CHECK` constraints of one table on its stored rows.
 public final class CheckedRows {
@@ -72,7 +71,7 @@ public final class CheckedRows {
     if (check.columns().isEmpty()) {
       return List.of();
     }
-    return selectRow(quoted(check.columns()), key)
+    return selectRow(Names.quotedList(check.columns()), key)
         .rows()
         .one(row -> SqlValues.read(row, 0, check.columns().size()));
   }
@@ -83,7 +82,7 @@ public final class CheckedRows {
 
   /// Visits every row that may violate a constraint. The visitor must not write to the table.
   public void forEachSuspect(Consumer<PackedKey> visitor) {
-    String all = "SELECT " + quoted(table.keys()) + " FROM " + Names.quoted(table.name());
+    String all = "SELECT " + Names.quotedList(table.keys()) + " FROM " + Names.quoted(table.name());
     for (Check check : checks) {
       try {
         forEachKey(all + " WHERE NOT (" + check.condition() + ")", visitor);
@@ -102,9 +101,5 @@ public final class CheckedRows {
         .query(query)
         .forEach(
             row -> visitor.accept(table.normalizeKey(SqlValues.read(row, 0, table.keys().size()))));
-  }
-
-  private static String quoted(List<String> columns) {
-    return columns.stream().map(Names::quoted).collect(Collectors.joining(", "));
   }
 }

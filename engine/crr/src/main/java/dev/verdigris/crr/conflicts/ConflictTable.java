@@ -46,8 +46,6 @@ public final class ConflictTable {
   }
 
   public static boolean tableExists(EngineSql sql) {
-    return sql.queryLong(
-            "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + Names.CONFLICTS + "')")
-        != 0;
+    return sql.hasTable(Names.CONFLICTS);
   }
 }

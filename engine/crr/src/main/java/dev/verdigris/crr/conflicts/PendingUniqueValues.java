@@ -39,8 +39,7 @@ public final class PendingUniqueValues {
   ///
   /// @return whether any values had been saved
   static boolean restore(EngineSql sql) {
-    if (sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')")
-        == 0) {
+    if (!sql.hasTable(NAME)) {
       return false;
     }
     sql.connection()

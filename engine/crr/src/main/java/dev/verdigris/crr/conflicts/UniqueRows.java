@@ -203,7 +203,7 @@ final class UniqueRows {
   @Nullable PackedKey findOwner(UniqueKey unique, List<SqlValue> values) {
     var query = new StringBuilder("SELECT ");
     query
-        .append(String.join(", ", table.keys().stream().map(Names::quoted).toList()))
+        .append(Names.quotedList(table.keys()))
         .append(" FROM ")
         .append(Names.quoted(table.name()));
     for (int i = 0; i < values.size(); i++) {
@@ -254,7 +254,7 @@ final class UniqueRows {
     String query =
         "SELECT 1 FROM (SELECT %1$s FROM %2$s WHERE false UNION ALL SELECT %3$s) AS %2$s WHERE %4$s"
             .formatted(
-                stored.keySet().stream().map(Names::quoted).collect(Collectors.joining(", ")),
+                Names.quotedList(stored.keySet()),
                 Names.quoted(table.name()),
                 stored.entrySet().stream()
                     .map(cell -> parameterWithAffinity(affinity(cell.getKey()), cell.getValue()))
@@ -283,7 +283,7 @@ final class UniqueRows {
 
   /// Returns all but one row of each group with equal values.
   List<PackedKey> duplicates(UniqueKey unique) {
-    String keys = String.join(", ", table.keys().stream().map(Names::quoted).toList());
+    String keys = Names.quotedList(table.keys());
     var partitionBy = new ArrayList<String>();
     var notNull = new ArrayList<String>();
     for (int i = 0; i < unique.columns().size(); i++) {

@@ -1,6 +1,7 @@
 package dev.verdigris.crr.keys;
 
 import static dev.verdigris.crr.tables.Names.quoted;
+import static dev.verdigris.hash.SplitMix64.mix;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -199,11 +200,11 @@ final class Int32KeyGenerator {
   }
 
   private long randomStart(ReplicatedTable table) {
-    long random = KeySlots.mix(owners.seed()) + table.id();
+    long random = mix(owners.seed()) + table.id();
     long key;
     int tries = 0;
     do {
-      random = KeySlots.mix(random);
+      random = mix(random);
       key = KeyBlocks.KEY_MIN + Long.remainderUnsigned(random, STARTS);
     } while (!blocks().owns(key) && ++tries < KeyBlocks.COUNT);
     return key;

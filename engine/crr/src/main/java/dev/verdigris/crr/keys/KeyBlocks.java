@@ -1,5 +1,7 @@
 package dev.verdigris.crr.keys;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sql.GeneratedDefault;
 import java.util.List;
@@ -57,6 +59,6 @@ final class KeyBlocks {
   }
 
   private static long hash(ActorId actor, long block) {
-    return KeySlots.mix(actor.high() ^ KeySlots.mix(actor.low() ^ KeySlots.mix(block)));
+    return mix(actor.high() ^ mix(actor.low() ^ mix(block)));
   }
 }

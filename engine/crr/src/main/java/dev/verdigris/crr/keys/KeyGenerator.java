@@ -6,6 +6,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.UserObjects;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.sql.GeneratedDefault;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Generates cluster-wide unique keys for rows that are inserted without one.
@@ -165,35 +165,12 @@ public final class KeyGenerator {
     return complete;
   }
 
-  /// Rewrites user triggers so that their inserts use generated keys too. Later triggers on the
-  /// same table are also recreated, to preserve SQLite's newest-first firing order.
+  /// Rewrites user triggers so that their inserts use generated keys too.
   public void completeTriggers() {
-    if (!tables.haveUserTriggers()) {
-      return;
+    if (tables.haveUserTriggers()) {
+      UserObjects.rewriteTriggers(
+          sql, _ -> true, text -> KeylessInserts.complete(text, this::target).sql());
     }
-    var changed = new TreeSet<String>();
-    var recreations = new ArrayList<Runnable>();
-    try (Statement rows =
-        sql.connection()
-            .prepare(
-                "SELECT name, tbl_name, sql "
-                    + "FROM sqlite_schema WHERE type = 'trigger' ORDER BY rowid")) {
-      while (rows.step()) {
-        String name = rows.requireText(0);
-        String table = Names.lowerAscii(rows.requireText(1));
-        String text = rows.requireText(2);
-        if (Names.maintainsClocks(name)) {
-          continue;
-        }
-        String complete = KeylessInserts.complete(text, this::target).sql();
-        if (!complete.equals(text) || changed.contains(table)) {
-          changed.add(table);
-          recreations.add(
-              () -> sql.connection().exec("DROP TRIGGER " + quoted(name) + "; " + complete));
-        }
-      }
-    }
-    recreations.forEach(Runnable::run);
   }
 
   /// Must be called before each client statement.

@@ -1,5 +1,7 @@
 package dev.verdigris.crr.keys;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import java.util.Collection;
 import java.util.Map;
@@ -95,13 +97,5 @@ final class KeySlots {
       }
     }
     return ~slot;
-  }
-
-  /// One step of SplitMix64.
-  static long mix(long seed) {
-    long z = seed + 0x9e3779b97f4a7c15L;
-    z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-    return z ^ z >>> 31;
   }
 }

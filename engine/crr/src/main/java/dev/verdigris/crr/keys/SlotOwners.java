@@ -1,5 +1,7 @@
 package dev.verdigris.crr.keys;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
 import java.util.SortedSet;
@@ -57,6 +59,6 @@ final class SlotOwners {
 
   /// Returns a number that differs between nodes, and between the runs of one node.
   long seed() {
-    return epochId ^ self.high() ^ KeySlots.mix(self.low());
+    return epochId ^ self.high() ^ mix(self.low());
   }
 }

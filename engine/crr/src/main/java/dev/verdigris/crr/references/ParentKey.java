@@ -54,12 +54,6 @@ record ParentKey(List<String> columns, List<KeyNormalization> normalizations, bo
 
   /// Returns the same result for all values that are equal under the key's collations.
   PackedKey normalize(List<SqlValue> key) {
-    var values = new ArrayList<>(key);
-    for (int i = 0; i < values.size(); i++) {
-      if (values.get(i) instanceof SqlValue.Text(var utf8)) {
-        values.set(i, new SqlValue.Text(normalizations.get(i).normalize(utf8)));
-      }
-    }
-    return PackedKey.pack(values);
+    return KeyNormalization.pack(normalizations, key);
   }
 }

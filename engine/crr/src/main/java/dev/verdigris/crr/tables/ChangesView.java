@@ -78,12 +78,7 @@ public final class ChangesView {
   /// Returns a query for a table's cells, with each sentinel as column -1.
   private static String cells(ReplicatedTable table) {
     var tableSql = new TableSql(table);
-    String key =
-        table.keys().stream().map(name -> "c." + quoted(name)).collect(Collectors.joining(", "));
-    String match =
-        table.keys().stream()
-            .map(name -> "t." + quoted(name) + " = c." + quoted(name))
-            .collect(Collectors.joining(" AND "));
+
     String names =
         "(-1, '-1')"
             + IntStream.range(0, table.columns().size())
@@ -99,18 +94,13 @@ public final class ChangesView {
                     .mapToObj(i -> " WHEN " + i + " THEN " + tableSql.value(i))
                     .collect(Collectors.joining())
                 + " END";
-    String cellArguments =
-        "n.column1, "
-            + table.columns().size()
-            + ", "
-            + table.initialColumns()
-            + ", c.__vg_cl, c.__vg_site, c.__vg_ver, c.__vg_cells";
+    String cellArguments = tableSql.cellArguments("n.column1");
     return "SELECT "
         + table.id()
         + ", "
         + literal(table.name())
         + ", vg_pack("
-        + key
+        + tableSql.keysOf("c")
         + "), n.column2, "
         + value
         + ", vg_cell_col_version("
@@ -126,7 +116,7 @@ public final class ChangesView {
         + ") n LEFT JOIN "
         + quoted(table.name())
         + " t ON "
-        + match
+        + tableSql.rowMatchesClock()
         + " WHERE vg_cell_col_version("
         + cellArguments
         + ") IS NOT NULL";

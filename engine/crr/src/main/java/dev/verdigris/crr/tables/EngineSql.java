@@ -40,6 +40,10 @@ public final class EngineSql extends PreparedStatements {
     return query("SELECT value FROM __vg_state WHERE key = ?1", key);
   }
 
+  public boolean hasTable(String name) {
+    return query("SELECT 1 FROM sqlite_schema WHERE name = ?1", name).exist();
+  }
+
   /// Returns the `CREATE TABLE` statement of a table, or null if there is no such table.
   public @Nullable String definitionOf(String table) {
     return query("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1", table).text();

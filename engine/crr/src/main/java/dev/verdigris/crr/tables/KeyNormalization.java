@@ -1,6 +1,10 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.SqlValue;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
 /// Normalizes the values of a key column according to its collation.
@@ -66,5 +70,17 @@ public enum KeyNormalization {
   /// @param exact the expression to use as it is if no normalization is needed
   public String normalize(String exact) {
     return this == EXACT ? exact : function() + "(" + exact + ")";
+  }
+
+  /// Normalizes each value of a key with the corresponding element of `normalizations`, and packs
+  /// them.
+  public static PackedKey pack(List<KeyNormalization> normalizations, List<SqlValue> key) {
+    var values = new ArrayList<>(key);
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i) instanceof SqlValue.Text(var utf8)) {
+        values.set(i, new SqlValue.Text(normalizations.get(i).normalize(utf8)));
+      }
+    }
+    return PackedKey.pack(values);
   }
 }

@@ -1,6 +1,8 @@
 package dev.verdigris.crr.tables;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Quotes SQL identifiers and defines the names that are reserved for the engine.
@@ -40,6 +42,11 @@ public final class Names {
   /// Quotes an arbitrary name as an SQL identifier.
   public static String quoted(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  /// Quotes names and separates them with commas.
+  public static String quotedList(Collection<String> names) {
+    return names.stream().map(Names::quoted).collect(Collectors.joining(", "));
   }
 
   public static String literal(String text) {

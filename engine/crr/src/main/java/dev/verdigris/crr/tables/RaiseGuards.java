@@ -6,10 +6,8 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.parser.Sql;
-import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 
 /// Makes `RAISE` in the user triggers of replicated tables apply only to this node's clients, as in
 /// `CASE WHEN vg_is_local() THEN RAISE(ABORT, 'no') END`. A trigger then cannot reject a remote
@@ -19,35 +17,11 @@ public final class RaiseGuards {
 
   private RaiseGuards() {}
 
-  /// Recreates the triggers that have an unguarded `RAISE`, and the later ones of the same table,
-  /// which preserves the order in which they fire.
+  /// Recreates the triggers that have an unguarded `RAISE`.
   public static void install(EngineSql sql, Tables tables) {
-    if (!tables.haveUserTriggers()) {
-      return;
-    }
-    var changedTables = new HashSet<String>();
-    var recreations = new ArrayList<String>();
-    try (Statement rows =
-        sql.connection()
-            .prepare(
-                "SELECT name, tbl_name, sql FROM sqlite_schema WHERE type = 'trigger' ORDER BY"
-                    + " rowid")) {
-      while (rows.step()) {
-        String name = rows.requireText(0);
-        String table = Names.lowerAscii(rows.requireText(1));
-        String text = rows.requireText(2);
-        if (!Names.maintainsClocks(name) && tables.contains(table)) {
-          String guarded = guarded(text);
-          if (!guarded.equals(text) || changedTables.contains(table)) {
-            changedTables.add(table);
-            recreations.add("DROP TRIGGER " + Names.quoted(name) + "; " + guarded);
-          }
-        }
-      }
-    }
-    if (!recreations.isEmpty()) {
+    if (tables.haveUserTriggers()
+        && UserObjects.rewriteTriggers(sql, tables::contains, RaiseGuards::guarded)) {
       DatabaseFormat.Feature.EXTENDED_METADATA.markUsed(sql);
-      recreations.forEach(sql.connection()::exec);
     }
   }
 

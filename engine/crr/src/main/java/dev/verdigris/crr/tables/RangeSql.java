@@ -1,10 +1,8 @@
 package dev.verdigris.crr.tables;
 
 import static dev.verdigris.crr.tables.Names.quoted;
-import static dev.verdigris.crr.tables.TableSql.list;
 import static dev.verdigris.crr.tables.TableSql.parameters;
 
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -24,12 +22,16 @@ public final class RangeSql {
 
   /// Selects in key order: the key, the [presence][HiddenRows#presence] of the row, the clock and the written values.
   public String selectRange(boolean hasAfter, boolean hasUntil) {
-    return select() + " WHERE " + inRange("c", hasAfter, hasUntil) + " ORDER BY " + keys("c");
+    return select()
+        + " WHERE "
+        + inRange("c", hasAfter, hasUntil)
+        + " ORDER BY "
+        + tableSql.keysOf("c");
   }
 
   /// Selects the columns of [#selectRange] for the bound key, if it has a clock.
   public String selectKey() {
-    return select() + " WHERE (" + keys("c") + ") = (" + tableSql.keyParameters() + ")";
+    return select() + " WHERE (" + tableSql.keysOf("c") + ") = (" + tableSql.keyParameters() + ")";
   }
 
   /// Counts the rows of a present table.
@@ -49,7 +51,7 @@ public final class RangeSql {
   public String selectRowWithoutClock() {
     return tableSql.selectRowsWithoutClock()
         + " AND ("
-        + keys("t")
+        + tableSql.keysOf("t")
         + ") = ("
         + tableSql.keyParameters()
         + ")";
@@ -74,15 +76,14 @@ public final class RangeSql {
 
   private String select() {
     return "SELECT "
-        + keys("c")
+        + tableSql.keysOf("c")
         + (table.isPresent()
             ? ", "
                 + HiddenRows.presence(
                     table, "t." + quoted(table.keys().getFirst()) + " IS NOT NULL")
             : ", 0")
         + ", "
-        + list(
-            List.of(TableSql.CL, TableSql.SITE, TableSql.VER, TableSql.CELLS), name -> "c." + name)
+        + TableSql.ALIASED_CLOCK_COLUMNS
         + IntStream.range(0, table.columns().size())
             .mapToObj(column -> ", " + tableSql.value(column))
             .collect(Collectors.joining())
@@ -92,13 +93,13 @@ public final class RangeSql {
   private String inRange(String alias, boolean hasAfter, boolean hasUntil) {
     int count = table.keys().size();
     int before = hasAfter ? count : 0;
-    return (hasAfter ? "(" + keys(alias) + ") > (" + parameters(1, count) + ")" : "1")
+    return (hasAfter ? "(" + tableSql.keysOf(alias) + ") > (" + parameters(1, count) + ")" : "1")
         + (hasUntil
-            ? " AND (" + keys(alias) + ") <= (" + parameters(before + 1, before + count) + ")"
+            ? " AND ("
+                + tableSql.keysOf(alias)
+                + ") <= ("
+                + parameters(before + 1, before + count)
+                + ")"
             : "");
-  }
-
-  private String keys(String alias) {
-    return list(table.keys(), key -> alias + "." + quoted(key));
   }
 }

@@ -2,7 +2,6 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -159,13 +158,7 @@ public record ReplicatedTable(
 
   /// Normalizes and packs the values of a key.
   public PackedKey normalizeKey(List<SqlValue> key) {
-    var values = new ArrayList<SqlValue>(key);
-    for (int i = 0; i < values.size(); i++) {
-      if (values.get(i) instanceof SqlValue.Text(var utf8)) {
-        values.set(i, new SqlValue.Text(normalizations.get(i).normalize(utf8)));
-      }
-    }
-    return PackedKey.pack(values);
+    return KeyNormalization.pack(normalizations, key);
   }
 
   public String clock() {

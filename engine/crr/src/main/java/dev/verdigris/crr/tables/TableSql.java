@@ -26,6 +26,12 @@ public final class TableSql {
   static final String SITE = "__vg_site";
   static final String VER = "__vg_ver";
   static final String CELLS = "__vg_cells";
+
+  /// The columns that [ClockRow#read] expects, alone and with the alias `c`.
+  private static final String CLOCK_COLUMNS = String.join(", ", CL, SITE, VER, CELLS);
+
+  static final String ALIASED_CLOCK_COLUMNS = "c." + String.join(", c.", CL, SITE, VER, CELLS);
+
   private final ReplicatedTable table;
   static final String CAUSAL_LENGTH = "abs(ifnull(" + CL + ", 1))";
 
@@ -78,18 +84,7 @@ public final class TableSql {
   // Selects cl, site, ver and cells for the bound key.
 
   public String selectClock() {
-    return "SELECT "
-        + CL
-        + ", "
-        + SITE
-        + ", "
-        + VER
-        + ", "
-        + CELLS
-        + " FROM "
-        + quoted(table.clock())
-        + " WHERE "
-        + keyIsBound();
+    return "SELECT " + CLOCK_COLUMNS + " FROM " + quoted(table.clock()) + " WHERE " + keyIsBound();
   }
 
   public String selectPresence() {
@@ -107,21 +102,18 @@ public final class TableSql {
 
   /// Returns the condition that a cell has a clock. The clock table's alias is `c`.
   String cellIsPresent(int column) {
-    return "vg_cell_col_version("
-        + column
+    return "vg_cell_col_version(" + cellArguments(Integer.toString(column)) + ") IS NOT NULL";
+  }
+
+  /// Returns the arguments of the functions that decode a cell's clock.
+  String cellArguments(String column) {
+    return column
         + ", "
         + table.columns().size()
         + ", "
         + table.initialColumns()
-        + ", c."
-        + CL
-        + ", c."
-        + SITE
-        + ", c."
-        + VER
-        + ", c."
-        + CELLS
-        + ") IS NOT NULL";
+        + ", "
+        + ALIASED_CLOCK_COLUMNS;
   }
 
   /// Selects a row's clock, as [#selectClock] does, followed by all its columns.
@@ -145,10 +137,7 @@ public final class TableSql {
   /// Selects the key, clock and columns of every row, including deleted ones. Absent columns come
   /// from shadow storage.
   public String selectAll() {
-    return "SELECT "
-        + list(table.keys(), key -> "c." + quoted(key))
-        + ", "
-        + selectClockAndRow().substring("SELECT ".length());
+    return "SELECT " + keysOf("c") + ", " + selectClockAndRow().substring("SELECT ".length());
   }
 
   /// Selects the key, cl, site, ver and cells in key order. The last parameter is the row limit.
@@ -160,13 +149,7 @@ public final class TableSql {
     return "SELECT "
         + keys
         + ", "
-        + CL
-        + ", "
-        + SITE
-        + ", "
-        + VER
-        + ", "
-        + CELLS
+        + CLOCK_COLUMNS
         + " FROM "
         + quoted(table.clock())
         + (after ? " WHERE (" + keys + ") > (" + keyParameters() + ")" : "")
@@ -249,15 +232,9 @@ public final class TableSql {
   /// Selects the key and clock of every row, including deleted ones, and its [presence][HiddenRows#presence].
   public String selectClocksWithRows() {
     return "SELECT "
-        + list(table.keys(), key -> "c." + quoted(key))
-        + ", c."
-        + CL
-        + ", c."
-        + SITE
-        + ", c."
-        + VER
-        + ", c."
-        + CELLS
+        + keysOf("c")
+        + ", "
+        + ALIASED_CLOCK_COLUMNS
         + ", "
         + (table.isPresent()
             ? HiddenRows.presence(
@@ -265,7 +242,7 @@ public final class TableSql {
                 "EXISTS(SELECT 1 FROM "
                     + quoted(table.name())
                     + " t WHERE "
-                    + and(key -> "t." + quoted(key) + " = c." + quoted(key))
+                    + rowMatchesClock()
                     + ")")
             : "0")
         + " FROM "
@@ -275,25 +252,25 @@ public final class TableSql {
 
   public String selectRowsWithoutClock() {
     return "SELECT "
-        + list(table.keys(), key -> "t." + quoted(key))
+        + keysOf("t")
         + " FROM "
         + quoted(table.name())
-        + " t WHERE NOT EXISTS(SELECT 1 FROM "
-        + quoted(table.clock())
-        + " c WHERE "
-        + and(key -> "c." + quoted(key) + " = " + table.normalizedKeySql(key, "+t." + quoted(key)))
+        + " t WHERE NOT EXISTS("
+        + selectClockOfRow()
         + ")";
   }
 
+  /// Returns a subquery for the clock `c` of the row `t`. It ends with its `WHERE` clause.
+  String selectClockOfRow() {
+    return "SELECT 1 FROM "
+        + quoted(table.clock())
+        + " c WHERE "
+        + and(key -> "c." + quoted(key) + " = " + table.normalizedKeySql(key, "+t." + quoted(key)));
+  }
+
   private String selectClockAndRow() {
-    return "SELECT c."
-        + CL
-        + ", c."
-        + SITE
-        + ", c."
-        + VER
-        + ", c."
-        + CELLS
+    return "SELECT "
+        + ALIASED_CLOCK_COLUMNS
         + IntStream.range(0, table.columns().size())
             .mapToObj(i -> ", " + value(i))
             .collect(Collectors.joining())
@@ -308,12 +285,7 @@ public final class TableSql {
       return visible;
     }
     String shadowCondition =
-        "tbl = "
-            + table.id()
-            + " AND key = vg_pack("
-            + list(table.keys(), key -> "c." + quoted(key))
-            + ") AND col = "
-            + column;
+        "tbl = " + table.id() + " AND key = vg_pack(" + keysOf("c") + ") AND col = " + column;
     return table.hasColumn(column)
         ? shadowValueOr(visible, shadowCondition)
         : "(SELECT value FROM __vg_attic WHERE " + shadowCondition + ")";
@@ -338,12 +310,17 @@ public final class TableSql {
   public String fromClockAndRow() {
     String from = " FROM " + quoted(table.clock()) + " c";
     return table.isPresent()
-        ? from
-            + " LEFT JOIN "
-            + quoted(table.name())
-            + " t ON "
-            + and(key -> "t." + quoted(key) + " = c." + quoted(key))
+        ? from + " LEFT JOIN " + quoted(table.name()) + " t ON " + rowMatchesClock()
         : from;
+  }
+
+  /// Lists the key columns of the table or clock table with this alias.
+  String keysOf(String alias) {
+    return list(table.keys(), key -> alias + "." + quoted(key));
+  }
+
+  String rowMatchesClock() {
+    return and(key -> "t." + quoted(key) + " = c." + quoted(key));
   }
 
   String keyIsBound() {

@@ -119,10 +119,7 @@ public final class Tables {
                     + "FROM sqlite_schema UNION ALL SELECT type, name FROM sqlite_temp_schema) "
                     + "WHERE type = 'trigger' AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\')")
             != 0;
-    conflicts =
-        sql.queryLong(
-                "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + Names.CONFLICTS + "')")
-            != 0;
+    conflicts = sql.hasTable(Names.CONFLICTS);
     initialCausalLength =
         sql.queryLong(
             "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"

@@ -31,11 +31,6 @@ public final class UnwrittenCells {
         + " IN (0, '')";
   }
 
-  /// Returns the condition that the row `t` is in [Scope#OWN_ROWS].
-  public static String isOwnRow(ReplicatedTable table) {
-    return hasClock(table, "c." + TableSql.SITE + " = " + Sites.OWN);
-  }
-
   private static String update(ReplicatedTable table, int column, String value, String condition) {
     return "UPDATE "
         + Names.quoted(table.name())
@@ -43,21 +38,8 @@ public final class UnwrittenCells {
         + Names.quoted(table.columns().get(column))
         + " = "
         + value
-        + " WHERE "
-        + hasClock(table, condition);
-  }
-
-  private static String hasClock(ReplicatedTable table, String condition) {
-    var tableSql = new TableSql(table);
-    return "EXISTS (SELECT 1 FROM "
-        + Names.quoted(table.clock())
-        + " c WHERE "
-        + tableSql.and(
-            key ->
-                "c."
-                    + Names.quoted(key)
-                    + " = "
-                    + table.normalizedKeySql(key, "+t." + Names.quoted(key)))
+        + " WHERE EXISTS ("
+        + new TableSql(table).selectClockOfRow()
         + " AND "
         + condition
         + ")";

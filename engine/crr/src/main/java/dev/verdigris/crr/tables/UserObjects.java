@@ -5,8 +5,11 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Adjusts the views and triggers that users have defined, where SQLite's own rename does not.
@@ -77,23 +80,44 @@ public final class UserObjects {
   }
 
   /// Returns the views and then the triggers, each in the order of their creation.
-  private List<Definition> definitions() {
-    var definitions = new ArrayList<Definition>();
-    try (Statement rows =
-        connection.prepare(
-            "SELECT type, name, tbl_name, sql FROM main.sqlite_schema "
-                + "WHERE type IN ('view', 'trigger') ORDER BY type DESC, rowid")) {
-      while (rows.step()) {
-        if (!Names.isInternal(rows.requireText(1))) {
-          definitions.add(
-              new Definition(
-                  rows.requireText(0),
-                  rows.requireText(1),
-                  Names.lowerAscii(rows.requireText(2)),
-                  rows.requireText(3)));
+  /// Recreates the user triggers whose text `rewrite` changes. Later triggers on the same table are
+  /// also recreated, to preserve SQLite's newest-first firing order.
+  ///
+  /// @param includesTable receives the lowercase name of a trigger's table
+  /// @return whether any trigger changed
+  public static boolean rewriteTriggers(
+      EngineSql sql, Predicate<String> includesTable, UnaryOperator<String> rewrite) {
+    var changedTables = new HashSet<String>();
+    var recreations = new ArrayList<String>();
+    String query =
+        "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE type = 'trigger' ORDER BY rowid";
+    for (Definition trigger : sql.connection().query(query).map(UserObjects::readDefinition)) {
+      if (!Names.maintainsClocks(trigger.name()) && includesTable.test(trigger.table())) {
+        String text = rewrite.apply(trigger.sql());
+        if (!text.equals(trigger.sql()) || changedTables.contains(trigger.table())) {
+          changedTables.add(trigger.table());
+          recreations.add("DROP TRIGGER " + Names.quoted(trigger.name()) + "; " + text);
         }
       }
     }
+    recreations.forEach(sql.connection()::exec);
+    return !recreations.isEmpty();
+  }
+
+  private static Definition readDefinition(Statement row) {
+    return new Definition(
+        row.requireText(0),
+        row.requireText(1),
+        Names.lowerAscii(row.requireText(2)),
+        row.requireText(3));
+  }
+
+  private List<Definition> definitions() {
+    String query =
+        "SELECT type, name, tbl_name, sql FROM main.sqlite_schema "
+            + "WHERE type IN ('view', 'trigger') ORDER BY type DESC, rowid";
+    List<Definition> definitions = connection.query(query).map(UserObjects::readDefinition);
+    definitions.removeIf(definition -> Names.isInternal(definition.name()));
     return definitions;
   }
 }

@@ -58,8 +58,7 @@ public final class EpochTable {
 
   /// A database that only release 0.1.0 has opened lacks the table.
   private boolean exists() {
-    return sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '__vg_epoch')")
-        != 0;
+    return sql.hasTable("__vg_epoch");
   }
 
   /// Returns the last version of the local actor.

@@ -115,7 +115,7 @@ final class ConflictNotes {
               + " = "
               + unique.compared(i, "?" + (i + 1)));
     }
-    String keys = table.keys().stream().map(Names::quoted).collect(Collectors.joining(", "));
+    String keys = Names.quotedList(table.keys());
     String query =
         "SELECT %s FROM %s WHERE (%s)"
             .formatted(keys, quoted(table.name()), String.join(") AND (", conditions));

@@ -24,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +127,7 @@ final class RecoveredTable {
   ///
   /// @throws IllegalArgumentException if the condition is invalid
   void forEachKey(@Nullable String where, Consumer<PackedKey> visitor) {
-    String keys = backup.keys().stream().map(Names::quoted).collect(Collectors.joining(", "));
+    String keys = Names.quotedList(backup.keys());
     String query =
         "SELECT %s FROM %s WHERE %s ORDER BY %s"
             .formatted(

@@ -104,7 +104,7 @@ final class RecoveryWriter {
         "INSERT OR ABORT INTO %s(%s) VALUES (%s)"
             .formatted(
                 Names.quoted(current.name()),
-                row.keySet().stream().map(Names::quoted).collect(Collectors.joining(", ")),
+                Names.quotedList(row.keySet()),
                 String.join(", ", Collections.nCopies(row.size(), "?")));
     inserted += run(session, statement, List.copyOf(row.values()));
   }

@@ -128,8 +128,7 @@ public final class IdempotencyTable {
   }
 
   private boolean exists() {
-    return sql.queryLong("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')")
-        != 0;
+    return sql.hasTable(NAME);
   }
 
   private void create() {
