@@ -85,7 +85,7 @@ final class ClassRules {
               Pattern.compile("io/netty/.*"),
               "Only modules with network listeners use Netty; use their types instead."),
           new ClassRule(
-              // The chaos run uses a JDBC driver as a real PostgreSQL client.
+              // These benchmarks use a JDBC driver as a real PostgreSQL client.
               bytecode ->
                   !List.of("sqlite", "bench.chaos", "bench.postgres")
                       .contains(bytecode.packageName()),
