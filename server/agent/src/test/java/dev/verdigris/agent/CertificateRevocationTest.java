@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.net.tls.CertificateAuthority;
@@ -14,6 +15,7 @@ import java.security.PrivateKey;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,7 @@ class CertificateRevocationTest {
   @TempDir private Path directory;
 
   @Test
-  void rejectsClientWithRevokedCertificate() throws Exception {
+  void rejectsClientsThatAreRevokedBeforeOrAfterTheStart() throws Exception {
     Instant now = Instant.now();
     CertificateAuthority authority = CertificateAuthority.create(now);
     authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.FAIL);
@@ -64,7 +66,7 @@ class CertificateRevocationTest {
     CertificateFiles.writeCertificates(file("node.pem"), node.chain(), Existing.FAIL);
     Files.write(file("node.key"), encrypted(node.key(), "s3cret"));
     Files.writeString(file("password"), "s3cret\n");
-    issueClientCertificate(authority, "good");
+    Credentials good = issueClientCertificate(authority, "good");
     CertificateFiles.writeRevocations(
         file("crl.pem"),
         authority.revoke(null, issueClientCertificate(authority, "stolen").chain(), now));
@@ -72,6 +74,16 @@ class CertificateRevocationTest {
     try (Agent agent = Agent.start(Config.parse(CONFIG.formatted(directory), "test", Map.of()))) {
       logIn(agent, "good").close();
       assertThatThrownBy(() -> logIn(agent, "stolen")).isInstanceOf(SQLException.class);
+
+      CertificateFiles.writeRevocations(file("crl.pem"), authority.revoke(null, good.chain(), now));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(500))
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> logIn(agent, "good").close())
+                      .isInstanceOf(SQLException.class));
+      logIn(agent, "stolen").close(); // the new list no longer has it
     }
   }
 
