@@ -1,6 +1,7 @@
 package dev.verdigris.verify;
 
 import dev.verdigris.crdt.Stamp;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.verify.Difference.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,7 +100,10 @@ final class RowJudge {
   }
 
   private Verdict judgeDamaged() {
-    Kind kind = row.isAlive() ? Kind.MISSING_ROW : Kind.EXTRA_ROW;
+    Kind kind =
+        !row.isAlive()
+            ? Kind.EXTRA_ROW
+            : hasWrittenValues() ? Kind.ALTERED_VALUE : Kind.MISSING_ROW;
     if (row.causalLength() < top) {
       return top % 2 == 0 ? applyDeletion(kind) : replaceRow(kind);
     }
@@ -117,6 +121,14 @@ final class RowJudge {
     return intact.stream().allMatch(copy -> copy.claimsAll(row))
         ? new Verdict.Undecided(kind, List.of())
         : Verdict.IN_FLIGHT;
+  }
+
+  /// Returns whether the damaged row still has the right values, so that only what its table shows
+  /// for one of them is wrong. A row that is missing has NULLs.
+  private boolean hasWrittenValues() {
+    return row.cells().values().stream().anyMatch(cell -> !cell.value().equals(SqlValue.NULL))
+        && row.cells().entrySet().stream()
+            .allMatch(own -> own.getValue().hasSameContent(elect(own.getKey())));
   }
 
   /// Returns whether replacing the subject's row with the leaders' would take back no write.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sentinel the writer of the insertion or deletion, if it is recorded
 /// @param cells the cells that have a clock, by the column name that changes carry
 /// @param isDamaged whether the table contradicts the clock: it lacks a row that is marked as live,
-///     or has one that is not. The values of such a row mean nothing
+///     has one that is not, or shows a wrong placeholder. The values of such a row mean nothing
 /// @param positions the row's place in the versions that wrote it, as far as requested and known
 public record RowState(
     PackedKey key,

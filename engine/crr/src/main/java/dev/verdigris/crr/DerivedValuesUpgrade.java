@@ -3,6 +3,7 @@ package dev.verdigris.crr;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ImplicitDefault;
+import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKeys;
@@ -13,8 +14,6 @@ import java.util.List;
 /// placeholders, the empty values of `NOT NULL` columns, and the list of conflicts. The node then
 /// shows the same rows as one that has received the same changes since.
 final class DerivedValuesUpgrade {
-  /// The key in `__vg_state` that marks an upgraded database.
-  private static final String MARKER = "typed_placeholders";
 
   private DerivedValuesUpgrade() {}
 
@@ -22,7 +21,7 @@ final class DerivedValuesUpgrade {
   ///
   /// @return the tables whose conflicts must be checked again
   static List<String> run(EngineSql sql, Tables tables, Uniqueness uniqueness) {
-    sql.run("INSERT OR IGNORE INTO __vg_state VALUES ('" + MARKER + "', 1)");
+    sql.run("INSERT OR IGNORE INTO __vg_state VALUES ('" + Layout.TYPED_PLACEHOLDERS_KEY + "', 1)");
     if (sql.connection().changes() == 0 || tables.present().isEmpty()) {
       return List.of();
     }

@@ -6,9 +6,11 @@ import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.tables.RangeSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.types.Finding;
+import dev.verdigris.crr.verify.ShownValues;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
@@ -35,11 +37,15 @@ final class ShadowValueCheck {
       String selectClock = new TableSql(table).selectClock();
       Statement row = sql.get("SELECT key, col FROM __vg_attic WHERE tbl = ?1 ORDER BY key, col");
       row.bindLong(1, table.id());
+      var shown = new ShownValues(sql, table);
       PackedKey previous = null;
       while (row.step()) {
         var key = new PackedKey(row.requireBlob(0));
         if (!key.equals(previous)) {
           readClock(table, selectClock, key);
+          if (hasClock && table.hasAltered()) {
+            checkShownValues(table, shown, key);
+          }
           previous = key;
         }
         if (hasClock) {
@@ -72,6 +78,21 @@ final class ShadowValueCheck {
           "shadow storage has a value for column "
               + Names.quoted(table.columns().get((int) column))
               + ", which does not use shadow storage");
+    }
+  }
+
+  private void checkShownValues(ReplicatedTable table, ShownValues shown, PackedKey key) {
+    Statement row = KeyBinder.bind(sql.get(new RangeSql(table).selectKey()), key);
+    String column = row.step() ? shown.findAltered(row) : null;
+    row.reset();
+    if (column != null) {
+      findings.addForRow(
+          Finding.Part.ROW,
+          table.name(),
+          Keys.values(key),
+          "column "
+              + Names.quoted(column)
+              + " shows neither the written value nor a placeholder for it");
     }
   }
 

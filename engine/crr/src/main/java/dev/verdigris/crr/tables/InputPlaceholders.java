@@ -83,7 +83,7 @@ public final class InputPlaceholders {
 
   /// Returns a value that the column stores unchanged, that is valid JSON, and that is not a zero
   /// divisor.
-  private static SqlValue placeholder(Storage storage, boolean prefersNull) {
+  public static SqlValue placeholder(Storage storage, boolean prefersNull) {
     if (prefersNull && !storage.isRequired()) {
       return SqlValue.NULL;
     }

@@ -12,6 +12,9 @@ public final class Layout {
   /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
   static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
 
+  /// The key in `__vg_state` that marks a database whose placeholders follow the rules since 0.2.0.
+  public static final String TYPED_PLACEHOLDERS_KEY = "typed_placeholders";
+
   /// The key in `__vg_state` that marks a database that no actor owns.
   private static final String UNOWNED_KEY = "nobodys";
 

@@ -20,7 +20,8 @@ public final class RangeSql {
     this.tableSql = new TableSql(table);
   }
 
-  /// Selects in key order: the key, the [presence][HiddenRows#presence] of the row, the clock and the written values.
+  /// Selects in key order: the key, the [presence][HiddenRows#presence] of the row, the clock, the written
+  /// values, and the values that the table shows in its altered columns.
   public String selectRange(boolean hasAfter, boolean hasUntil) {
     return select()
         + " WHERE "
@@ -86,6 +87,11 @@ public final class RangeSql {
         + TableSql.ALIASED_CLOCK_COLUMNS
         + IntStream.range(0, table.columns().size())
             .mapToObj(column -> ", " + tableSql.value(column))
+            .collect(Collectors.joining())
+        + table.altered().stream()
+            .mapToObj(
+                column ->
+                    table.isPresent() ? ", t." + quoted(table.columns().get(column)) : ", NULL")
             .collect(Collectors.joining())
         + tableSql.fromClockAndRow();
   }

@@ -22,7 +22,7 @@ final class RangeScanner {
   private final EngineSql sql;
   private final ReplicatedTable table;
   private final RangeSql rangeSql;
-  private final StoredClock stored = new StoredClock();
+  private final StoredClock stored;
   private final long[] columnNames;
   private final SqlValue[] key;
   private long bytes;
@@ -37,6 +37,7 @@ final class RangeScanner {
   RangeScanner(EngineSql sql, ReplicatedTable table) {
     this.sql = sql;
     this.table = table;
+    stored = new StoredClock(new ShownValues(sql, table));
     rangeSql = new RangeSql(table);
     columnNames =
         IntStream.range(0, table.columns().size())

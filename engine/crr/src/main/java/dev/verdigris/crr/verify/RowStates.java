@@ -24,12 +24,13 @@ final class RowStates {
   private final Sites sites;
   private final ReplicatedTable table;
   private final String select;
-  private final StoredClock stored = new StoredClock();
+  private final StoredClock stored;
 
   RowStates(EngineSql sql, Sites sites, ReplicatedTable table) {
     this.sql = sql;
     this.sites = sites;
     this.table = table;
+    stored = new StoredClock(new ShownValues(sql, table));
     select = new RangeSql(table).selectKey();
   }
 

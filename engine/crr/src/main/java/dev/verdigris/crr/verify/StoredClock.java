@@ -10,9 +10,14 @@ import dev.verdigris.sqlite.Statement;
 /// and reused for successive rows.
 final class StoredClock {
   private final ClockRow clock = new ClockRow();
+  private final ShownValues shown;
   private long causalLength;
   private boolean hasRow;
   private boolean isDamaged;
+
+  StoredClock(ShownValues shown) {
+    this.shown = shown;
+  }
 
   /// Returns the index of the result column with the table's first cell.
   static int firstValue(ReplicatedTable table) {
@@ -29,7 +34,10 @@ final class StoredClock {
     } catch (InvariantViolationError | IndexOutOfBoundsException _) { // the cells cannot be decoded
       causalLength = 0;
     }
-    isDamaged = causalLength == 0 || table.isPresent() && (presence != 0) != isAlive();
+    isDamaged =
+        causalLength == 0
+            || table.isPresent() && (presence != 0) != isAlive()
+            || shown.findAltered(row) != null;
   }
 
   /// Valid only if the causal length is not 0.

@@ -5,11 +5,14 @@ import static dev.verdigris.verify.VerifyOptions.Repair.LOCAL;
 import static dev.verdigris.verify.VerifyOptions.Repair.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.reap.Reaper;
+import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.VerifyRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -341,6 +344,39 @@ class VerifyAndRepairTest {
       assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (1) MISSED_WRITE REPAIRED");
       assertThat(cluster.read(1, "SELECT count(*) FROM verdigris_conflicts")).containsExactly("1");
       cluster.assertConverged();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          v TEXT NOT NULL UNIQUE | 'ida'
+          v TEXT UNIQUE | 'ida'
+          v INTEGER | '007'
+          v TEXT NOT NULL | NULL
+          v TEXT, g AS (json(v)) STORED | 'not json'
+          """)
+  void alteredPlaceholderIsFoundAndRepaired(String definition, String value) throws Exception {
+    try (var cluster =
+        new VerifiedCluster(1, "CREATE TABLE p (id INTEGER NOT NULL PRIMARY KEY, v)")) {
+      cluster.add(
+          "CREATE TABLE p (id INTEGER NOT NULL PRIMARY KEY, n DEFAULT 1, " + definition + ")");
+      cluster.writeEverywhere(0, "INSERT INTO p VALUES (1, %1$s), (2, %1$s)".formatted(value));
+      cluster.writeEverywhere(1, "UPDATE p SET n = 2");
+      List<String> shown = cluster.read(1, "SELECT v FROM p ORDER BY id");
+      assertThat(cluster.verify(1, 0, LOCAL)).isEmpty();
+      cluster.damage(1, "UPDATE p SET v = '42' WHERE id = 2");
+
+      assertThat(Checker.check(cluster.get(1).connection(), CheckProgress.NONE).findings())
+          .hasSize(1);
+      assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (2) ALTERED_VALUE REPAIRED");
+      assertThat(cluster.read(1, "SELECT v FROM p ORDER BY id")).isEqualTo(shown);
+      assertThat(cluster.verify(1, 0, LOCAL)).isEmpty();
+      assertThat(Checker.check(cluster.get(1).connection(), CheckProgress.NONE).findings())
+          .isEmpty();
     }
   }
 
