@@ -414,13 +414,17 @@ browserTest("the activity view lists live queries and cancels a statement", asyn
 
 browserTest("a user with grants sees only what they allow, until the token is revoked", async (page) => {
   await open(page, lon, "data", TOKENS.shop);
-  await seeAll(page.getByRole("navigation", { name: "Data" }).getByRole("link"), /SQL editor/, /Conflicts/, /^orders$/);
+  await seeAll(page.getByRole("navigation", { name: "Data" }).getByRole("link"), /SQL editor/, /Conflicts/, /Discarded writes/, /^orders$/);
   await runSql(page, "SELECT * FROM customers");
   await see(page, "no grant to read it");
   await runSql(page, "DELETE FROM orders");
   await see(page, /role read|no grant to write/);
   await follow(page, "Conflicts");
   await see(region(page, "Conflicts"), "You do not have access");
+  await follow(page, "Discarded writes");
+  await see(region(page, "Discarded writes"), "You do not have access");
+  await page.getByRole("searchbox", { name: "Exact table name" }).fill("orders");
+  await see(page, "No discarded writes");
   await follow(page, "Services");
   await see(page, "You do not have access");
   await review(page, "services-forbidden");

@@ -19,7 +19,7 @@ SOURCES = Path(__file__).resolve().parents[3]
 ALIKE_SECONDS_MAX = 60
 TABLES = (
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE '%\\_\\_vg%' ESCAPE '\\'"
-    " AND name NOT LIKE 'sqlite%' ORDER BY name"
+    " AND name NOT LIKE 'sqlite%' AND name <> 'verdigris_discarded_writes' ORDER BY name"
 )
 
 

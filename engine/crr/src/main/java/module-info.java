@@ -13,10 +13,14 @@ module dev.verdigris.crr {
       dev.verdigris.schema,
       dev.verdigris.store;
   exports dev.verdigris.crr.capture to
+      dev.verdigris.schema,
       dev.verdigris.store;
   exports dev.verdigris.crr.check to
       dev.verdigris.store;
   exports dev.verdigris.crr.conflicts to
+      dev.verdigris.schema,
+      dev.verdigris.store;
+  exports dev.verdigris.crr.discards to
       dev.verdigris.schema,
       dev.verdigris.store;
   exports dev.verdigris.crr.keys to

@@ -32,8 +32,8 @@ public final class DbCommand extends CommandGroup {
   @Command(
       name = "conflicts",
       description =
-          "List the rows that violate a schema constraint because of concurrent writes on several"
-              + " nodes.")
+          "List the rows that violate a schema constraint, and the writes that were discarded,"
+              + " because of concurrent writes on several nodes.")
   void conflicts() {
     send(BasicCommand.CONFLICTS);
   }

@@ -18,7 +18,7 @@ final class SampleStatement {
           || group_concat(iif(c.type LIKE '%BLOB%', 'zeroblob(1)', '1'), ', ')
           || ') ON CONFLICT DO NOTHING'
       FROM sqlite_schema t JOIN pragma_table_info(t.name) c
-      WHERE t.type = 'table' AND t.name NOT LIKE 'sqlite%'
+      WHERE t.type = 'table' AND t.name NOT LIKE 'sqlite%' AND t.name NOT LIKE 'verdigris%'
           AND substr(t.name, 1, 2) <> '__' AND t.sql NOT LIKE '%CHECK%'
           AND t.sql NOT LIKE '%REFERENCES%' AND t.sql NOT LIKE '%''%'
       GROUP BY t.name ORDER BY t.name LIMIT 1\

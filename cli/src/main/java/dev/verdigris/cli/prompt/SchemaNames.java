@@ -17,6 +17,7 @@ final class SchemaNames {
   static final String IS_USER_OBJECT =
       "name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE '\\_\\_corro\\_%' ESCAPE '\\'"
+          + " AND name <> 'verdigris_discarded_writes'"
           + " AND name NOT LIKE 'crsql\\_%' ESCAPE '\\'"
           + " AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'";
 

@@ -1,6 +1,7 @@
 package dev.verdigris.model;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The unit of replication: the changes of one version of an actor, or a range of cleared versions,
 /// which are versions whose changes have all been overwritten.
@@ -18,14 +19,27 @@ public sealed interface Changeset {
   /// @param seqs the sequence numbers that this chunk covers
   /// @param lastSeq the last sequence number of the whole transaction
   /// @param timestamp the commit time on the originating node
+  /// @param context null if it is unknown, as for a version that release 0.2.0 wrote or relayed
   record Full(
       ActorId actor,
       DbVersion version,
       List<Change> changes,
       SeqRange seqs,
       Seq lastSeq,
-      Timestamp timestamp)
+      Timestamp timestamp,
+      @Nullable CausalContext context)
       implements Changeset {
+    /// Creates a chunk whose context is unknown.
+    public Full(
+        ActorId actor,
+        DbVersion version,
+        List<Change> changes,
+        SeqRange seqs,
+        Seq lastSeq,
+        Timestamp timestamp) {
+      this(actor, version, changes, seqs, lastSeq, timestamp, null);
+    }
+
     public Full {
       changes = List.copyOf(changes);
       if (version.value() < 1 || seqs.last().isAfter(lastSeq)) {
@@ -46,7 +60,7 @@ public sealed interface Changeset {
 
     @Override
     public long estimatedBytes() {
-      long bytes = FIXED_BYTES;
+      long bytes = FIXED_BYTES + (context == null ? 0 : 16L * context.entries().size());
       for (Change change : changes) {
         bytes += change.estimatedBytes();
       }

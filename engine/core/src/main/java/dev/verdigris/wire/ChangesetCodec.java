@@ -1,6 +1,7 @@
 package dev.verdigris.wire;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -30,6 +31,11 @@ public final class ChangesetCodec {
   ///
   /// @throws IllegalArgumentException if the changes exceed a limit of [WireFormat]
   public static byte[] encode(List<Change> changes) {
+    return encode(changes, null);
+  }
+
+  /// Like [#encode(List)], and appends the context of the changes' version if it is known.
+  public static byte[] encode(List<Change> changes, @Nullable CausalContext context) {
     var names = new NameTable();
     var rows = new WireWriter(CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     RowCodec.write(rows, names, changes, 0);
@@ -37,19 +43,28 @@ public final class ChangesetCodec {
     out.u8(STORED_VERSION);
     names.write(out);
     out.append(rows);
+    ContextCodec.write(out, context);
     return out.toBytes();
   }
 
   /// @param stored the result of [#encode] in this or an earlier release
   /// @throws MalformedMessageException if the bytes are not a valid encoding
   public static List<Change> decode(byte[] stored) throws MalformedMessageException {
+    return decodeWithContext(stored).changes();
+  }
+
+  /// A standalone list of changes, with the context of their version.
+  public record Stored(List<Change> changes, @Nullable CausalContext context) {}
+
+  /// Like [#decode].
+  public static Stored decodeWithContext(byte[] stored) throws MalformedMessageException {
     MessageCodec.checkFrameSize(stored, WireFormat.PUSH_BYTES_MAX);
     var in = new WireReader(stored);
     int version = in.u8("stored version");
     if (version != STORED_VERSION) {
       throw new MalformedMessageException("stored version", version);
     }
-    return RowCodec.read(in, NameTable.read(in), 0);
+    return new Stored(RowCodec.read(in, NameTable.read(in), 0), ContextCodec.read(in));
   }
 
   /// Returns an upper bound on the bytes that a change adds to a message, excluding table and
@@ -77,6 +92,7 @@ public final class ChangesetCodec {
       }
     }
     RowCodec.write(out, names, full.changes(), first);
+    ContextCodec.write(out, full.context());
   }
 
   static Changeset.Full readFull(WireReader in, String[] names, ActorId actor)
@@ -96,7 +112,13 @@ public final class ChangesetCodec {
       }
     }
     return new Changeset.Full(
-        actor, version, changes, SeqRange.of(first, last), new Seq(lastSeq), timestamp);
+        actor,
+        version,
+        changes,
+        SeqRange.of(first, last),
+        new Seq(lastSeq),
+        timestamp,
+        ContextCodec.read(in));
   }
 
   /// @return null if the changeset kind is unknown, in which case the section is skipped

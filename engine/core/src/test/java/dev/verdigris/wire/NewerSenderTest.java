@@ -173,6 +173,7 @@ class NewerSenderTest {
   void skipsNewRumorFieldsAndUnknownRumorKinds() throws MalformedMessageException {
     var push = (Message.Push) GoldenMessages.message("push/one-cell");
     var rumor = push.rumors().getFirst();
+
     var names = new NameTable();
     var rows = new WireWriter(64, 1_024);
     ChangesetCodec.writeFull(rows, names, rumor.changeset());
@@ -194,6 +195,7 @@ class NewerSenderTest {
                     fields.varint(((RelayInstruction.Hops) rumor.instruction()).remaining());
                     fields.varint(0);
                     fields.append(rows);
+                    fields.u8(FUTURE_KIND); // a kind of context
                   });
               out.varint(0); // advertised IDs
               out.varint(0); // requested IDs

@@ -2,6 +2,7 @@ package dev.verdigris.wire;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -202,7 +203,16 @@ final class RandomMessages {
         changes(first, last),
         SeqRange.of(first, last),
         new Seq(lastSeq),
-        timestamp());
+        timestamp(),
+        context());
+  }
+
+  private CausalContext context() {
+    var entries = new ArrayList<CausalContext.Entry>();
+    for (int i = random.nextInt(CausalContext.ENTRIES_MAX + 1); i > 0; i -= 1 + random.nextInt(3)) {
+      entries.add(new CausalContext.Entry(random.nextInt(), counter(1), timestamp()));
+    }
+    return new CausalContext(random.nextBoolean() ? Timestamp.ZERO : timestamp(), entries);
   }
 
   /// Generates mostly well-ordered rows, and occasionally sequences that no real writer produces.

@@ -2,12 +2,16 @@ package dev.verdigris.crr;
 
 import dev.verdigris.crr.capture.Capture;
 import dev.verdigris.crr.capture.LastWriteWins;
+import dev.verdigris.crr.capture.ReplacedWrites;
 import dev.verdigris.crr.conflicts.CheckViolations;
+import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.conflicts.MergedConstraint;
 import dev.verdigris.crr.conflicts.RowPlacement;
 import dev.verdigris.crr.conflicts.Uniqueness;
+import dev.verdigris.crr.discards.DiscardLog;
+import dev.verdigris.crr.discards.SchemaDiscards;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.merge.MergeAttemptException;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
@@ -50,6 +54,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
@@ -62,6 +67,7 @@ import dev.verdigris.versionvector.VersionVector;
 import dev.verdigris.versionvector.VersionVectorDelta;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -80,12 +86,17 @@ public final class Engine implements AutoCloseable {
   /// Large enough to need new pages.
   private static final int PROBE_BYTES = 64 * 1024;
 
+  private static final String TRIAL = "trial";
+
   private final EngineSql sql;
   private final Tables tables;
   private final ReplicationObjects objects;
   private final Alterations alterations;
   private final Sites sites;
   private final Capture capture;
+  private final ReplacedWrites replaced;
+  private final DiscardLog discardLog;
+  private final SchemaDiscards schemaDiscards;
   private final LastWriteWins lastWriteWins;
   private final KeyGenerator keys;
   private final VersionLog log;
@@ -118,10 +129,14 @@ public final class Engine implements AutoCloseable {
     sql = new EngineSql(connection);
     tables = new Tables(sql);
     sites = new Sites(sql);
-    capture = new Capture(sql, tables);
+    log = new VersionLog(sql);
+    replaced = new ReplacedWrites(sql, sites, log);
+    discardLog = new DiscardLog(sql, sites);
+    schemaDiscards = new SchemaDiscards(sql, tables, sites, log, discardLog);
+    capture = new Capture(sql, tables, replaced);
     lastWriteWins = new LastWriteWins(sql, tables);
     keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
-    log = new VersionLog(sql);
+
     freshChanges = new FreshChanges(sql, tables);
     versionVectorTables = new VersionVectorTables(sql, sites);
     references = new References(sql, tables);
@@ -140,6 +155,7 @@ public final class Engine implements AutoCloseable {
             sites,
             merger,
             log,
+            discardLog,
             new UnknownSchemaRegistry(tables, objects),
             expressionFailures);
     members = new MemberTable(sql);
@@ -176,6 +192,8 @@ public final class Engine implements AutoCloseable {
     }
     var engine = new Engine(connection);
     engine.epochs.create();
+    engine.log.addContextColumn();
+    engine.discardLog.create();
     engine.tables.refresh();
     if (DatabaseFormat.hasLegacyTriggers(connection)) {
       engine.recreateTriggers();
@@ -207,6 +225,19 @@ public final class Engine implements AutoCloseable {
 
   public Conflicts conflicts() {
     return conflicts;
+  }
+
+  public DiscardLog discardLog() {
+    return discardLog;
+  }
+
+  public SchemaDiscards schemaDiscards() {
+    return schemaDiscards;
+  }
+
+  /// Returns the context of the local transaction that is being captured.
+  public ReplacedWrites replacedWrites() {
+    return replaced;
   }
 
   /// Ensures that the capture triggers fire before user triggers. Must be called before the next
@@ -275,8 +306,32 @@ public final class Engine implements AutoCloseable {
                         new Orphans.PendingAction(
                             new MergeSql(Objects.requireNonNull(tables.find(row.table())))
                                 .deleteRow(false),
-                            row.key())))
+                            row.key(),
+                            conflicts.of(Conflict.Kind.UNIQUE, row).getFirst().other())))
         .toList();
+  }
+
+  /// Runs a resolution in a local transaction, and records the writes that it discards. Foreign key
+  /// actions can reach any number of rows, so a trial run finds them while they can still be read.
+  public void resolve(Orphans.PendingAction action, Runnable statement) {
+    savepoint(TRIAL);
+    TouchedRows touched = capture.touched();
+    int first = touched.count();
+    var affected = new ArrayList<RowKey>();
+    try {
+      statement.run();
+      for (int row = first; row < touched.count(); row++) {
+        byte[] key =
+            Arrays.copyOfRange(touched.keyBytes(), touched.keyStart(row), touched.keyEnd(row));
+        affected.add(new RowKey(tables.byId(touched.table(row)).name(), new PackedKey(key)));
+      }
+    } finally {
+      if (sql.connection().inTransaction()) {
+        rollbackTo(TRIAL);
+        release(TRIAL);
+      }
+    }
+    schemaDiscards.recordResolution(action.winner(), affected, references::isForeignKey, statement);
   }
 
   /// Returns the generator of primary keys for clients' rows.
@@ -323,6 +378,7 @@ public final class Engine implements AutoCloseable {
     rows.reset();
     keys.begin(clock);
     orphans.begin(clock);
+    discardLog.begin(clock);
   }
 
   /// Draws the epoch in which this process writes. Call it once, before the first write.
@@ -445,7 +501,7 @@ public final class Engine implements AutoCloseable {
     capture.writeClocks();
     TouchedRows touched = capture.touched();
     lastWriteWins.stamp(touched, version.value(), timestamp);
-    log.write(version.value(), timestamp, touched, capture.overwriting());
+    log.write(version.value(), timestamp, replaced.context(), touched, capture.overwriting());
     keys.store();
     return new Seq(touched.count() - 1L);
   }
@@ -454,7 +510,7 @@ public final class Engine implements AutoCloseable {
   ///
   /// @return null if there are more than a few rows, more than one chunk, or no remaining changes
   public Changeset.@Nullable Full readFresh(DbVersion version, Timestamp timestamp) {
-    return freshChanges.read(actor(), version, timestamp, capture.touched());
+    return freshChanges.read(actor(), version, timestamp, replaced.context(), capture.touched());
   }
 
   /// Maintains the constraints after [#record], if the schema may have any. If this

@@ -119,7 +119,11 @@ public final class MetadataImporter implements AutoCloseable {
     boolean more = rows.step();
     while (more) {
       var version = new StagedVersion(rows);
-      log.write(version.site, version.version, version.timestamp, version.last, () -> version);
+      log.write(
+          version.site,
+          version.version,
+          new VersionLog.Header(version.timestamp, version.last, null),
+          () -> version);
       more = version.hasNextVersion;
       progress.accept(++versions);
     }

@@ -3,6 +3,7 @@ package dev.verdigris.crr;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.conflicts.ConflictRenames;
+import dev.verdigris.crr.discards.DiscardLog;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.NameMap;
@@ -82,6 +83,7 @@ public final class Renames {
     exec("ALTER TABLE " + quoted(move.from()) + " RENAME TO " + quoted(move.to()));
     objects.renameClock(move.from(), move.to());
     conflicts.renameTable(move.from(), move.to());
+    DiscardLog.renameTable(sql, move.from(), move.to());
     userObjects.renameKeyTarget(move.from(), move.to());
   }
 

@@ -208,6 +208,7 @@ final class VectorNode implements AutoCloseable {
           sites.ordinal(group.getFirst().actor()),
           group.getFirst().version().value(),
           changes,
+          null,
           (_, _) -> rows[0]++);
       connection.exec("RELEASE change");
       rowsImpacted += rows[0];

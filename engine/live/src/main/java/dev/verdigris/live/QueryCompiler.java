@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks whether a query can be a live query, and plans it. Confined to one thread.
@@ -161,13 +162,15 @@ final class QueryCompiler implements Authorizer {
       requireUnprotected(name);
       // The query may spell the name in a different case than the schema.
       String table =
-          name.equalsIgnoreCase(SqlNames.CONFLICTS)
-              ? SqlNames.CONFLICTS
-              : name.equalsIgnoreCase(SqlNames.DOWN_NODES)
-                  ? SqlNames.DOWN_NODES
-                  : snapshot.queryText(
-                      "SELECT name FROM __vg_table WHERE present " + "AND name = ?1 COLLATE NOCASE",
-                      name);
+          Stream.of(SqlNames.CONFLICTS, SqlNames.DISCARDED, SqlNames.DOWN_NODES)
+              .filter(name::equalsIgnoreCase)
+              .findFirst()
+              .orElse(null);
+      if (table == null) {
+        table =
+            snapshot.queryText(
+                "SELECT name FROM __vg_table WHERE present AND name = ?1 COLLATE NOCASE", name);
+      }
       if (table != null) {
         tables.add(table);
       } else if (isUnreplicated(name)) {

@@ -147,6 +147,17 @@ class LiveQueriesTest {
   }
 
   @Test
+  void discardedWriteReachesItsSubscribers() {
+    LiveNode other = open(2);
+    other.write("INSERT INTO tests VALUES (7, 'winner')");
+    node.write("INSERT INTO tests VALUES (7, 'loser')");
+    var lost = node.subscribe("SELECT \"key\", value FROM verdigris_discarded_writes");
+    lost.lines();
+    node.apply(other.changes());
+    assertThat(lost.lines()).containsExactly("{\"change\":[\"insert\",1,[7,\"loser\"],1]}");
+  }
+
+  @Test
   void initialRowsCanBeSkipped() {
     var subscriber = node.subscribe(ALL, Statement::expandedSql, new Start.Changes());
     node.write("INSERT INTO tests VALUES (2, 'b')");

@@ -3,6 +3,7 @@ package dev.verdigris.schema;
 import static dev.verdigris.schema.TableMaterializer.ORIGIN;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sqlite.Connection;
@@ -58,6 +59,11 @@ public final class ClusterSchema {
   public static boolean isTouched(Tables tables, Collection<String> touched) {
     return ClusterTable.isKnown(tables)
         && (!ClusterTable.isPresent(tables) || touched.contains(ClusterTable.NAME));
+  }
+
+  /// Records the writes that the drops among some merged rows discard. Call it before [#reconcile].
+  public void recordDroppedWrites(List<RowKey> merged) {
+    schemaTable.recordDroppedWrites(merged, isFileDefined);
   }
 
   /// Makes the local tables match the cluster schema. A table that cannot be changed stays as it

@@ -2,16 +2,22 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Accesses two internal tables, both created on first use. A replicated one stores the cluster
@@ -220,7 +226,41 @@ final class ClusterTable {
     write(row.withDefinition(null), elements);
     if (!reusesIdentities && row.kind() != SchemaElement.Kind.INDEX) {
       writeAttribute(row.table(), row.id(), RETIRED, "");
+      tablesWithIdentity(row.table()).forEach(engine.replacedWrites()::addTable);
     }
+  }
+
+  /// Records the values that the drops among some merged rows had not seen.
+  void recordDroppedWrites(List<RowKey> merged, Predicate<String> isFileDefined) {
+    var droppedTables = new HashSet<String>();
+    for (SchemaElement.Kind kind : List.of(SchemaElement.Kind.TABLE, SchemaElement.Kind.COLUMN)) {
+      for (RowKey row : merged) {
+        if (!row.table().equals(NAME)
+            || !keyText(row, 1).equals(kind + RETIRED)
+            || droppedTables.contains(keyText(row, 0))) {
+          continue;
+        }
+        boolean isTable = kind == SchemaElement.Kind.TABLE && droppedTables.add(keyText(row, 0));
+        for (ReplicatedTable table : tablesWithIdentity(keyText(row, 0))) {
+          int column = isTable ? -1 : table.columnWithIdentity(keyText(row, 2));
+          if ((isTable || column >= 0) && !isFileDefined.test(table.name())) {
+            engine.schemaDiscards().recordDrop(row, table, column);
+          }
+        }
+      }
+    }
+  }
+
+  private static String keyText(RowKey row, int column) {
+    return Keys.values(row.key()).get(column) instanceof SqlValue.Text(var utf8)
+        ? new String(utf8, StandardCharsets.UTF_8)
+        : "";
+  }
+
+  private List<ReplicatedTable> tablesWithIdentity(String identity) {
+    return engine.tables().all().stream()
+        .filter(table -> table.identity().equals(identity))
+        .toList();
   }
 
   /// Sets the name of a table or column.

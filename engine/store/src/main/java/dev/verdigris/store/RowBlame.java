@@ -6,14 +6,14 @@ import dev.verdigris.model.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The writes that determine the current state of one row. Earlier writes, and those that lost a
-/// conflict, are not recorded.
+/// The writes that determine the current state of one row. Earlier writes are not recorded.
 ///
 /// @param table the table, in its own spelling
 /// @param causalLength how often the row was inserted or deleted; even if it is deleted
 /// @param deletion the write that deleted the row, or null if it exists
 /// @param cells the cells in table order; empty if the row is deleted
-/// @param notes sentences that explain the row's conflicts, such as a placeholder
+/// @param notes sentences that explain the row's conflicts, such as a placeholder or a
+///     discarded write
 public record RowBlame(
     String table,
     List<SqlValue> key,

@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.types.DiscardedWrite;
 import dev.verdigris.crr.types.HiddenSchemaStats;
 import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.schema.Ddl;
@@ -37,4 +38,9 @@ public interface SchemaAdministration {
   List<ListedConflict> conflicts(int limit);
 
   long conflictCount();
+
+  /// Returns the newest writes that concurrent changes have discarded, with long values truncated.
+  List<DiscardedWrite> discardedWrites(int limit, int valueLengthMax);
+
+  long discardedWriteCount();
 }

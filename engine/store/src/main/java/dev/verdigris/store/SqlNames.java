@@ -8,6 +8,9 @@ public final class SqlNames {
   /// The read-only table that lists constraint conflicts. Clients may query it.
   public static final String CONFLICTS = Names.CONFLICTS;
 
+  /// The table of the writes that concurrent changes have discarded.
+  public static final String DISCARDED = Names.DISCARDED;
+
   /// The local table of the discovery catalog's nodes that this node considers down. Live queries
   /// can read it although it is not replicated.
   public static final String DOWN_NODES = "__vg_down_nodes";

@@ -105,6 +105,14 @@ class GrantsTest {
           false | true  | SELECT * FROM joined
           false | false | WITH helper AS (SELECT * FROM hidden) SELECT * FROM helper
           false | false | SELECT * FROM verdigris_conflicts
+          true  | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown'
+          true  | false | SELECT value FROM verdigris_discarded_writes WHERE id > 1 AND table_name = 'mine'
+          false | true  | SELECT * FROM verdigris_discarded_writes
+          false | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'hidden'
+          false | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown' OR id > 1
+          false | false | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown' AND abs(value) = 1
+          false | false | SELECT (SELECT max(value) FROM verdigris_discarded_writes) FROM verdigris_discarded_writes WHERE table_name = 'shown'
+          false | false | SELECT b.value FROM verdigris_discarded_writes a, verdigris_discarded_writes b WHERE a.table_name = 'shown'
           false | false | SELECT val FROM crsql_changes
           false | false | SELECT * FROM hidden__vg_clock
           false | false | SELECT * FROM __vg_attic
@@ -218,6 +226,13 @@ class GrantsTest {
     try (Connection session = node.logIn("temporary", "temporary");
         PreparedStatement prepared = session.prepareStatement(sql);
         InputStream rows = node.send("POST", "/v1/subscriptions", "temporary", json(sql)).body();
+        InputStream lost =
+            node.send(
+                    "POST",
+                    "/v1/subscriptions",
+                    "temporary",
+                    json("SELECT id FROM verdigris_discarded_writes WHERE table_name = 'shown'"))
+                .body();
         InputStream keys = node.send("POST", "/v1/updates/shown", "temporary", "").body();
         InputStream kept = node.send("POST", "/v1/updates/mine", "temporary", "").body()) {
       prepared.execute();
@@ -225,6 +240,7 @@ class GrantsTest {
 
       assertThat(postgres(prepared::execute)).isEqualTo(403);
       assertThatThrownBy(rows::readAllBytes).isInstanceOf(IOException.class);
+      assertThatThrownBy(lost::readAllBytes).isInstanceOf(IOException.class);
       assertThatThrownBy(keys::readAllBytes).isInstanceOf(IOException.class);
       transact(ADMIN, "INSERT INTO mine (a) VALUES (NULL)");
       assertThat(kept.read()).isEqualTo('{');

@@ -149,6 +149,25 @@ class OperationsTest {
   }
 
   @Test
+  void listsAndBlamesDiscardedWrites() throws Exception {
+    write("INSERT INTO person VALUES (1, 'ada')");
+    receive("person", 1, "ida", 0);
+
+    assertThat((List<?>) send("\"Conflicts\"").getFirst())
+        .singleElement()
+        .asInstanceOf(InstanceOfAssertFactories.MAP)
+        .containsEntry("kind", "discarded")
+        .containsEntry("value", "ada")
+        .containsEntry("actor", agent.actor().toUuidString())
+        .containsEntry("winner_value", "ida")
+        .containsEntry("winner_actor", OTHER.toUuidString());
+    assertThat(sendForObject("{\"Blame\":{\"table\":\"person\",\"key\":[\"1\"]}}").get("notes"))
+        .asString()
+        .contains("Discarded: a = 'ada'", "(overwrite with 'ida')");
+    assertThat(agent.store().discardedWriteCount()).isEqualTo(1);
+  }
+
+  @Test
   void listsConflictsFromConcurrentWrites() throws Exception {
     assertThat(send("\"Conflicts\"")).containsExactly(List.of());
     assertThat(sendForObject("\"Status\"").get("conflicts")).isNull();

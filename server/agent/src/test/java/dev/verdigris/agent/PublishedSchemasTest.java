@@ -42,7 +42,7 @@ class PublishedSchemasTest {
   private static final String TABLES =
       """
       SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'
-          AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\' AND name <> 'verdigris_conflicts'
+          AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\' AND name NOT GLOB 'verdigris_*'
       ORDER BY rowid\
       """;
 

@@ -3,9 +3,12 @@ package dev.verdigris.http;
 import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identity;
 import dev.verdigris.http.message.RequestPrincipal;
+import dev.verdigris.live.LiveInfo;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.DiscardQueries;
 import dev.verdigris.store.QueryExecutor;
+import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.TablePolicy;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +38,13 @@ final class StreamAuthorizer {
             }
           });
     }
+  }
+
+  /// Returns the tables whose grants a live query needs.
+  static List<String> grantsFor(LiveInfo query) {
+    return query.tables().equals(List.of(SqlNames.DISCARDED))
+        ? List.of(DiscardQueries.tableOf(query.sql()))
+        : query.tables();
   }
 
   /// Returns whether a user may still receive a stream.

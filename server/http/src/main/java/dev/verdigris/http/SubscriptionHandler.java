@@ -223,7 +223,7 @@ final class SubscriptionHandler {
         opener,
         id -> {
           LiveInfo query = live.info(id);
-          return query == null ? List.of() : query.tables();
+          return query == null ? List.of() : StreamAuthorizer.grantsFor(query);
         });
   }
 

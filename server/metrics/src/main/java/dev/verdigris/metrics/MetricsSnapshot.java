@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peers how far the peers lag behind this node
 /// @param live all live queries
 /// @param conflicts the number of unresolved constraint conflicts
+/// @param discardedWrites the number of entries in the record of discarded writes
 /// @param missingMembers the members that are down and have been neither removed nor replaced
 public record MetricsSnapshot(
     ProtocolStats node,
@@ -25,6 +26,7 @@ public record MetricsSnapshot(
     List<LiveInfo> live,
     IoStats io,
     long conflicts,
+    long discardedWrites,
     long missingMembers) {
   public MetricsSnapshot {
     live = List.copyOf(live);

@@ -282,6 +282,10 @@ final class PolledMetrics {
             "verdigris_conflicts",
             "Unresolved constraint violations caused by concurrent writes.",
             MetricsSnapshot::conflicts),
+        gauge(
+            "verdigris_discarded_writes",
+            "Recorded writes that concurrent changes have discarded.",
+            MetricsSnapshot::discardedWrites),
         gauge("corro_db_size", "Size of the database file.", f -> f.io().databaseBytes()),
         gauge(
             "corro_db_freelist_count",

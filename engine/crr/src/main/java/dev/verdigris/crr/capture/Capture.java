@@ -70,6 +70,7 @@ public final class Capture {
   private final TouchedRows touched = new TouchedRows();
   private final PendingClocks pending = new PendingClocks();
   private final ClockWriter writer;
+  private final ReplacedWrites replaced;
   private final KeyPacker key = new KeyPacker();
   private final PackedCells cells = new PackedCells();
   private final ChangedColumns changed = new ChangedColumns();
@@ -96,7 +97,8 @@ public final class Capture {
   /// Whether a failed statement has ended the transaction.
   private boolean transactionEnded;
 
-  public Capture(EngineSql sql, Tables tables) {
+  public Capture(EngineSql sql, Tables tables, ReplacedWrites replaced) {
+    this.replaced = replaced;
     this.connection = sql.connection();
     this.tables = tables;
     this.writer = new ClockWriter(sql, tables, touched);
@@ -112,6 +114,7 @@ public final class Capture {
         "vg_wrote",
         1,
         (arguments, result) -> result.setLong(changed.contains((int) arguments.longAt(0)) ? 1 : 0));
+    create("vg_replace", 4, this::replace);
     create("vg_take", 3, this::saveOldKeyCells);
     create("vg_moved", 1, this::movedCells);
     create("vg_let_go", VARIADIC, this::allowDelete);
@@ -142,6 +145,8 @@ public final class Capture {
   public void begin(long version) {
     touched.clear();
     pending.clear();
+    replaced.begin();
+    lastBump = BumpResult.NONE;
     pendingVersion = version;
     capturing = true;
     immediate = tables.haveUserTriggers();
@@ -233,6 +238,7 @@ public final class Capture {
             ? recordNewRow(arguments, 1, keys, result)
             : recordRow(arguments, 1, keys, result);
     if (row >= 0 && immediate) {
+      replaced.addRow(tables.byId(touched.table(row)), touched, row);
       result.setLong(1);
     } else if (row >= 0) {
       pending.add(operation, touched.table(row), row);
@@ -241,6 +247,7 @@ public final class Capture {
 
   /// Takes (table, key...), records the row, and returns the transaction's version.
   private void touched(Arguments arguments, FunctionResult result) {
+    replaced.markUnknown();
     if (recordNewRow(arguments, 1, arguments.count() - 1, result) >= 0) {
       result.setLong(pendingVersion);
     }
@@ -328,6 +335,8 @@ public final class Capture {
     int old = recordRow(arguments, 2, keys, result);
     int row = old < 0 ? old : recordNewRow(arguments, 2 + keys, keys, result);
     if (row >= 0 && immediate) {
+      replaced.addRow(table, touched, old);
+      replaced.addRow(table, touched, row);
       result.setLong(1);
     } else if (row >= 0) {
       pending.addRekey(table.id(), old, row, changed);
@@ -343,6 +352,7 @@ public final class Capture {
     byte[] before = arguments.blobAt(3);
     if (!lastBump.matches(table, site, version, before, pendingVersion, changed)) {
       cells.unpack(tables.byId(table), site, version, before);
+      replaced.addClock(site, version, cells);
       for (int column = 0; column < cells.columns(); column++) {
         if (changed.contains(column)) {
           cells.write(column, Sites.OWN, pendingVersion);
@@ -359,6 +369,16 @@ public final class Capture {
               cells.pack(site, version));
     }
     result.setBlob(lastBump.after);
+  }
+
+  /// Takes the (table, site, version, cells) of a deferred clock that is being replaced, and returns
+  /// the new site.
+  private void replace(Arguments arguments, FunctionResult result) {
+    long site = arguments.longAt(1);
+    long version = arguments.longAt(2);
+    cells.unpack(tables.byId((int) arguments.longAt(0)), site, version, arguments.blobAt(3));
+    replaced.addClock(site, version, cells);
+    result.setLong(Sites.OWN);
   }
 
   /// The inputs and result of the last [#bump] call.

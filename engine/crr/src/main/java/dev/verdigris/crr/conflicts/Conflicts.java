@@ -121,7 +121,7 @@ public final class Conflicts {
 
   /// Returns a single value unchanged, so that it can be compared with a column, and several values
   /// as one string.
-  private static SqlValue displayValue(List<SqlValue> values) {
+  public static SqlValue displayValue(List<SqlValue> values) {
     return values.size() == 1
         ? values.getFirst()
         : SqlValue.of(values.stream().map(SqlValue::toString).collect(Collectors.joining(", ")));

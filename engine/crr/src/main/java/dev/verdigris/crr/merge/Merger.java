@@ -1,5 +1,6 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.crr.discards.DiscardDetector;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Merges the changes of one remote transaction, or a slice of them, row by row.
 ///
@@ -107,7 +109,13 @@ public final class Merger {
   ///
   /// @param site the ordinal of the actor that wrote the changes
   /// @param version that actor's version
-  public void merge(long site, long version, List<Change> changes, ChangedRows changed) {
+  /// @param discards null for a repair
+  public void merge(
+      long site,
+      long version,
+      List<Change> changes,
+      @Nullable DiscardDetector discards,
+      ChangedRows changed) {
     int tableUntil = 0;
     int newUntil = 0;
     boolean written = false; // applies to the changes before `newUntil`
@@ -125,7 +133,7 @@ public final class Merger {
       while (to < changes.size() && first.isOfSameRow(changes.get(to))) {
         to++;
       }
-      if (written || rows.merge(site, version, changes, columnOf, from, to)) {
+      if (written || rows.merge(site, version, changes, columnOf, from, to, discards)) {
         changed.add(rows.table(), changes.subList(from, to));
       }
       from = to;

@@ -1,6 +1,8 @@
 package dev.verdigris.crr.merge;
 
 import dev.verdigris.crr.conflicts.ExpressionFailures;
+import dev.verdigris.crr.discards.DiscardDetector;
+import dev.verdigris.crr.discards.DiscardLog;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
@@ -35,6 +37,7 @@ public final class RemoteWrites {
   private final Sites sites;
   private final Merger merger;
   private final VersionLog log;
+  private final DiscardLog discardLog;
   private final ChunkBuffer buffer;
   private final UnknownSchemaRegistry unknownSchema;
   private final ExpressionFailures expressionFailures;
@@ -45,6 +48,7 @@ public final class RemoteWrites {
       Sites sites,
       Merger merger,
       VersionLog log,
+      DiscardLog discardLog,
       UnknownSchemaRegistry unknownSchema,
       ExpressionFailures expressionFailures) {
     this.expressionFailures = expressionFailures;
@@ -53,6 +57,7 @@ public final class RemoteWrites {
     this.sites = sites;
     this.merger = merger;
     this.log = log;
+    this.discardLog = discardLog;
     this.buffer = new ChunkBuffer(sql);
     this.unknownSchema = unknownSchema;
   }
@@ -204,6 +209,15 @@ public final class RemoteWrites {
 
   private void write(long site, CompleteVersion version, MergedRows touched) {
     VersionLog.RemoteVersion entries = log.beginRemote(site, version);
+    var discards =
+        new DiscardDetector(
+            sql,
+            sites,
+            discardLog,
+            site,
+            version.number().value(),
+            version.timestamp(),
+            version.context());
     for (List<Change> slice : version.slices()) {
       if (!version.isOneSlice()) {
         resolveAgain(slice);
@@ -212,6 +226,7 @@ public final class RemoteWrites {
           site,
           version.number().value(),
           slice,
+          discards,
           (table, row) -> {
             logRow(table, row, entries);
             if (table.isPresent()) {

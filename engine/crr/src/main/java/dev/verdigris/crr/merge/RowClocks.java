@@ -99,4 +99,9 @@ final class RowClocks {
         .bindLong(next + 2, version)
         .bindBlob(next + 3, row.isAlive() ? cells.pack(site, version) : null);
   }
+
+  /// Returns the clock that [#read] found.
+  ClockRow stored() {
+    return clock;
+  }
 }

@@ -5,6 +5,7 @@ import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.RowMerge;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.crr.conflicts.RowPlacement;
+import dev.verdigris.crr.discards.DiscardDetector;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
@@ -94,8 +95,16 @@ public final class TableRows implements RowMerge.TieBreak, RowPlacement {
   /// Merges one version's changes to one row, from `from` (inclusive) to `to` (exclusive).
   ///
   /// @param columns the column ID of each change
+  /// @param discards null for a repair, which discards no write
   /// @return whether anything changed
-  boolean merge(long site, long version, List<Change> changes, int[] columns, int from, int to) {
+  boolean merge(
+      long site,
+      long version,
+      List<Change> changes,
+      int[] columns,
+      int from,
+      int to,
+      @Nullable DiscardDetector discards) {
     PackedKey key = changes.get(from).key();
     writer.select(key);
     if (isFirstWrite(changes, table.initialCausalLength(), from, to)) {
@@ -112,6 +121,9 @@ public final class TableRows implements RowMerge.TieBreak, RowPlacement {
       return false;
     }
     if (hasClock) {
+      if (discards != null) {
+        discards.afterMerge(table, key, clocks.stored(), row, this);
+      }
       clocks.update(key, site, version);
     } else {
       InvariantViolationError.check(

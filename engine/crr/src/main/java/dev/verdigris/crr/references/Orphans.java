@@ -85,7 +85,8 @@ public final class Orphans implements MergedConstraint {
   ///
   /// @param statement the SQL that performs it, with the key as parameters. For an orphan, it does
   ///     nothing if the parent exists by then
-  public record PendingAction(String statement, PackedKey key) {}
+  /// @param winner the deleted parent, or the row that keeps a unique value
+  public record PendingAction(String statement, PackedKey key, RowKey winner) {}
 
   /// Sets the clock that timestamps new conflicts.
   public void begin(HybridClock hybridClock) {
@@ -318,7 +319,10 @@ public final class Orphans implements MergedConstraint {
             new PendingAction(
                 reference.actionSql(
                     references.defaults(reference.child().name(), reference.columns())),
-                orphan.row().key()));
+                orphan.row().key(),
+                new RowKey(
+                    reference.parent().name(),
+                    Objects.requireNonNull(parentKey(reference, orphan)))));
       }
     }
     return actions;
@@ -326,10 +330,13 @@ public final class Orphans implements MergedConstraint {
 
   /// Returns whether the parent has a tombstone. Otherwise it may not have arrived yet.
   private boolean isParentDeleted(Reference reference, Conflict orphan) {
-    PackedKey key =
-        reference.parentKey().isDeclared() ? formerParents.get(orphan) : orphan.other().key();
+    PackedKey key = parentKey(reference, orphan);
     ClockRow clockRow = key == null ? null : ClockRow.find(sql, reference.parent(), key);
     return clockRow != null && !clockRow.isAlive();
+  }
+
+  private @Nullable PackedKey parentKey(Reference reference, Conflict orphan) {
+    return reference.parentKey().isDeclared() ? formerParents.get(orphan) : orphan.other().key();
   }
 
   private boolean isWrittenLocally(Reference reference, PackedKey key) {

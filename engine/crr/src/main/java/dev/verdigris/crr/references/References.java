@@ -181,4 +181,9 @@ public final class References {
         parentKey,
         referrer.onDelete());
   }
+
+  /// Returns whether a column of a replicated table belongs to a foreign key.
+  public boolean isForeignKey(String table, String column) {
+    return ofChild(table).stream().anyMatch(reference -> reference.columns().contains(column));
+  }
 }

@@ -16,6 +16,9 @@ public final class Names {
   /// The table maintained by [dev.verdigris.crr.conflicts.Conflicts], which clients may read.
   public static final String CONFLICTS = "verdigris_conflicts";
 
+  /// The table of the writes that concurrent changes have discarded, which clients may read.
+  public static final String DISCARDED = "verdigris_discarded_writes";
+
   /// The function that is true while a client of this node writes; see [RaiseGuards].
   public static final String IS_LOCAL = "vg_is_local";
 
@@ -95,7 +98,8 @@ public final class Names {
     return lower.contains(TABLE_PREFIX)
         || lower.startsWith("crsql_")
         || lower.startsWith("__corro_")
-        || lower.equals(CONFLICTS);
+        || lower.equals(CONFLICTS)
+        || lower.equals(DISCARDED);
   }
 
   /// Returns false if no substring of `sql` is an [internal name][#isInternal]. It does not
@@ -104,7 +108,8 @@ public final class Names {
     for (int at = sql.indexOf('_'); at >= 0; at = sql.indexOf('_', at + 1)) {
       if (sql.startsWith("__", at)
           || matchesAt(sql, at, "crsql_")
-          || matchesAt(sql, at, CONFLICTS)) {
+          || matchesAt(sql, at, CONFLICTS)
+          || matchesAt(sql, at, DISCARDED)) {
         return true;
       }
     }

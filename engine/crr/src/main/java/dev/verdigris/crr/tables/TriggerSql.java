@@ -32,22 +32,6 @@ public final class TriggerSql {
   private static final String LENGTH_AFTER_INSERT =
       CAUSAL_LENGTH + " + 1 + (" + CAUSAL_LENGTH + " & 1)";
 
-  private static final String ON_CONFLICT_REINSERT =
-      " ON CONFLICT DO UPDATE SET "
-          + CL
-          + " = "
-          + LENGTH_AFTER_INSERT
-          + ", "
-          + SITE
-          + " = 0, "
-          + VER
-          + " = excluded."
-          + VER
-          + ", "
-          + CELLS
-          + " = excluded."
-          + CELLS;
-
   /// The causal length after deleting a live row. The common case avoids a function call.
   static final String LENGTH_AFTER_DELETE =
       "CASE WHEN " + CL + " IS NULL THEN 2 ELSE abs(" + CL + ") + 1 END";
@@ -94,16 +78,28 @@ public final class TriggerSql {
         0,
         "INSERT",
         captureCall(Names.INSERTED, row("NEW")),
-        clockOfInserted(row("+NEW"), "vg_version()") + ";");
+        clockOfInserted(row("+NEW"), "vg_version()", "0") + ";");
   }
 
-  private String clockOfInserted(String key, String version) {
+  /// @param site an expression for the local site
+  private static String onConflictReinsert(String site) {
+    return " ON CONFLICT DO UPDATE SET %s = %s, %s = %s, %s = excluded.%5$s, %s = excluded.%6$s"
+        .formatted(CL, LENGTH_AFTER_INSERT, SITE, site, VER, CELLS);
+  }
+
+  /// Returns an expression for the local site that also reports the clock which is replaced. Stored
+  /// triggers cannot use it, because older releases lack the function.
+  private String replacingSite() {
+    return "vg_replace(%s, %s, %s, %s)".formatted(table.id(), SITE, VER, CELLS);
+  }
+
+  private String clockOfInserted(String key, String version, String site) {
     return "INSERT INTO "
         + quoted(table.clock())
         + " VALUES ("
         + insertedClock(key, version)
         + ")"
-        + ON_CONFLICT_REINSERT;
+        + onConflictReinsert(site);
   }
 
   private String insertedClock(String key, String version) {
@@ -157,9 +153,9 @@ public final class TriggerSql {
         2,
         "UPDATE OF " + list(table.keys(), Names::quoted) + ROWID_NAMES,
         captureCall(Names.REKEYED, keyChanged() + ", " + row("OLD") + ", " + row("NEW") + masks()),
-        clockOfOldKey(keyIs("+OLD"), "vg_version()")
+        clockOfOldKey(keyIs("+OLD"), "vg_version()", "0")
             + "; "
-            + clockOfNewKey(row("+NEW"), "vg_version()")
+            + clockOfNewKey(row("+NEW"), "vg_version()", "0")
             + ";"
             + (table.usesShadowStorage()
                 ? " "
@@ -181,7 +177,7 @@ public final class TriggerSql {
     return tableSql.deleteShadowValuesOf(key) + " AND vg_wrote(col)";
   }
 
-  private String clockOfOldKey(String keyIs, String version) {
+  private String clockOfOldKey(String keyIs, String version, String site) {
     return "UPDATE "
         + quoted(table.clock())
         + " SET "
@@ -190,7 +186,9 @@ public final class TriggerSql {
         + LENGTH_AFTER_DELETE
         + ", "
         + SITE
-        + " = 0, "
+        + " = "
+        + site
+        + ", "
         + VER
         + " = "
         + version
@@ -206,7 +204,7 @@ public final class TriggerSql {
         + keyIs;
   }
 
-  private String clockOfNewKey(String key, String version) {
+  private String clockOfNewKey(String key, String version, String site) {
     return "INSERT INTO "
         + quoted(table.clock())
         + " VALUES ("
@@ -218,7 +216,7 @@ public final class TriggerSql {
         + ", vg_moved("
         + table.id()
         + "))"
-        + ON_CONFLICT_REINSERT;
+        + onConflictReinsert(site);
   }
 
   /// Moves a row's shadow values to its new key.
@@ -237,14 +235,14 @@ public final class TriggerSql {
         3,
         "DELETE",
         captureCall(Names.DELETED, row("OLD")),
-        clockOfDeleted(keyIs("+OLD"), "vg_version()")
+        clockOfDeleted(keyIs("+OLD"), "vg_version()", "0")
             + ";"
             + (table.usesShadowStorage()
                 ? " " + tableSql.deleteShadowValuesOf(row("+OLD")) + ";"
                 : ""));
   }
 
-  private String clockOfDeleted(String keyIs, String version) {
+  private String clockOfDeleted(String keyIs, String version, String site) {
     return "UPDATE "
         + quoted(table.clock())
         + " SET "
@@ -253,7 +251,9 @@ public final class TriggerSql {
         + LENGTH_AFTER_DELETE
         + ", "
         + SITE
-        + " = 0, "
+        + " = "
+        + site
+        + ", "
         + VER
         + " = "
         + version
@@ -345,12 +345,13 @@ public final class TriggerSql {
   // parameters are the key values, followed by the version.
 
   public String clockOfInserted() {
-    return clockOfInserted(tableSql.keyParameters(), tableSql.afterKey());
+    return clockOfInserted(tableSql.keyParameters(), tableSql.afterKey(), replacingSite());
   }
 
   /// Writes the clocks of several rows. The parameters are the version, followed by each key.
   public String clocksOfInserted(int rows) {
-    return tableSql.insertOfClocks(rows, 2, key -> insertedClock(key, "?1")) + ON_CONFLICT_REINSERT;
+    return tableSql.insertOfClocks(rows, 2, key -> insertedClock(key, "?1"))
+        + onConflictReinsert(replacingSite());
   }
 
   /// Updates the clocks of the single-column integer keys from `?1` to `?2`.
@@ -360,7 +361,7 @@ public final class TriggerSql {
 
   /// Marks the single-column integer keys from `?1` to `?2` as deleted in version `?3`.
   public String clocksOfDeleted() {
-    return clockOfDeleted(keyIsInRange(), "?3");
+    return clockOfDeleted(keyIsInRange(), "?3", replacingSite());
   }
 
   private String keyIsInRange() {
@@ -374,15 +375,15 @@ public final class TriggerSql {
   }
 
   public String clockOfDeleted() {
-    return clockOfDeleted(tableSql.keyIsBound(), tableSql.afterKey());
+    return clockOfDeleted(tableSql.keyIsBound(), tableSql.afterKey(), replacingSite());
   }
 
   public String clockOfOldKey() {
-    return clockOfOldKey(tableSql.keyIsBound(), tableSql.afterKey());
+    return clockOfOldKey(tableSql.keyIsBound(), tableSql.afterKey(), replacingSite());
   }
 
   public String clockOfNewKey() {
-    return clockOfNewKey(tableSql.keyParameters(), tableSql.afterKey());
+    return clockOfNewKey(tableSql.keyParameters(), tableSql.afterKey(), replacingSite());
   }
 
   /// The parameters are the old key, followed by the new key.

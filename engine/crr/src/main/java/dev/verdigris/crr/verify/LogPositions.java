@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -99,15 +100,15 @@ final class LogPositions {
     }
     entries.add(new VersionLog.Entry(seq, table, key.bytes()));
     entries.sort(Comparator.comparingLong(entry -> entry.seq().value()));
+    long site = sites.ordinal(stamp.site());
+    VersionLog.Header header =
+        Objects.requireNonNullElse(
+            log.header(site, stamp.version().value()),
+            new VersionLog.Header(chunk.timestamp(), chunk.last(), null));
     bind("DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq = ?3", stamp)
         .bindLong(3, chunk.firstSeq())
         .run();
-    log.write(
-        sites.ordinal(stamp.site()),
-        stamp.version().value(),
-        chunk.timestamp(),
-        chunk.last(),
-        entries);
+    log.write(site, stamp.version().value(), header, entries);
   }
 
   /// Returns the last chunk that starts at or before the position, or else the first one, or else a

@@ -168,7 +168,7 @@ public final class RowRepairs {
     long site = sites.ordinal(version.site());
     sql.control("SAVEPOINT vg_repair");
     try {
-      merger.merge(site, version.version().value(), changes, (_, _) -> {});
+      merger.merge(site, version.version().value(), changes, null, (_, _) -> {});
     } catch (UnstorableRowException unstorable) {
 
       sql.control("ROLLBACK TO vg_repair");

@@ -2,7 +2,6 @@ package dev.verdigris.crr.versions;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessageException;
@@ -39,7 +38,7 @@ public final class ChunkBuffer {
         .bindLong(4, chunk.seqs().last().value())
         .bindLong(5, chunk.lastSeq().value())
         .bindLong(6, chunk.timestamp().ntp64())
-        .bindBlob(7, ChangesetCodec.encode(chunk.changes()))
+        .bindBlob(7, ChangesetCodec.encode(chunk.changes(), chunk.context()))
         .run();
   }
 
@@ -68,14 +67,16 @@ public final class ChunkBuffer {
         }
         if (wanted.intersects(seqs.first().value(), seqs.last().value())) {
           byte[] stored = rows.requireBlob(4);
+          ChangesetCodec.Stored decoded = decode(stored);
           chunks.add(
               new Changeset.Full(
                   actor,
                   version,
-                  decode(stored),
+                  decoded.changes(),
                   seqs,
                   new Seq(rows.columnLong(2)),
-                  new Timestamp(rows.columnLong(3))));
+                  new Timestamp(rows.columnLong(3)),
+                  decoded.context()));
           bytes += stored.length;
         }
       }
@@ -95,9 +96,9 @@ public final class ChunkBuffer {
     return last < 0 ? null : new Seq(last);
   }
 
-  private static List<Change> decode(byte[] stored) {
+  private static ChangesetCodec.Stored decode(byte[] stored) {
     try {
-      return ChangesetCodec.decode(stored);
+      return ChangesetCodec.decodeWithContext(stored);
     } catch (MalformedMessageException e) {
       throw new UncheckedIOException("a stored chunk is corrupt", new IOException(e));
     }

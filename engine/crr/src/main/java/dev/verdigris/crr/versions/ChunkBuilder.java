@@ -78,7 +78,13 @@ final class ChunkBuilder {
   private void emit(Seq last) {
     sink.accept(
         new Changeset.Full(
-            actor, version, changes, new SeqRange(first, last), header.last(), header.timestamp()));
+            actor,
+            version,
+            changes,
+            new SeqRange(first, last),
+            header.last(),
+            header.timestamp(),
+            header.context()));
     emittedBytes += bytes;
     changes.clear();
     bytes = 0;

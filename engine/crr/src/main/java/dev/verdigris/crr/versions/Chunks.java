@@ -1,6 +1,7 @@
 package dev.verdigris.crr.versions;
 
 import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Seq;
@@ -9,6 +10,7 @@ import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /// Splits transactions into chunks of a size suited to the network. A row is never split.
 public final class Chunks {
@@ -46,7 +48,8 @@ public final class Chunks {
         changes,
         seqs,
         changeset.lastSeq(),
-        changeset.timestamp());
+        changeset.timestamp(),
+        changeset.context());
   }
 
   /// Joins each version whose chunks are all adjacent in the batch, so that it can bypass the
@@ -96,7 +99,13 @@ public final class Chunks {
             .flatMap(chunk -> chunk.changes().stream())
             .sorted(Comparator.comparing(Change::seq))
             .toList();
+    CausalContext context =
+        chunks.stream()
+            .map(Changeset.Full::context)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     return new Changeset.Full(
-        any.actor(), any.version(), changes, SeqRange.upTo(last), last, any.timestamp());
+        any.actor(), any.version(), changes, SeqRange.upTo(last), last, any.timestamp(), context);
   }
 }

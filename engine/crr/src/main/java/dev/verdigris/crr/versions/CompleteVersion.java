@@ -1,6 +1,7 @@
 package dev.verdigris.crr.versions;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -24,6 +25,7 @@ public record CompleteVersion(
     DbVersion number,
     Seq lastSeq,
     Timestamp timestamp,
+    @Nullable CausalContext context,
     Iterable<List<Change>> slices,
     boolean isOneSlice) {
   /// The stored size of the chunks that form one slice. Narrow rows need 20 times as much as
@@ -36,6 +38,7 @@ public record CompleteVersion(
         changeset.version(),
         changeset.lastSeq(),
         changeset.timestamp(),
+        changeset.context(),
         List.of(changeset.changes()),
         true);
   }
@@ -59,6 +62,7 @@ public record CompleteVersion(
         number,
         last.isAfter(firstSlice.lastSeq()) ? firstSlice.lastSeq() : last,
         firstSlice.timestamp(),
+        firstSlice.context(),
         () -> new Slices(stored, more),
         false);
   }

@@ -6,6 +6,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -38,7 +39,11 @@ public final class FreshChanges {
   }
 
   public Changeset.@Nullable Full read(
-      ActorId self, DbVersion version, Timestamp timestamp, TouchedRows touched) {
+      ActorId self,
+      DbVersion version,
+      Timestamp timestamp,
+      @Nullable CausalContext context,
+      TouchedRows touched) {
     if (touched.count() > ROWS_MAX) {
       return null;
     }
@@ -61,7 +66,7 @@ public final class FreshChanges {
     var last = new Seq(touched.count() - 1L);
     return changes.isEmpty()
         ? null
-        : new Changeset.Full(self, version, changes, SeqRange.upTo(last), last, timestamp);
+        : new Changeset.Full(self, version, changes, SeqRange.upTo(last), last, timestamp, context);
   }
 
   /// The table descriptor is replaced after each schema change and whenever a peer sends an unknown

@@ -5,8 +5,6 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.Seq;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,8 +42,7 @@ public final class LogPruner {
   }
 
   /// A log chunk that is to be replaced by its surviving entries.
-  record Chunk(
-      Position at, int bytes, Timestamp timestamp, Seq last, List<VersionLog.Entry> surviving) {}
+  record Chunk(Position at, int bytes, List<VersionLog.Entry> surviving) {}
 
   /// The result of one scan step.
   ///
@@ -91,7 +88,7 @@ public final class LogPruner {
   private ScanResult scanChunks(Position from, int entriesMax) {
     Statement rows =
         sql.get(
-            "SELECT site, version, first_seq, last_seq, ts, entries, "
+            "SELECT site, version, first_seq, entries, "
                 + "(SELECT max(version) FROM __vg_log m WHERE m.site = l.site) FROM __vg_log l "
                 + "WHERE (site, version, first_seq) > (?1, ?2, ?3) "
                 + "ORDER BY site, version, first_seq");
@@ -105,23 +102,17 @@ public final class LogPruner {
     try {
       while ((more = rows.step()) && seen < entriesMax) {
         at = new Position(rows.columnLong(0), rows.columnLong(1), rows.columnLong(2));
-        byte[] packed = rows.requireBlob(5);
+        byte[] packed = rows.requireBlob(3);
         List<VersionLog.Entry> entries = VersionLog.entries(at.firstSeq(), packed);
         seen += entries.size();
         List<VersionLog.Entry> surviving =
-            at.version() == rows.columnLong(6) ? entries : surviving(at, entries);
+            at.version() == rows.columnLong(4) ? entries : surviving(at, entries);
         // Rewriting a chunk pays off only if at least half of its entries are obsolete.
         if (surviving.size() > entries.size() / 2) {
           keptBytes += packed.length;
         } else {
           prunedBytes += packed.length;
-          chunks.add(
-              new Chunk(
-                  at,
-                  packed.length,
-                  new Timestamp(rows.columnLong(4)),
-                  new Seq(rows.columnLong(3)),
-                  surviving));
+          chunks.add(new Chunk(at, packed.length, surviving));
         }
       }
     } finally {
@@ -150,14 +141,17 @@ public final class LogPruner {
                 + " length(entries) = ?4");
     for (Chunk chunk : result.chunks()) {
       Position at = chunk.at();
+      VersionLog.Header header =
+          chunk.surviving().isEmpty() ? null : log.header(at.site(), at.version());
       delete
           .bindLong(1, at.site())
           .bindLong(2, at.version())
           .bindLong(3, at.firstSeq())
           .bindLong(4, chunk.bytes())
           .run();
-      if (sql.connection().changes() > 0) { // otherwise a repair has added an entry since the scan
-        log.write(at.site(), at.version(), chunk.timestamp(), chunk.last(), chunk.surviving());
+      // Nothing was deleted if a repair has added an entry since the scan.
+      if (header != null && sql.connection().changes() > 0) {
+        log.write(at.site(), at.version(), header, chunk.surviving());
       }
     }
   }

@@ -66,6 +66,12 @@ public final class NewIdentity {
     sql.run("INSERT INTO __vg_state VALUES ('" + FORMER_OWNER_PREFIX + ordinal + "', 1)");
     sql.run("DELETE FROM __vg_book WHERE site = " + Sites.OWN);
     if (head > lastOldActorVersion) {
+      // The contexts of the reassigned versions omit the previous actor.
+      sql.run(
+          "UPDATE __vg_log SET context = NULL WHERE site = "
+              + Sites.OWN
+              + " AND version > "
+              + lastOldActorVersion);
       sql.run("INSERT INTO __vg_book VALUES (" + Sites.OWN + ", " + head + ")");
     }
     if (Math.min(head, lastOldActorVersion) > 0) {

@@ -4,11 +4,13 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.tables.Varints;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.wire.ContextCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// reported to peers as empty (*cleared*). Rows that are overwritten later stay listed, since
 /// readers check their clocks anyway.
 ///
-/// Each table row holds about [#CHUNK_BYTES] of entries. An entry is a header byte, followed by:
+/// Each table row holds the version's [CausalContext] and about [#CHUNK_BYTES] of entries. An entry
+/// is a header byte, followed by:
 ///
 /// - the distance from the previous sequence number, if [#SEQ_JUMP] is set (otherwise it is 1);
 /// - the table ID, if [#OTHER_TABLE] is set (otherwise it is unchanged);
@@ -50,6 +53,14 @@ public final class VersionLog {
     this.sql = sql;
   }
 
+  /// Adds the column for contexts if it is missing. Older releases ignore it and leave it NULL.
+  public void addContextColumn() {
+    if (sql.queryLong("SELECT count(*) FROM pragma_table_info('__vg_log') WHERE name = 'context'")
+        == 0) {
+      sql.connection().exec("ALTER TABLE __vg_log ADD COLUMN context BLOB");
+    }
+  }
+
   /// One row of a version.
   public record Entry(Seq seq, int table, byte[] key) {
     boolean isOfSameRow(Entry other) {
@@ -67,19 +78,24 @@ public final class VersionLog {
   /// Writes a local version, using the indexes of `touched` as sequence numbers.
   ///
   /// @param overwriting the number of rows that already existed
-  public void write(long version, Timestamp timestamp, TouchedRows touched, int overwriting) {
+  public void write(
+      long version,
+      Timestamp timestamp,
+      @Nullable CausalContext context,
+      TouchedRows touched,
+      int overwriting) {
     long before = bytesWritten.get();
-    var last = new Seq(touched.count() - 1L);
+    var header = new Header(timestamp, new Seq(touched.count() - 1L), context);
     begin(0);
     for (int row = 0; row < touched.count(); row++) {
       add(row, touched.table(row), touched.keyBytes(), touched.keyStart(row), touched.keyEnd(row));
       if (size >= CHUNK_BYTES) {
-        store(Sites.OWN, version, timestamp, last);
+        store(Sites.OWN, version, header);
         begin(row + 1L);
       }
     }
     if (size > 0) {
-      store(Sites.OWN, version, timestamp, last);
+      store(Sites.OWN, version, header);
     }
     if (overwriting > 0) {
       double share = Math.min(1, (double) overwriting / touched.count());
@@ -92,14 +108,12 @@ public final class VersionLog {
   public final class RemoteVersion {
     private final long site;
     private final long version;
-    private final Timestamp timestamp;
-    private final Seq last;
+    private final Header header;
 
-    private RemoteVersion(long site, long version, Timestamp timestamp, Seq last) {
+    private RemoteVersion(long site, long version, Header header) {
       this.site = site;
       this.version = version;
-      this.timestamp = timestamp;
-      this.last = last;
+      this.header = header;
       size = 0;
     }
 
@@ -123,7 +137,7 @@ public final class VersionLog {
     /// Flushes the buffered rows.
     public void flush() {
       if (size > 0) {
-        store(site, version, timestamp, last);
+        store(site, version, header);
         size = 0;
       }
     }
@@ -132,9 +146,8 @@ public final class VersionLog {
   /// Writes the surviving rows of a remote version, if there are any.
   ///
   /// @param entries the rows, in sequence order
-  public void write(
-      long site, long version, Timestamp timestamp, Seq last, Iterable<Entry> entries) {
-    var remote = new RemoteVersion(site, version, timestamp, last);
+  public void write(long site, long version, Header header, Iterable<Entry> entries) {
+    var remote = new RemoteVersion(site, version, header);
     for (Entry entry : entries) {
       remote.add(entry.seq(), entry.table(), new PackedKey(entry.key()), false);
     }
@@ -144,7 +157,9 @@ public final class VersionLog {
   /// Starts a remote version. Nothing else may be written to the log until it ends.
   public RemoteVersion beginRemote(long site, CompleteVersion version) {
     return new RemoteVersion(
-        site, version.number().value(), version.timestamp(), version.lastSeq());
+        site,
+        version.number().value(),
+        new Header(version.timestamp(), version.lastSeq(), version.context()));
   }
 
   private void begin(long seq) {
@@ -190,18 +205,20 @@ public final class VersionLog {
     }
   }
 
-  private void store(long site, long version, Timestamp timestamp, Seq last) {
+  private void store(long site, long version, Header header) {
+    CausalContext context = header.context();
     Statement insert =
         sql.get(
             "INSERT INTO __vg_log(site, version, first_seq, last_seq, ts, "
-                + "entries) VALUES (?1, ?2, ?3, ?4, ?5, ?6)");
+                + "entries, context) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)");
     insert
         .bindLong(1, site)
         .bindLong(2, version)
         .bindLong(3, firstSeq)
-        .bindLong(4, last.value())
-        .bindLong(5, timestamp.ntp64())
+        .bindLong(4, header.last().value())
+        .bindLong(5, header.timestamp().ntp64())
         .bindBlob(6, out, 0, size)
+        .bindBlob(7, context == null ? null : ContextCodec.encode(context))
         .run();
     bytesWritten.addAndGet(size);
   }
@@ -230,9 +247,11 @@ public final class VersionLog {
   /// The metadata of a version that has a log.
   ///
   /// @param last the version's last sequence number
-  record Header(Timestamp timestamp, Seq last) {}
+  /// @param context null if it is unknown
+  public record Header(Timestamp timestamp, Seq last, @Nullable CausalContext context) {}
 
-  @Nullable Header header(long site, long version) {
+  /// Returns null if the version has no log.
+  public @Nullable Header header(long site, long version) {
     try (LogCursor cursor = open(site, version, 0)) {
       return cursor == null ? null : cursor.header();
     }
@@ -253,12 +272,11 @@ public final class VersionLog {
     return null;
   }
 
+  // A database that is only read, such as a backup of an older release, may lack the last column.
   private static final String FROM_START =
-      "SELECT first_seq, entries, ts, last_seq "
-          + "FROM __vg_log WHERE site = ?1 AND version = ?2 ORDER BY first_seq";
+      "SELECT * FROM __vg_log WHERE site = ?1 AND version = ?2 ORDER BY first_seq";
   private static final String FROM_SEQ =
-      "SELECT first_seq, entries, ts, last_seq "
-          + "FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq >= "
+      "SELECT * FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq >= "
           + "ifnull((SELECT max(first_seq) FROM __vg_log WHERE site = ?1 AND version = ?2 "
           + "AND first_seq <= ?3), 0) ORDER BY first_seq";
 
@@ -271,7 +289,11 @@ public final class VersionLog {
     private LogCursor(Statement rows, long fromSeq) {
       this.rows = rows;
       this.fromSeq = fromSeq;
-      this.header = new Header(new Timestamp(rows.columnLong(2)), new Seq(rows.columnLong(3)));
+      this.header =
+          new Header(
+              new Timestamp(rows.columnLong(4)),
+              new Seq(rows.columnLong(3)),
+              rows.columnCount() > 6 ? ContextCodec.decode(rows.columnBlob(6)) : null);
     }
 
     Header header() {
@@ -282,7 +304,7 @@ public final class VersionLog {
     void visit(EntryVisitor visitor) {
       boolean more = true;
       do {
-        for (Entry entry : entries(rows.columnLong(0), rows.requireBlob(1))) {
+        for (Entry entry : entries(rows.columnLong(2), rows.requireBlob(5))) {
           if (more && entry.seq().value() >= fromSeq) {
             more = visitor.visit(entry);
           }

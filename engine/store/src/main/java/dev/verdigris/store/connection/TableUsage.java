@@ -7,6 +7,7 @@ import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Authorizer.Action;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.DiscardQueries;
 import dev.verdigris.store.SqlNames;
 import dev.verdigris.store.TablePolicy;
 import java.util.ArrayDeque;
@@ -70,6 +71,15 @@ final class TableUsage {
     addUnreported(sql);
     triggers.forEach(name -> addUnreportedOfTrigger(connection, name));
     reportedWrites.forEach(name -> resolveName(connection, name, writes));
+    if (reported.stream().anyMatch(SqlNames.DISCARDED::equalsIgnoreCase)) {
+      String table = DiscardQueries.tableOf(sql);
+      if (SqlNames.isInternal(table)) {
+        requireAllTables(SqlNames.DISCARDED + " without a plain condition table_name = '…'");
+      } else {
+        reported.removeIf(SqlNames.DISCARDED::equalsIgnoreCase);
+        reads.add(table);
+      }
+    }
     var seen = new HashSet<String>();
     var pending = new ArrayDeque<String>();
     while (!reported.isEmpty()) { // Resolving a view can add names.

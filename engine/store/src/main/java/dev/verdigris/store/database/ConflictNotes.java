@@ -4,6 +4,7 @@ import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflicts;
+import dev.verdigris.crr.discards.DiscardLog;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.HiddenRows;
 import dev.verdigris.crr.tables.Keys;
@@ -13,6 +14,7 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
+import dev.verdigris.crr.types.DiscardedWrite;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// Explains the conflicts of a row in sentences, including why queries show something other than
 /// the values that were written.
 final class ConflictNotes {
+  private static final int DISCARDS_MAX = 20;
+  private static final int VALUE_LENGTH_MAX = 256;
+
   private final EngineSql sql;
   private final Tables tables;
   private final ReplicatedTable table;
@@ -42,6 +47,29 @@ final class ConflictNotes {
 
   /// @param cells the written values of the row
   List<String> of(PackedKey key, List<RowBlame.Cell> cells) {
+    var notes = new ArrayList<>(describeViolations(key, cells));
+    DiscardLog.read(sql, new RowKey(table.name(), key), DISCARDS_MAX, VALUE_LENGTH_MAX)
+        .forEach(write -> notes.add(describe(write)));
+    return notes;
+  }
+
+  private static String describe(DiscardedWrite write) {
+    DiscardedWrite.Write lost = write.lost();
+    DiscardedWrite.Write winner = write.winner();
+    return "Discarded: %s, written by actor %s at %s UTC, lost to a concurrent change (%s%s) by actor %s at %s UTC."
+        .formatted(
+            write.column() == null
+                ? "the row"
+                : write.column() + " = " + text(List.of(lost.value())),
+            lost.actor(),
+            lost.time(),
+            write.cause(),
+            winner.value().equals(SqlValue.NULL) ? "" : " with " + text(List.of(winner.value())),
+            winner.actor(),
+            winner.time());
+  }
+
+  private List<String> describeViolations(PackedKey key, List<RowBlame.Cell> cells) {
     if (!tables.haveConflicts()) {
       return List.of();
     }

@@ -2,7 +2,9 @@ package dev.verdigris.store.database;
 
 import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.crr.conflicts.ConflictTable;
+import dev.verdigris.crr.discards.DiscardLog;
 import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.crr.types.DiscardedWrite;
 import dev.verdigris.crr.types.HiddenSchemaStats;
 import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.crr.types.LocalNames;
@@ -464,6 +466,16 @@ public final class Store
   @Override
   public long conflictCount() {
     return reads.readInternal(reader -> ConflictTable.count(reader.sql()));
+  }
+
+  @Override
+  public List<DiscardedWrite> discardedWrites(int limit, int valueLengthMax) {
+    return reads.readInternal(reader -> DiscardLog.read(reader.sql(), null, limit, valueLengthMax));
+  }
+
+  @Override
+  public long discardedWriteCount() {
+    return reads.readInternal(reader -> DiscardLog.count(reader.sql()));
   }
 
   @Override

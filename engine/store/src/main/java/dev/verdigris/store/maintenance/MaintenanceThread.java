@@ -11,6 +11,7 @@ import dev.verdigris.store.writer.Writer;
 import java.io.File;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
@@ -29,6 +30,8 @@ public final class MaintenanceThread implements AutoCloseable {
   /// file system's reserved blocks.
   private static final long LOW_SPACE_PROBE_INTERVAL_NANOS = 10_000_000_000L;
 
+  private static final long EXPIRY_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
+
   private final File file;
   private final Checkpointer checkpointer;
   private final LogPruningTask pruning;
@@ -39,6 +42,7 @@ public final class MaintenanceThread implements AutoCloseable {
   private final DiskMonitor disk;
   private final Thread thread;
   private long lastProbeNanos = System.nanoTime() - LOW_SPACE_PROBE_INTERVAL_NANOS;
+  private long lastExpiryNanos = System.nanoTime();
   private volatile boolean closed;
 
   public MaintenanceThread(
@@ -107,6 +111,7 @@ public final class MaintenanceThread implements AutoCloseable {
         return TICK_NANOS;
       }
       orphanResolver.step();
+      expireDiscardedWritesIfDue();
       return sweeps.step(TICK_NANOS);
     } catch (StoreException rejection) { // The writer is closing or its queue is full.
       LOG.log(
@@ -120,6 +125,17 @@ public final class MaintenanceThread implements AutoCloseable {
       }
       disk.commitFailed(failure);
       return TICK_NANOS;
+    }
+  }
+
+  private void expireDiscardedWritesIfDue() {
+    if (System.nanoTime() - lastExpiryNanos >= EXPIRY_INTERVAL_NANOS) {
+      lastExpiryNanos = System.nanoTime();
+      writer.call(
+          replica -> {
+            replica.expireDiscardedWrites();
+            return true;
+          });
     }
   }
 

@@ -74,6 +74,7 @@ public final class ChangeMerger {
           PendingVersionVector pending = transactions.versionVector().beginTransaction();
           Engine.ApplyResult merged =
               transactions.inMergeMode(() -> engine.apply(pending, batch, retryPolicy));
+          schema.recordDroppedWrites(merged.touched());
           engine.save(pending);
           engine.saveEpochs(epochs);
           transactions.recordMergedRows(merged);

@@ -9,6 +9,8 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TransactionRolledBackException;
+import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import dev.verdigris.store.connection.Connections;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +23,11 @@ public final class OrphanActions {
 
   private final LocalWrites localWrites;
   private final Engine engine;
+  private final ClientSqlAuthorizer authorizer;
   private final Connection connection;
 
-  OrphanActions(LocalWrites localWrites, Engine engine) {
+  OrphanActions(LocalWrites localWrites, Engine engine, ClientSqlAuthorizer authorizer) {
+    this.authorizer = authorizer;
     this.localWrites = localWrites;
     this.engine = engine;
     this.connection = engine.sql().connection();
@@ -38,7 +42,7 @@ public final class OrphanActions {
   ///
   /// @return null if nothing was written
   @Nullable Commit resolveLocallyWritten() {
-    return resolve(engine.takeLocalResolutions());
+    return resolve(engine.takeLocalResolutions(), false);
   }
 
   /// Resolves the orphans that the node which wrote them has not resolved within `gracePeriod`.
@@ -47,17 +51,17 @@ public final class OrphanActions {
   /// @return null if nothing was written
   public @Nullable Commit resolveOverdue(Duration gracePeriod) {
     engine.reloadIfInvalidated();
-    return resolve(engine.overdueResolutions(gracePeriod));
+    return resolve(engine.overdueResolutions(gracePeriod), true);
   }
 
   /// Runs the actions as an ordinary local transaction. A row whose action violates a constraint,
   /// for example because other rows reference it, remains listed as an orphan.
-  private @Nullable Commit resolve(List<Orphans.PendingAction> orphans) {
+  private @Nullable Commit resolve(List<Orphans.PendingAction> orphans, boolean isOverdue) {
     if (orphans.isEmpty()) {
       return null;
     }
     try {
-      return resolveInTransaction(orphans, false);
+      return resolveInTransaction(orphans, isOverdue, false);
     } catch (
         TransactionRolledBackException _) { // A user-defined trigger rolled back the transaction.
       return null;
@@ -73,11 +77,14 @@ public final class OrphanActions {
   ///     undoes a statement that violates an immediate constraint, but a deferred violation has to
   ///     be traced to its row.
   private @Nullable Commit resolveInTransaction(
-      List<Orphans.PendingAction> orphans, boolean checkEachRow) {
+      List<Orphans.PendingAction> orphans, boolean isOverdue, boolean checkEachRow) {
     try {
       return localWrites
           .transact(
               session -> {
+                if (isOverdue) { // The rows' writer must also list them when it returns.
+                  engine.replacedWrites().claimNothing();
+                }
                 orphans.forEach(row -> runAction(session, row, checkEachRow));
                 connection.checkDeferredForeignKeys();
                 return true;
@@ -87,7 +94,7 @@ public final class OrphanActions {
       if (checkEachRow || !e.isConstraint()) {
         throw e;
       }
-      return resolveInTransaction(orphans, true);
+      return resolveInTransaction(orphans, isOverdue, true);
     }
   }
 
@@ -96,7 +103,12 @@ public final class OrphanActions {
       session.savepoint(ROW_SAVEPOINT);
     }
     try (Statement action = session.prepare(row.statement())) {
-      KeyBinder.bind(action, row.key()).run();
+      setClient(false);
+      try {
+        engine.resolve(row, () -> runAsClient(KeyBinder.bind(action, row.key())));
+      } finally {
+        setClient(true);
+      }
       if (checkRow) {
         connection.checkDeferredForeignKeys();
       }
@@ -110,6 +122,25 @@ public final class OrphanActions {
     }
     if (checkRow) {
       session.release(ROW_SAVEPOINT);
+    }
+  }
+
+  private void runAsClient(Statement action) {
+    setClient(true);
+    try {
+      action.run();
+    } finally {
+      setClient(false);
+    }
+  }
+
+  /// Switches the restrictions of a client's session, under which no discarded write can be recorded.
+  private void setClient(boolean isClient) {
+    Connections.limitRowSize(connection, isClient);
+    if (isClient) {
+      authorizer.resume();
+    } else {
+      authorizer.disable();
     }
   }
 }

@@ -36,7 +36,7 @@ public final class ReplicaCore implements AutoCloseable {
     this.transactions = new TransactionManager(connection, engine, authorizer, clock);
     this.localWrites = new LocalWrites(transactions, engine, authorizer);
     this.schema = new SchemaManager(transactions, engine, authorizer);
-    this.orphans = new OrphanActions(localWrites, engine);
+    this.orphans = new OrphanActions(localWrites, engine, authorizer);
     this.merger = new ChangeMerger(transactions, engine, schema, orphans);
     this.tombstones = new TombstoneCollector(transactions, engine);
     this.storage = new StorageControl(transactions, engine);
@@ -106,6 +106,11 @@ public final class ReplicaCore implements AutoCloseable {
 
   public StorageControl storage() {
     return storage;
+  }
+
+  /// Removes the discarded writes that have exceeded their retention.
+  public void expireDiscardedWrites() {
+    transactions.inTransaction(engine.discardLog()::expire);
   }
 
   /// Replaces the stored list of cluster members.

@@ -2,6 +2,7 @@ package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.schema.ClusterSchema;
@@ -73,6 +74,13 @@ public final class SchemaManager {
   /// Returns whether changes to these tables require [#applyClusterSchema].
   boolean isClusterSchemaChangedBy(Set<String> changedTables) {
     return usesClusterSchema && ClusterSchema.isTouched(engine.tables(), changedTables);
+  }
+
+  /// Records the writes that the drops among some merged rows discard.
+  void recordDroppedWrites(MergedRows merged) {
+    if (isClusterSchemaChangedBy(merged.tables())) {
+      merged.forEachPage(clusterSchema()::recordDroppedWrites);
+    }
   }
 
   SchemaResult applyClusterSchema(boolean filesChanged) {

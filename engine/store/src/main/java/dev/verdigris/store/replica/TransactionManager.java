@@ -123,6 +123,10 @@ public final class TransactionManager {
   }
 
   void commit() {
+    List<RowKey> discarded = engine.discardLog().finish();
+    if (!discarded.isEmpty()) {
+      recordLocalRows(discarded);
+    }
     commitAndNotifyFeed();
     if (hasUncommittedSchemaChange) {
       hasUncommittedSchemaChange = false;

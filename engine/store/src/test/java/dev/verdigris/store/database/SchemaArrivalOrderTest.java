@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SchemaArrivalOrderTest {
   private static final String NAMES =
       "SELECT t.name || '.' || c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE"
-          + " t.type = 'table' AND t.name NOT GLOB '*__vg_*' AND t.name <> 'verdigris_conflicts'"
+          + " t.type = 'table' AND t.name NOT GLOB '*__vg_*' AND t.name NOT GLOB 'verdigris_*'"
           + " AND NOT c.pk ORDER BY 1";
 
   private final ReorderedCluster cluster = new ReorderedCluster();

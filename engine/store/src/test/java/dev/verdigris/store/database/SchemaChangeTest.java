@@ -537,7 +537,11 @@ class SchemaChangeTest {
   void indexesFollowTheSchema() {
     one.applySchema(List.of(T + "; CREATE INDEX i ON t(a); CREATE INDEX \"my j\" ON t(b);"));
     one.applySchema(List.of(T, "DROP INDEX IF EXISTS i; CREATE INDEX \"my j\" ON t(b, a)"));
-    assertThat(rows(one, "SELECT sql FROM sqlite_schema WHERE type = 'index' AND sql NOTNULL"))
+    assertThat(
+            rows(
+                one,
+                "SELECT sql FROM sqlite_schema WHERE type = 'index' AND tbl_name = 't' AND sql"
+                    + " NOTNULL"))
         .isEqualTo("CREATE INDEX \"my j\" ON t(b, a)");
   }
 

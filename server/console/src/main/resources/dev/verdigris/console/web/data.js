@@ -4,6 +4,7 @@ import { h } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { Blame } from "./blame.js";
 import { Conflicts } from "./conflicts.js";
+import { Discarded } from "./discarded.js";
 import { a, button, code, div, form, icon, input, label, nav, p, span, strong } from "./dom.js";
 import { Editor, sqlFailure } from "./editor.js";
 import { count, identifier, literal, matches } from "./format.js";
@@ -38,6 +39,7 @@ export function DataView({ path: [page, name], session, draft, setDraft }) {
   const [filter, setFilter] = useState("");
   const content = () => {
     if (page === "conflicts") return h(Conflicts, {});
+    if (page === "discarded") return h(Discarded, {});
     if (page !== "tables") return h(Editor, { session, draft, setDraft, onWritten: refresh });
     if (!tables) return div("card", pending(error));
     const table = tables.find((each) => each.name === name);
@@ -68,8 +70,9 @@ export function DataView({ path: [page, name], session, draft, setDraft }) {
       "split",
       nav(
         { class: "card sidebar", "aria-label": "Data" },
-        link(href("data"), page !== "conflicts" && page !== "tables", "editor", "SQL editor"),
+        link(href("data"), !["conflicts", "discarded", "tables"].includes(page ?? ""), "editor", "SQL editor"),
         link(href("data", "conflicts"), page === "conflicts", "alert", "Conflicts"),
+        link(href("data", "discarded"), page === "discarded", "close", "Discarded writes"),
         strong("", "Tables"),
         searchField("Find a table", filter, setFilter),
         shown?.map((table) =>

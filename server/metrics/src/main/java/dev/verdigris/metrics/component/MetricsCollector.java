@@ -25,11 +25,13 @@ final class MetricsCollector implements MetricsSnapshot.Source {
   private final Sampler<Long> freePages;
 
   private final Sampler<Long> conflicts;
+  private final Sampler<Long> discardedWrites;
 
   private MetricsCollector(NodeContext node) {
     this.node = node;
     freePages = new Sampler<>(() -> node.store().freePages().count(), 0L);
     conflicts = new Sampler<>(() -> node.store().conflictCount(), 0L);
+    discardedWrites = new Sampler<>(() -> node.store().discardedWriteCount(), 0L);
   }
 
   /// Opens the Prometheus endpoint.
@@ -52,6 +54,7 @@ final class MetricsCollector implements MetricsSnapshot.Source {
           node.liveQueries().list(),
           ioStats(),
           conflicts.get(),
+          discardedWrites.get(),
           sample.missingMembers());
     } catch (NodeStoppingException _) {
       return null;

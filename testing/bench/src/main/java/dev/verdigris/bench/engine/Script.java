@@ -1,6 +1,7 @@
 package dev.verdigris.bench.engine;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -18,6 +19,14 @@ record Script(List<List<List<Operation>>> batches) {
   static final ActorId AUTHOR = new ActorId(0, 2);
 
   private static final Timestamp TIMESTAMP = new Timestamp(1L << 32);
+
+  /// The remote actor has seen the loaded rows.
+  private static final CausalContext CONTEXT =
+      new CausalContext(
+          Timestamp.ZERO,
+          List.of(
+              new CausalContext.Entry(
+                  CausalContext.tagOf(ReplicaDatabase.OWNER), 1_000, TIMESTAMP)));
 
   /// Groups operations into versions, and versions into batches, of the given sizes.
   static Script of(List<Operation> operations, int perVersion, int versionsPerBatch) {
@@ -92,7 +101,8 @@ record Script(List<List<List<Operation>>> batches) {
         changes,
         SeqRange.of(from, to - 1),
         new Seq(operations.size() - 1),
-        TIMESTAMP);
+        TIMESTAMP,
+        CONTEXT);
   }
 
   /// Runs the statements with one transaction per batch.
