@@ -61,6 +61,9 @@ public record CausalContext(Timestamp floor, List<Entry> entries) {
     private final Map<Integer, Entry> entries = new TreeMap<>();
     private Timestamp floor = Timestamp.ZERO;
 
+    /// Starts with an empty context.
+    public Builder() {}
+
     /// Adds a replaced write and its own context, which is null if it is unknown.
     public void add(
         ActorId actor, long version, Timestamp time, @Nullable CausalContext inherited) {
