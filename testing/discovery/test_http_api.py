@@ -178,6 +178,11 @@ def test_external_check_runs_on_a_configured_node_and_moves_to_another(
         backend.health = 500
         await_equal(lambda: statuses(second, "db"), {"up": "critical"})
 
+    no_port = {**check, "Status": "passing", "Definition": {"TCP": "127.0.0.1"}}
+    first.write("catalog/register", {**node, "Check": no_port})
+    await_equal(lambda: statuses(first, "db"), {"up": "critical"})
+    assert "cannot run the check" in first.get("health/checks/db").json()[0]["Output"]
+
 
 def test_agent_shows_the_latest_output(cluster: Cluster) -> None:
     cluster.first.register("job", Check={"TTL": "10m"})

@@ -98,9 +98,9 @@ class AnnouncementsTest {
   }
 
   @Test
-  void instanceWithoutACheckIsDeregisteredAndRegisteredAgainWhileBothWritersAreStalled()
+  void deregisteredInstanceWithoutACheckStaysOutUntilItsNewRegistrationIsWritten()
       throws Exception {
-    b.register("{'name':'plain'}");
+    b.register("{'name':'plain','port':1}");
     a.expect("plain", "b/plain=passing");
     stallWriters();
 
@@ -108,11 +108,19 @@ class AnnouncementsTest {
     a.expect("plain");
     inBackground(
         () -> {
-          b.register("{'name':'plain'}");
+          b.register("{'name':'plain','port':2}");
           return true;
         });
+    eventually(() -> assertThat(b.registry().counters().services()).isEqualTo(2));
+    b.registry().updateTtl(CHECK, Status.WARNING, ""); // after anything that was announced
+    assertThat(b.instances("plain")).isEmpty();
+    release.complete(true);
 
     a.expect("plain", "b/plain=passing");
+    eventually(
+        () ->
+            assertThat(requireNonNull(a.catalog().instance("b", "plain")).service().port())
+                .isEqualTo(2));
   }
 
   @Test

@@ -228,6 +228,7 @@ class PeerProbesTest {
     a.expect("web", "b/1=critical");
     b.stop();
     assertThat(explain(0).reason()).isEqualTo("its node has left");
+    assertThat(a.registry().leftNodes()).containsExactly("b");
     b.start();
 
     a.expect("web", "b/1=passing");

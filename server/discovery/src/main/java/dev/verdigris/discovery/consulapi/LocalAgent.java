@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the endpoints to the node and the server.
@@ -34,6 +35,11 @@ record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.
   @Override
   public @Nullable String latestOutput(String checkId) {
     return context.registry().latestOutput(checkId);
+  }
+
+  @Override
+  public Set<String> leftNodes() {
+    return context.registry().leftNodes();
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The `Definition` of an external service's check. As in Consul, it is stored even if it cannot run.
@@ -50,17 +51,16 @@ public final class ExternalDefinition {
     }
   }
 
-  /// Returns how to run a check, or null if its definition has no usable HTTP, TCP or gRPC target.
-  public static @Nullable CheckDefinition toRunnable(Check check) {
-    try {
-      var fields =
-          new HashMap<Object, Object>(Map.of("ID", check.id(), "Interval", INTERVAL_DEFAULT));
-      if (Json.parse(check.definition()) instanceof Map<?, ?> stored) {
-        fields.putAll(stored);
-      }
-      return Definitions.check(fields);
-    } catch (InvalidDefinitionException _) {
+  /// Returns how to run a check, or null if its definition has no HTTP, TCP or gRPC target.
+  public static @Nullable CheckDefinition toRunnable(Check check)
+      throws InvalidDefinitionException {
+    if (!(Json.parse(check.definition()) instanceof Map<?, ?> stored)
+        || Stream.of("HTTP", "TCP", "GRPC").noneMatch(stored::containsKey)) {
       return null;
     }
+    var fields =
+        new HashMap<Object, Object>(Map.of("ID", check.id(), "Interval", INTERVAL_DEFAULT));
+    fields.putAll(stored);
+    return Definitions.check(fields);
   }
 }

@@ -39,8 +39,10 @@ record Explainer(HealthProtocol protocol, OwnerDirectory directory, String self)
             .filter(each -> !each.id().startsWith(Check.REACHABILITY_PREFIX))
             .toList();
     var observations = new ArrayList<Observation>();
-    reported.forEach(check -> observations.add(Observation.of(node, check)));
     ActorId owner = directory.ownerOf(node);
+    // The rows of an external or imported check do not record who ran it.
+    String observer = owner == null ? "external" : node;
+    reported.forEach(check -> observations.add(Observation.of(observer, check)));
     if (owner != null) {
       observations.add(observeAgent(owner));
       addProbes(owner, instance.service().id(), observations);

@@ -359,6 +359,17 @@ public final class HealthTracker implements AutoCloseable {
                     .explain(catalog.service(service))));
   }
 
+  /// Returns the names of the nodes that are down because they have left.
+  public Set<String> leftNodes() {
+    return Objects.requireNonNull(
+        call(() -> degraded.stream().filter(this::hasLeft).collect(Collectors.toSet())));
+  }
+
+  private boolean hasLeft(String name) {
+    ActorId owner = directory.ownerOf(name);
+    return owner != null && protocol().hasLeft(owner);
+  }
+
   public String localName() {
     return catalog.localNode().name();
   }

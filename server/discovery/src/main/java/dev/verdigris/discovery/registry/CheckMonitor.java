@@ -353,8 +353,14 @@ final class CheckMonitor implements AutoCloseable {
         });
   }
 
-  void withdrawDeregistration(String serviceId) {
-    whileOpen(() -> withdraw(serviceId));
+  /// Returns when this node's catalog no longer hides these instances.
+  void withdrawDeregistrations(List<String> serviceIds) {
+    var _ =
+        health.call(
+            () -> {
+              serviceIds.forEach(this::withdraw);
+              return true;
+            });
   }
 
   private void withdraw(String serviceId) {

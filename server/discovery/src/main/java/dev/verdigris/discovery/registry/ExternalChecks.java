@@ -8,6 +8,7 @@ import dev.verdigris.discovery.checks.ProbeRunner;
 import dev.verdigris.discovery.concurrent.Worker;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.ExternalDefinition;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
@@ -56,6 +57,7 @@ final class ExternalChecks implements AutoCloseable {
 
   // Confined to the worker.
   private final Map<Key, Running> running = new HashMap<>();
+  private final Map<Key, ProbeResult> invalid = new HashMap<>();
   private Map<Key, Check> assigned = Map.of();
   private long index;
 
@@ -87,13 +89,16 @@ final class ExternalChecks implements AutoCloseable {
       assigned = assignedChecks();
       startAndStop(probes);
     }
+    results.putAll(invalid);
     for (Key key : List.copyOf(results.keySet())) {
       ProbeResult result = results.remove(key);
       Running probe = running.get(key);
       Check check = assigned.get(key);
       try {
-        if (result != null && probe != null && check != null) {
-          store(key.node(), check, probe.definition().deregisterAfter(), result);
+        if (result != null && check != null) {
+          Duration deregisterAfter =
+              probe == null ? Duration.ZERO : probe.definition().deregisterAfter();
+          store(key.node(), check, deregisterAfter, result);
         }
       } catch (RegistryException rejection) {
         // The next result differs from the catalog again, and repeats the write.
@@ -142,16 +147,27 @@ final class ExternalChecks implements AutoCloseable {
         Objects.requireNonNull(running.remove(key)).stop().run();
       }
     }
+    invalid.clear();
     assigned.forEach(
         (key, check) -> {
-          CheckDefinition definition =
-              running.containsKey(key) ? null : ExternalDefinition.toRunnable(check);
-          if (definition != null && definition.probe() instanceof Probe.Periodic probe) {
-            running.put(
-                key,
-                new Running(definition, probes.start(probe, result -> results.put(key, result))));
+          if (!running.containsKey(key)) {
+            start(key, check, probes);
           }
         });
+  }
+
+  private void start(Key key, Check check, ProbeRunner probes) {
+    try {
+      CheckDefinition definition = ExternalDefinition.toRunnable(check);
+      if (definition != null && definition.probe() instanceof Probe.Periodic probe) {
+        running.put(
+            key, new Running(definition, probes.start(probe, result -> results.put(key, result))));
+      }
+    } catch (InvalidDefinitionException problem) {
+      invalid.put(
+          key,
+          new ProbeResult(Status.CRITICAL, "cannot run the check: " + problem.getMessage(), ""));
+    }
   }
 
   private void store(String node, Check check, Duration deregisterAfter, ProbeResult result)

@@ -312,6 +312,11 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   @Override
+  public Set<String> leftNodes() {
+    return health.leftNodes();
+  }
+
+  @Override
   public void leave() throws RegistryException {
     try {
       health.announcePresence(true);

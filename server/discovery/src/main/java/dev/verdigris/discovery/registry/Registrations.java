@@ -47,6 +47,10 @@ final class Registrations implements AutoCloseable {
   private final RegistryCounters counters;
   private final Consumer<CatalogKey> onChange;
   private final Map<String, Registered> services = new HashMap<>();
+
+  /// The new instances without a row, and whether the write in progress includes them.
+  private final Map<String, Boolean> unpublished = new HashMap<>();
+
   private final Map<String, CheckMonitor.Running> checks = new HashMap<>();
   private final Map<String, List<String>> checkIdsByService = new HashMap<>();
   private RegistrySettings settings;
@@ -306,6 +310,21 @@ final class Registrations implements AutoCloseable {
     }
   }
 
+  /// Reports that a write has been planned that covers all registrations so far.
+  void onPlanned() {
+    unpublished.replaceAll((_, _) -> true);
+  }
+
+  /// Reports that the last planned write has committed. Until then, an instance that was deregistered
+  /// and registered again stays hidden, because its old row may have another port.
+  void onPublished() {
+    List<String> ids = unpublished.keySet().stream().filter(unpublished::get).toList();
+    if (!ids.isEmpty()) {
+      ids.forEach(unpublished::remove);
+      monitor.withdrawDeregistrations(ids);
+    }
+  }
+
   /// From now on, a new check starts with its initial status.
   void forgetEarlierStates() {
     earlierStates = Map.of();
@@ -371,6 +390,7 @@ final class Registrations implements AutoCloseable {
   private void apply(Change change, long registeredAtMillis) {
     for (String id : change.removedServices) {
       services.remove(id);
+      unpublished.remove(id);
       monitor.announceDeregistration(id);
       onChange.accept(CatalogKey.ofService(node, id));
     }
@@ -381,7 +401,7 @@ final class Registrations implements AutoCloseable {
     change.services.forEach(
         (id, row) -> {
           if (services.put(id, new Registered(row, registeredAtMillis)) == null) {
-            monitor.withdrawDeregistration(id);
+            unpublished.put(id, false);
           }
           onChange.accept(CatalogKey.ofService(node, id));
         });

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog. The caller must have verified that the client may register.
@@ -64,6 +65,9 @@ public interface Registry {
   /// Syncs with a few peers, and returns when the catalog shows their rows. Each of the two steps
   /// ends silently after `timeout`.
   void catchUp(Duration timeout);
+
+  /// Returns the names of the nodes that have announced that they leave, and have not returned.
+  Set<String> leftNodes();
 
   /// Takes all instances of this node out of every node's answers, and shuts the node down. They
   /// return when it starts again.

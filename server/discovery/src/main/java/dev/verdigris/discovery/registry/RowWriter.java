@@ -113,6 +113,7 @@ final class RowWriter {
       onFailed(problem, callers);
       return;
     }
+    registrations.onPlanned();
     Map<String, Long> down = health.failures().downRows();
     boolean hasDownChanged = !down.equals(storedDownNodes);
     if (plan.keys().isEmpty() && !hasDownChanged) {
@@ -141,6 +142,7 @@ final class RowWriter {
       Publisher.Plan plan, Map<String, Long> down, List<CompletableFuture<Boolean>> callers) {
     storedDownNodes = down;
     failure = null;
+    registrations.onPublished();
     plan.keys().forEach(this::shareWithCatalog);
     finishWrite();
     callers.forEach(done -> done.complete(true));

@@ -13,6 +13,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -35,9 +37,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   /// The codes of Serf's member states.
   private static final int ALIVE = 1;
 
+  private static final int LEFT = 3;
   private static final int FAILED = 4;
 
-  private record Member(Node node, int port, boolean isAlive, Map<String, String> tags) {}
+  private record Member(Node node, int port, int status, Map<String, String> tags) {}
 
   private static final ObjectType<Member> MEMBER =
       new ObjectType<Member>()
@@ -45,7 +48,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
           .string("Addr", each -> each.node().address())
           .integer("Port", Member::port)
           .field("Tags", ConsulJson.STRING_MAP, Member::tags)
-          .integer("Status", each -> each.isAlive() ? ALIVE : FAILED)
+          .integer("Status", Member::status)
           // Typed clients require the versions of Serf's protocols. These are Consul's values.
           .integer("ProtocolMin", _ -> 1)
           .integer("ProtocolMax", _ -> 5)
@@ -115,7 +118,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         new ObjectType<Node>()
             .field("Config", config, node -> node)
             .field("DebugConfig", debug, node -> node)
-            .field("Member", MEMBER, node -> member(node, true))
+            .field("Member", MEMBER, node -> member(node, ALIVE))
             .field("Meta", ConsulJson.STRING_MAP, Node::meta)
             .field("Stats", JsonType.mapOf(ConsulJson.STRING_MAP), _ -> stats());
     return Response.json(self, catalog.localNode());
@@ -166,29 +169,37 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     Selector<Member> selector = Selector.parse(request, MEMBER);
     String datacenter = catalog.localNode().datacenter();
     return read(
-        () ->
-            Response.json(
-                JsonType.listOf(MEMBER),
-                catalog.nodes().stream()
-                    .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
-                    .filter(
-                        each ->
-                            isAllDatacenters
-                                || each.node().datacenter().equalsIgnoreCase(datacenter))
-                    .map(each -> member(each.node(), each.liveness() == NodeLiveness.ALIVE))
-                    .filter(selector.start())
-                    .toList()));
+        () -> {
+          Set<String> left = agent.leftNodes();
+          return Response.json(
+              JsonType.listOf(MEMBER),
+              catalog.nodes().stream()
+                  .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
+                  .filter(
+                      each ->
+                          isAllDatacenters || each.node().datacenter().equalsIgnoreCase(datacenter))
+                  .map(each -> member(each.node(), status(each, left)))
+                  .filter(selector.start())
+                  .toList());
+        });
+  }
+
+  private static int status(NodeView node, Set<String> left) {
+    if (node.liveness() == NodeLiveness.ALIVE) {
+      return ALIVE;
+    }
+    return left.contains(node.name()) ? LEFT : FAILED;
   }
 
   /// The catalog has no gossip ports or revisions, so only this node's are known.
-  private Member member(Node node, boolean isAlive) {
+  private Member member(Node node, int status) {
     var tags = new TreeMap<>(Map.of("role", "node", "dc", node.datacenter(), "id", node.id()));
     boolean isLocal = node.name().equals(localName());
     // Without these tags, `consul members` prints the version "< 0.3" and no protocol.
     tags.put("vsn", "2");
     tags.put("build", API_VERSION + (isLocal ? ":" + revision() : ""));
     tags.put("segment", "");
-    return new Member(node, isLocal ? agent.gossipPort() : 0, isAlive, tags);
+    return new Member(node, isLocal ? agent.gossipPort() : 0, status, tags);
   }
 
   private Reply services(Request request) {

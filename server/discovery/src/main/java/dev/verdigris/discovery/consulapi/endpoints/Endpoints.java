@@ -12,6 +12,7 @@ import dev.verdigris.discovery.registry.Registry;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class Endpoints {
 
     /// See [Registry#latestOutput].
     @Nullable String latestOutput(String checkId);
+
+    /// See [Registry#leftNodes].
+    Set<String> leftNodes();
 
     /// Catches up with reachable peers. Blocks for a short time at most.
     void sync();

@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +41,11 @@ class CatalogReadsTest {
     @Override
     public String latestOutput(String checkId) {
       return "";
+    }
+
+    @Override
+    public Set<String> leftNodes() {
+      return Set.of();
     }
 
     @Override
