@@ -125,7 +125,7 @@ record CsvLayout(
                   ? columns == 2
                       && record.getFieldCount() == 2
                       && !hasGap
-                      && !precedesNumbers(records, at)
+                      && (hasNumber(records.get(at)) || !precedesNumbers(records, at))
                   : record.getFieldCount() >= columns - 1
                       && (namesMost || !hasGap && names == width(record)));
       if (mayBeHeader && namesMost && !hasGap && record.getFieldCount() >= columns) {

@@ -157,8 +157,15 @@ final class TableInference {
 
     private String padded = "";
 
+    /// Where the first number with a point or comma between its thousands is, or an empty string.
+    private String grouped = "";
+
     void add(String number, String written, long line) {
       int point = number.indexOf('.');
+      if (grouped.isEmpty()
+          && written.chars().filter(c -> c == '.' || c == ',').count() > (point < 0 ? 0 : 1)) {
+        grouped = locate(line, written);
+      }
       if (point >= 0 && !NumberReader.hasExponent(number)) {
         int digits = number.length() - point - 1;
         digitsMin = Math.min(digitsMin, digits);
@@ -199,6 +206,9 @@ final class TableInference {
     /// Where a number is whose trailing zero the column drops, or an empty string.
     private String droppedZero = "";
 
+    /// The same for a thousands separator.
+    private String droppedSeparator = "";
+
     /// The marks with which every value is a number, and with which some value is not an integer.
     private final Set<DecimalMark> possible;
 
@@ -231,15 +241,16 @@ final class TableInference {
 
     /// Makes the column text if a `REAL` would lose digits that distinguish its values.
     void checkDigits(DecimalMark mark) {
+      Fractions seen = Objects.requireNonNull(fractions.get(mark));
+      droppedSeparator = seen.grouped;
       if (specified != null || !isNumeric() || !fractional.contains(mark)) {
         return;
       }
-      Fractions seen = Objects.requireNonNull(fractions.get(mark));
       hasText = roundedInteger != null || seen.hasSignificantZero();
       reasonForText =
           roundedInteger != null
               ? roundedInteger + ", which a REAL would round"
-              : seen.padded + ", and other rows have fewer decimals";
+              : seen.padded + ", and other rows have fewer decimals (see --type)";
       droppedZero = seen.padded;
     }
 
@@ -247,6 +258,12 @@ final class TableInference {
       String column = "column " + LoadException.quote(name);
       if (specified != null) {
         return null;
+      }
+      if (isNumeric() && droppedZero.isEmpty() && !droppedSeparator.isEmpty()) {
+        return column
+            + " is numeric, which drops thousands separators: "
+            + droppedSeparator
+            + "; specify --type COLUMN=TEXT to keep them";
       }
       if (isNumeric()) {
         return droppedZero.isEmpty()

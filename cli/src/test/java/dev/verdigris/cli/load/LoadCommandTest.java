@@ -254,6 +254,7 @@ class LoadCommandTest {
           0.5                | 9999999999999999.5 | '0.5'       | is TEXT because line 3
           89.50              | 1.25               | 89.5        | drops trailing zeros: line 2
           1.200              | 800                | 1.2         | --decimal comma
+          1.100              | 1.200.300          | 1100        | drops thousands separators: line 2
           """)
   void createKeepsTextOrReportsWhatItDrops(String a, String b, String stored, String notice) {
     loadText("id,v\n1,\"" + a + "\"\n2,\"" + b + "\"\n", "--create");
@@ -267,6 +268,11 @@ class LoadCommandTest {
     assertFails(input, "column \"quantity\": \"1.200\" is ambiguous", "--create");
     loadText(input, "--create", "--key=item", "--decimal=comma");
     assertThat(rows()).containsExactly("'1.1'|1200", "'1.2'|800");
+  }
+
+  @Test
+  void createOffersAHeaderWithAnUnnamedColumnAboveNumbers() {
+    assertFails("name,\nIda,5\nMax,6\n", "specify --header-line 1 or", "--create");
   }
 
   @Test

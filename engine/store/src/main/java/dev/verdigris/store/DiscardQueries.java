@@ -86,23 +86,33 @@ public final class DiscardQueries {
 
   /// @param tables receives the names that `table_name` must equal
   private static boolean isHarmless(@Nullable Expression condition, List<String> tables) {
+    if (condition instanceof Expression.InList(var tested, _, var items, _)) {
+      return isColumn(tested) && items.stream().allMatch(DiscardQueries::isValue);
+    }
     if (!(condition instanceof Expression.Binary(var left, var operator, var right, _))) {
       return false;
     }
     if (operator == Expression.BinaryOperator.AND) {
       return isHarmless(left, tables) && isHarmless(right, tables);
     }
-    if (!(left instanceof Expression.Column column)
-        || !COLUMNS.contains(column.name().folded())
-        || !COMPARISONS.contains(operator)) {
+    if (!isColumn(left) || !COMPARISONS.contains(operator)) {
       return false;
     }
     if (operator == Expression.BinaryOperator.EQUAL
+        && left instanceof Expression.Column column
         && column.name().is("table_name")
         && right instanceof Expression.Literal(var kind, var text, _)
         && kind == Expression.Literal.Kind.TEXT) {
       tables.add(text.substring(1, text.length() - 1).replace("''", "'"));
     }
-    return right instanceof Expression.Literal || right instanceof Expression.Parameter;
+    return isValue(right);
+  }
+
+  private static boolean isColumn(Expression operand) {
+    return operand instanceof Expression.Column column && COLUMNS.contains(column.name().folded());
+  }
+
+  private static boolean isValue(Expression operand) {
+    return operand instanceof Expression.Literal || operand instanceof Expression.Parameter;
   }
 }

@@ -54,6 +54,7 @@ final class ConflictReport {
   private static Map<String, @Nullable Object> json(DiscardedWrite write) {
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("kind", "discarded");
+    json.put("id", write.id());
     json.put("table_name", write.table());
     json.put("key", json(write.key()));
     json.put("columns", Objects.requireNonNullElse(write.column(), ""));

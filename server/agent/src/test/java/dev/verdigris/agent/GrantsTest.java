@@ -107,6 +107,8 @@ class GrantsTest {
           false | false | SELECT * FROM verdigris_conflicts
           true  | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown'
           true  | false | SELECT value FROM verdigris_discarded_writes WHERE id > 1 AND table_name = 'mine'
+          true  | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown' AND cause IN ('drop')
+          false | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name IN ('shown', 'hidden')
           false | true  | SELECT * FROM verdigris_discarded_writes
           false | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'hidden'
           false | true  | SELECT * FROM verdigris_discarded_writes WHERE table_name = 'shown' OR id > 1

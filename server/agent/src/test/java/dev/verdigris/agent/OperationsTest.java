@@ -157,13 +157,14 @@ class OperationsTest {
         .singleElement()
         .asInstanceOf(InstanceOfAssertFactories.MAP)
         .containsEntry("kind", "discarded")
+        .containsKey("id")
         .containsEntry("value", "ada")
         .containsEntry("actor", agent.actor().toUuidString())
         .containsEntry("winner_value", "ida")
         .containsEntry("winner_actor", OTHER.toUuidString());
     assertThat(sendForObject("{\"Blame\":{\"table\":\"person\",\"key\":[\"1\"]}}").get("notes"))
         .asString()
-        .contains("Discarded: a = 'ada'", "(overwrite with 'ida')");
+        .contains("Discarded (id ", "): a = 'ada'", "(overwrite with 'ida')");
     assertThat(agent.store().discardedWriteCount()).isEqualTo(1);
   }
 

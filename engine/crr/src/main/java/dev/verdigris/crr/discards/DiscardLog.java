@@ -189,7 +189,7 @@ public final class DiscardLog {
             SELECT cause, table_name, "key", column_name,
               iif(length(value) > ?2, substr(value, 1, ?2), value), actor, version, written_at,
               iif(length(winner_value) > ?2, substr(winner_value, 1, ?2), winner_value),
-              winner_actor, winner_version, winner_written_at
+              winner_actor, winner_version, winner_written_at, id
             FROM %s WHERE %s ORDER BY id DESC LIMIT ?1
             """
                 .formatted(NAME, row == null ? "true" : "table_name = ?3 AND pk = ?4"));
@@ -200,6 +200,7 @@ public final class DiscardLog {
     while (rows.step()) {
       found.add(
           new DiscardedWrite(
+              rows.columnLong(12),
               rows.requireText(0),
               rows.requireText(1),
               SqlValues.read(rows, 2),

@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// @param column null for a row that has no values besides its key
 /// @param winner its value is NULL if the row or column is gone
 public record DiscardedWrite(
-    String cause, String table, SqlValue key, @Nullable String column, Write lost, Write winner) {
+    long id,
+    String cause,
+    String table,
+    SqlValue key,
+    @Nullable String column,
+    Write lost,
+    Write winner) {
   /// What discarded a write.
   public enum Cause {
     /// An update or an insert of the same row.

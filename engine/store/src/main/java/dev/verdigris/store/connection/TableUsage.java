@@ -74,7 +74,10 @@ final class TableUsage {
     if (reported.stream().anyMatch(SqlNames.DISCARDED::equalsIgnoreCase)) {
       String table = DiscardQueries.tableOf(sql);
       if (SqlNames.isInternal(table)) {
-        requireAllTables(SqlNames.DISCARDED + " without a plain condition table_name = '…'");
+        requireAllTables(
+            SqlNames.DISCARDED
+                + ", except in a SELECT of its own with table_name = '…' and only plain"
+                + " comparisons");
       } else {
         reported.removeIf(SqlNames.DISCARDED::equalsIgnoreCase);
         reads.add(table);

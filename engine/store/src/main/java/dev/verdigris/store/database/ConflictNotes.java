@@ -56,8 +56,9 @@ final class ConflictNotes {
   private static String describe(DiscardedWrite write) {
     DiscardedWrite.Write lost = write.lost();
     DiscardedWrite.Write winner = write.winner();
-    return "Discarded: %s, written by actor %s at %s UTC, lost to a concurrent change (%s%s) by actor %s at %s UTC."
+    return "Discarded (id %d): %s, written by actor %s at %s UTC, lost to a concurrent change (%s%s) by actor %s at %s UTC."
         .formatted(
+            write.id(),
             write.column() == null
                 ? "the row"
                 : write.column() + " = " + text(List.of(lost.value())),
