@@ -241,19 +241,22 @@ final class QueryHandler implements Route.InlineHandler {
       ErrorFormat errorFormat,
       long started) {
     try {
-      byte[] buffered =
+      Buffered buffered =
           store.queryOrTrial(
               deadline.orWhen(spool::isAbandoned),
               session -> {
                 session.restrictTables(policy);
                 read(session, request, spool);
-                return new byte[0];
+                return new Buffered(new byte[0], null);
               },
               session -> {
                 session.restrictTables(policy);
                 return readIfSmall(session, request);
               });
-      spool.appendLines(buffered);
+      spool.appendLines(buffered.lines());
+      if (buffered.failure() != null) {
+        throw buffered.failure();
+      }
       spool.end(RowJson.end(System.nanoTime() - started));
       return true;
     } catch (SqlFailureException failure) {
@@ -296,13 +299,21 @@ final class QueryHandler implements Route.InlineHandler {
     }
   }
 
-  private static Optional<byte[]> readIfSmall(QuerySession session, Query query) {
+  /// The outcome of a trial. A failure follows its rows, as it does without a trial.
+  private record Buffered(byte[] lines, @Nullable SqlFailureException failure) {}
+
+  private static Optional<Buffered> readIfSmall(QuerySession session, Query query) {
     var lines = new ShortResult(TRIAL_BYTES_MAX);
     try {
       read(session, query, lines);
-      return Optional.of(lines.toByteArray());
+      return Optional.of(new Buffered(lines.toByteArray(), null));
     } catch (ShortResult.TooLongException _) {
       return Optional.empty();
+    } catch (SqlFailureException failure) {
+      if (failure.kind() == SqlFailureException.Kind.INTERRUPTED) {
+        throw failure; // possibly by the trial's own time limit
+      }
+      return Optional.of(new Buffered(lines.toByteArray(), failure));
     }
   }
 

@@ -91,6 +91,12 @@ class StatementLimitsTest {
           .hasSize(5002)
           .contains("{\"row\":[5000,[5000]]}");
       assertThat(node.post(patient, "\"SELECT nothing_at_all\"").statusCode()).isEqualTo(400);
+      var failed =
+          node.post(
+              patient,
+              "\"SELECT abs(-9223372036854765808 - value) FROM generate_series(1, 10000)\"");
+      assertThat(failed.statusCode()).isEqualTo(200);
+      assertThat(failed.body()).contains("{\"row\":[9999,", "integer overflow");
       assertThat(statements.list()).hasSizeGreaterThanOrEqualTo(2); // Neither has been ended.
     }
   }
