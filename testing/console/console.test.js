@@ -414,7 +414,13 @@ browserTest("the activity view lists live queries and cancels a statement", asyn
 
 browserTest("a user with grants sees only what they allow, until the token is revoked", async (page) => {
   await open(page, lon, "data", TOKENS.shop);
-  await seeAll(page.getByRole("navigation", { name: "Data" }).getByRole("link"), /SQL editor/, /Conflicts/, /Discarded writes/, /^orders$/);
+  await seeAll(
+    page.getByRole("navigation", { name: "Data" }).getByRole("link"),
+    /SQL editor/,
+    /Conflicts/,
+    /Discarded writes/,
+    /^orders$/,
+  );
   await runSql(page, "SELECT * FROM customers");
   await see(page, "no grant to read it");
   await runSql(page, "DELETE FROM orders");
