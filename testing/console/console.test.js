@@ -485,7 +485,9 @@ browserTest("the services view has states for loading, no services and no discov
   await open(page, fra, "services");
   await page.getByRole("status", { name: "Loading" }).waitFor();
   await screenshot(page, "services-loading");
-  await page.route("**/v1/subscriptions?*", (route) => route.fulfill({ body: '{"columns":[]}\n{"eoq":{"time":0}}\n' }));
+  await page.route("**/v1/subscriptions?*", (route) =>
+    route.fulfill({ body: '{"columns":[]}\n{"eoq":{"time":0}}\n{"eob":{"change_id":0}}\n' }),
+  );
   await page.reload();
   await see(page, "No services are registered");
   await screenshot(page, "services-empty");
