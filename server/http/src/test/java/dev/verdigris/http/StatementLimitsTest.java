@@ -131,9 +131,11 @@ class StatementLimitsTest {
   void runningAndWaitingQueriesAreListedAndCanBeCanceled() throws IOException {
     try (RawClient running = send(QueryHandler.PATH, '"' + ENDLESS + '"')) {
       awaitStates(State.READING);
-      try (RawClient waiting = send(QueryHandler.PATH + "?timeout=60", "\"SELECT\\n  1\"")) {
+      // A short query would not wait, but run on a spare reader.
+      String second = '"' + ENDLESS + "\\n  LIMIT 1\"";
+      try (RawClient waiting = send(QueryHandler.PATH + "?timeout=60", second)) {
         List<StatementInfo> listed = awaitStates(State.READING, State.WAITING);
-        assertThat(listed).map(StatementInfo::sql).containsExactly(ENDLESS, "SELECT 1");
+        assertThat(listed).map(StatementInfo::sql).containsExactly(ENDLESS, ENDLESS + " LIMIT 1");
         assertThat(listed.getFirst().origin().client()).startsWith("127.0.0.1:");
 
         assertThat(statements.cancel(listed.getLast().id())).isTrue();
