@@ -115,6 +115,7 @@ class HalfClosedTest {
         assertThat(client.readUntil("{\"columns\":[\"count(*)\"]}\n\r\n")).isNotEmpty();
       }
     }
+    HttpNode.await().until(() -> node.store.statements().list().isEmpty());
     assertThat(node.queryOnReader("\"SELECT 1\"").statusCode())
         .as("there is one reader")
         .isEqualTo(200);

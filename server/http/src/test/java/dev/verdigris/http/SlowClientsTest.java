@@ -71,7 +71,7 @@ class SlowClientsTest {
         var client = new RawClient(node.address())) {
       client.send(RawClient.post(QueryHandler.PATH, "\"SELECT hex(zeroblob(8000000))\""));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-      assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+      awaitReaderReleased(node);
       assertThat(client.readUntil("\r\n0\r\n\r\n")).doesNotContain("error", "eoq");
     }
   }
@@ -86,13 +86,17 @@ class SlowClientsTest {
     }
   }
 
+  private static void awaitReaderReleased(HttpNode node) {
+    HttpNode.await().until(() -> node.store.statements().list().isEmpty());
+    assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+  }
+
   /// Returns the last line of a large result that the client starts reading only after the query
   /// has finished.
   private static String lastLineReadLate(HttpNode node, RawClient client) throws IOException {
     client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
     assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-    // There is only one reader, so the first query has finished once another query has run.
-    assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+    awaitReaderReleased(node);
     return client
         .readUntil("\r\n0\r\n\r\n")
         .lines()
@@ -110,7 +114,7 @@ class SlowClientsTest {
           client.reset();
         }
       }
-      assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+      awaitReaderReleased(node);
     }
   }
 
