@@ -207,9 +207,10 @@ final class TestNodes implements AutoCloseable {
       return requireNonNull(catalog().instance(name, serviceId)).checks().getFirst();
     }
 
-    /// Returns the number of versions that this node has written.
+    /// Returns the number of versions that this node has written. It asks the writer, because
+    /// readers can see a commit before the version vector in memory shows it.
     long versions() {
-      return requireNonNull(context().store().versionVector().get(context().actor()))
+      return requireNonNull(context().store().storedVersionVector().get(context().actor()))
           .head()
           .value();
     }
