@@ -30,9 +30,9 @@ final class ClassRules {
           "server/discovery");
 
   /// The packages that call C functions: the SQLite binding, system calls that Java lacks, and the
-  /// time dilation and network namespaces of benchmarks.
+  /// network namespaces of benchmarks.
   private static final Set<String> NATIVE_PACKAGES =
-      Set.of("sqlite", "cli.service", "bench.scale", "bench.accuracy");
+      Set.of("sqlite", "cli.service", "bench.accuracy");
 
   private static final List<ClassRule> CLASS_RULES =
       List.of(

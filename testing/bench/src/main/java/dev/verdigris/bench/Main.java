@@ -14,7 +14,6 @@ import picocli.CommandLine.Spec;
     description = "Run the Verdigris benchmarks. See docs/performance.md.",
     mixinStandardHelpOptions = true,
     subcommands = {
-      EngineCommand.class,
       ClusterCommand.class,
       LiveCommand.class,
       LoadCommand.class,
@@ -22,8 +21,6 @@ import picocli.CommandLine.Spec;
       AccuracyCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
-      TraceCommand.class,
-      ScaleCommand.class,
       VerifyCommand.class,
       ReadYourWritesCommand.class,
       ChaosCommand.class
