@@ -14,14 +14,10 @@ import picocli.CommandLine.Spec;
     description = "Run the Verdigris benchmarks. See docs/performance.md.",
     mixinStandardHelpOptions = true,
     subcommands = {
-      ClusterCommand.class,
-      LiveCommand.class,
-      LoadCommand.class,
       DiscoveryCommand.class,
       AccuracyCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
-      VerifyCommand.class,
       ReadYourWritesCommand.class,
       ChaosCommand.class
     })

@@ -3,7 +3,6 @@ package dev.verdigris.bench;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.verdigris.bench.postgres.BaselineBench;
-import dev.verdigris.bench.postgres.IdleTransaction;
 import dev.verdigris.bench.postgres.PostgresBench;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +18,7 @@ import picocli.CommandLine.Option;
     name = "postgres",
     description =
         "Run pgbench alternately against a node and PostgreSQL, which must be installed, with"
-            + " single-row reads and updates. Then measure how an open client transaction affects"
-            + " replication latency.")
+            + " single-row reads and updates.")
 final class PostgresCommand extends BenchCommand {
   private static final int SECONDS = 5;
   private static final int ROUNDS = 5;
@@ -66,9 +64,6 @@ final class PostgresCommand extends BenchCommand {
               + " --baseline).")
   private @Nullable List<String> dialects;
 
-  @Option(names = "--idle-transaction", description = "Run only the open-transaction benchmark.")
-  private boolean idleTransactionOnly;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     require(
@@ -85,16 +80,12 @@ final class PostgresCommand extends BenchCommand {
   private void compareWithPostgres() throws IOException, InterruptedException {
     Duration duration = Duration.ofSeconds(requireNonNullElse(seconds, SECONDS));
     int roundCount = requireNonNullElse(rounds, ROUNDS);
-    if (!idleTransactionOnly) {
-      for (String dialect : requireNonNullElse(dialects, List.of("sqlite"))) {
-        print(PostgresBench.run(dialect, duration, roundCount, this::progress) + "\n");
-      }
+    for (String dialect : requireNonNullElse(dialects, List.of("sqlite"))) {
+      print(PostgresBench.run(dialect, duration, roundCount, this::progress) + "\n");
     }
-    print(IdleTransaction.run(duration, roundCount, this::progress).table());
   }
 
   private void compareWithBaseline(Path launcher) throws IOException, InterruptedException {
-    require(!idleTransactionOnly, "specify either --baseline or --idle-transaction");
     require(
         Files.isRegularFile(launcher) && Files.isExecutable(launcher),
         "--baseline " + launcher + " is not an executable file; specify a build's bin/verdigris");

@@ -1,9 +1,9 @@
 package dev.verdigris.bench;
 
-import dev.verdigris.bench.cluster.NetworkSettings;
-import dev.verdigris.bench.cluster.ReadYourWritesBench;
 import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.ScenarioReport;
+import dev.verdigris.bench.positions.ReadYourWritesBench;
+import dev.verdigris.cli.nodes.Link;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ final class ReadYourWritesCommand extends ReportCommand {
     require(
         writes >= 1 && restarts >= 0 && delayMillis >= 0 && lossPercent >= 0 && lossPercent < 100,
         "--writes must be at least 1, --loss below 100, and no value may be negative");
-    var network = new NetworkSettings(Duration.ofMillis(delayMillis), lossPercent / 100, 1);
+    var network = new Link(Duration.ofMillis(delayMillis), lossPercent / 100);
     ScenarioReport report =
         run(
             Json.object("writes", writes),

@@ -3,7 +3,6 @@ package dev.verdigris.bench.harness;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// A sample of durations that provides percentiles.
 public final class Latencies {
@@ -31,14 +30,10 @@ public final class Latencies {
   }
 
   /// Returns the p50, p99 and maximum.
-  ///
-  /// @param p50Max the goal in milliseconds, or null
-  /// @param p99Max the goal in milliseconds, or null
-  public List<Measurement> measurements(
-      String of, @Nullable Double p50Max, @Nullable Double p99Max) {
+  public List<Measurement> measurements(String of) {
     return List.of(
-        new Measurement(of + " p50", millis(0.5), "ms", p50Max),
-        new Measurement(of + " p99", millis(0.99), "ms", p99Max),
+        Measurement.of(of + " p50", millis(0.5), "ms"),
+        Measurement.of(of + " p99", millis(0.99), "ms"),
         Measurement.of(of + " max", millis(1), "ms"));
   }
 }

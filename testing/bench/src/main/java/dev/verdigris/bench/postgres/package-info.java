@@ -1,6 +1,5 @@
 /// Compares a node's PostgreSQL interface with PostgreSQL itself (`PostgresBench`) or with another
-/// build (`BaselineBench`), and measures how an open client transaction affects replication
-/// (`IdleTransaction`).
+/// build (`BaselineBench`).
 ///
 /// The command's thread coordinates, and PostgreSQL's own tools generate the load. Source:
 /// postgresql.org/docs/current/pgbench.html.

@@ -1,9 +1,13 @@
-package dev.verdigris.bench.cluster;
+package dev.verdigris.bench.positions;
 
 import dev.verdigris.bench.harness.Latencies;
 import dev.verdigris.bench.harness.Measurement;
 import dev.verdigris.bench.harness.Scenario;
+import dev.verdigris.cli.nodes.Link;
+import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
+import dev.verdigris.cli.nodes.Topology;
+import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,8 +29,8 @@ import java.util.function.Consumer;
 /// latency of a write.
 ///
 /// @param restarts how often a node is killed and started again during the writes with tokens
-public record ReadYourWritesBench(int writes, int restarts, NetworkSettings network)
-    implements Scenario {
+public record ReadYourWritesBench(int writes, int restarts, Link network) implements Scenario {
+  private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);";
   private static final int NODES = 3;
   private static final int CLIENTS = 4;
   private static final int LATENCY_SAMPLES_MAX = 1_000;
@@ -48,26 +52,27 @@ public record ReadYourWritesBench(int writes, int restarts, NetworkSettings netw
 
   @Override
   public List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException {
-    try (var fleet =
-            new Fleet(NODES, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);", network);
+    try (LocalCluster cluster =
+            LocalCluster.prepare(Topology.complete(NODES, network), SCHEMA, false, 1);
         var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      fleet.start(NODES);
-      var api =
-          new Api(http, fleet.apis(), fleet.token(), new AtomicInteger(), new AtomicInteger());
+      cluster.start();
+      List<URI> nodes = cluster.nodes().stream().map(NodeProcess::api).toList();
+      var api = new Api(http, nodes, cluster.token(), new AtomicInteger(), new AtomicInteger());
       var results = new ArrayList<Measurement>();
       progress.accept("reading without tokens");
       results.add(Measurement.of("misses without tokens", countMisses(api, false, List.of()), ""));
       for (String replicas : List.of("0", "1", "all")) {
         progress.accept("writing with replicas=" + replicas);
-        results.addAll(
-            latencies(api, replicas).measurements("write with replicas=" + replicas, null, null));
+        results.addAll(latencies(api, replicas).measurements("write with replicas=" + replicas));
       }
       progress.accept("reading with tokens");
       api.retries().set(0);
       results.add(
-          new Measurement("misses with tokens", countMisses(api, true, fleet.nodes()), "", 0.0));
+          new Measurement("misses with tokens", countMisses(api, true, cluster.nodes()), "", 0.0));
       results.add(Measurement.of("requests repeated during restarts", api.retries().get(), ""));
       return results;
+    } catch (TlsException failure) {
+      throw new IOException("cannot generate certificates", failure);
     }
   }
 
@@ -126,7 +131,8 @@ public record ReadYourWritesBench(int writes, int restarts, NetworkSettings netw
       String bearer,
       AtomicInteger lastId,
       AtomicInteger retries) {
-    /// Returns the position token. If the idempotency key did not survive a kill, a repeat would violate the primary key and fail the run.
+    /// Returns the position token. If the idempotency key did not survive a kill, a repeat would
+    /// violate the primary key and fail the run.
     String insert(int node, int id, String replicas) throws InterruptedException {
       return send(post(
                   node,
