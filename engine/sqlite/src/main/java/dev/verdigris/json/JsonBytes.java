@@ -184,6 +184,23 @@ public final class JsonBytes {
     return string(MemorySegment.ofArray(text.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /// Appends a string if it is ASCII and needs no escaping, and returns whether it is.
+  public boolean tryPlainString(String text) {
+    reserve(text.length() + 2);
+    int at = length;
+    bytes[at++] = '"';
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c > Byte.MAX_VALUE || !isPlain((byte) c)) {
+        return false;
+      }
+      bytes[at + i] = (byte) c;
+    }
+    length = at + text.length();
+    bytes[length++] = '"';
+    return true;
+  }
+
   /// Appends a string.
   ///
   /// @throws MalformedTextException if `utf8` is not valid UTF-8; part of it has then been appended

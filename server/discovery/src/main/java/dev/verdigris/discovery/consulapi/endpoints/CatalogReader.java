@@ -71,7 +71,7 @@ final class CatalogReader {
     List<String> meta = request.values("node-meta");
     return node ->
         node.datacenter().equalsIgnoreCase(datacenter)
-            && meta.stream().allMatch(pair -> hasMeta(node, pair));
+            && (meta.isEmpty() || meta.stream().allMatch(pair -> hasMeta(node, pair)));
   }
 
   private static boolean hasMeta(Node node, String pair) {
@@ -85,7 +85,8 @@ final class CatalogReader {
     List<String> tags = request.values("tag");
     return each ->
         nodes.test(each.node())
-            && tags.stream().allMatch(tag -> tag.isEmpty() || each.service().hasTag(tag));
+            && (tags.isEmpty()
+                || tags.stream().allMatch(tag -> tag.isEmpty() || each.service().hasTag(tag)));
   }
 
   /// Replies with a list, and reads `filter`, `near` and the parameters of [#read].

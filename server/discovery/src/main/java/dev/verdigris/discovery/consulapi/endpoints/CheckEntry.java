@@ -4,6 +4,7 @@ import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,11 @@ record CheckEntry(NodeView node, @Nullable Instance instance, Check check) {
 
   /// Returns the checks that decide the status of an instance.
   static List<CheckEntry> affecting(Instance instance) {
-    return Stream.concat(of(instance.host()), of(instance)).toList();
+    NodeView host = instance.host();
+    var all = new ArrayList<CheckEntry>(host.checks().size() + instance.checks().size());
+    host.checks().forEach(check -> all.add(new CheckEntry(host, null, check)));
+    instance.checks().forEach(check -> all.add(new CheckEntry(host, instance, check)));
+    return all;
   }
 
   /// Returns the checks of a node and of all its instances.

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.consulapi.http;
 
 import dev.verdigris.discovery.consulapi.json.JsonType;
+import dev.verdigris.json.JsonBytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -23,6 +24,11 @@ public final class Response implements Reply {
           + "X-Content-Type-Options: nosniff\r\n"
           + "Content-Security-Policy: sandbox\r\n";
 
+  /// Each thread reuses its buffer, unless a response has made it larger than the limit.
+  private static final ThreadLocal<JsonBytes> BUFFERS = ThreadLocal.withInitial(JsonBytes::new);
+
+  private static final int REUSED_BYTES_MAX = 64 << 10;
+
   /// The response to a successful write.
   public static final Response OK = new Response(200, "", new byte[0]);
 
@@ -37,7 +43,16 @@ public final class Response implements Reply {
   }
 
   public static <T> Response json(JsonType<T> type, T value) {
-    return json(out -> type.write(out, value));
+    JsonBytes out = BUFFERS.get();
+    try {
+      type.write(out, value);
+      return new Response(200, JSON, out.toByteArray());
+    } finally {
+      if (out.length() > REUSED_BYTES_MAX) {
+        BUFFERS.remove();
+      }
+      out.clear();
+    }
   }
 
   public static Response json(Consumer<JsonGenerator> content) {

@@ -10,6 +10,9 @@ final class ResponseCache {
   /// The estimated size of an entry without its key and body.
   private static final int ENTRY_BYTES = 512;
 
+  /// Beyond this size, the cache admits a new key only if it is repeated.
+  private static final int UNPROVEN_BYTES_MAX = 2 << 20;
+
   /// The number of slots for keys that were not admitted.
   private static final int CANDIDATES_MAX = 1024;
 
@@ -61,7 +64,9 @@ final class ResponseCache {
     boolean isError = response.status() != 200 && response.status() != 404;
     if (isError
         || size > bytesMax / 2
-        || (isNewKey && bytes + size > bytesMax && !isRepeated(key))) {
+        || (isNewKey
+            && bytes + size > Math.min(bytesMax, UNPROVEN_BYTES_MAX)
+            && !isRepeated(key))) {
       entries.remove(key);
       return;
     }
@@ -72,9 +77,9 @@ final class ResponseCache {
     }
   }
 
-  /// Records a request and returns whether it was also made recently. A full cache admits only such
-  /// keys. Otherwise a client that reads every service would evict the popular responses, and fill
-  /// the old generation of the heap with responses that are never used again.
+  /// Records a request and returns whether it was also made recently. Without this test, a client
+  /// that reads every service would evict the popular responses, and fill the old generation of the
+  /// heap with responses that are never used again.
   private boolean isRepeated(String key) {
     int hash = key.hashCode();
     int slot = Math.floorMod(hash, CANDIDATES_MAX);

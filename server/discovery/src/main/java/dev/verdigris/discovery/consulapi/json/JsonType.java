@@ -4,10 +4,15 @@ import dev.verdigris.discovery.consulapi.json.Comparison.Contains;
 import dev.verdigris.discovery.consulapi.json.Comparison.Equals;
 import dev.verdigris.discovery.consulapi.json.Comparison.IsEmpty;
 import dev.verdigris.discovery.consulapi.json.Comparison.Matches;
+import dev.verdigris.json.JsonBytes;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// The JSON form of values of type `T`: how to write them, and how a filter selects from them.
 public abstract class JsonType<T> {
@@ -28,15 +33,24 @@ public abstract class JsonType<T> {
     return new MapType<>(value);
   }
 
-  public abstract void write(JsonGenerator out, T value);
+  public abstract void write(JsonBytes out, T value);
 
   /// Compiles a comparison whose first `depth` selector segments lead to a value of this type.
   abstract Predicate<T> compile(Comparison comparison, int depth) throws FilterException;
 
   private static final class StringType extends JsonType<String> {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
     @Override
-    public void write(JsonGenerator out, String value) {
-      out.writeString(value);
+    public void write(JsonBytes out, String value) {
+      if (!out.tryPlainString(value)) {
+        var escaped = new ByteArrayOutputStream();
+        try (JsonGenerator generator =
+            FACTORY.createGenerator(ObjectWriteContext.empty(), escaped)) {
+          generator.writeString(value);
+        }
+        out.raw(escaped.toByteArray());
+      }
     }
 
     @Override
@@ -55,8 +69,8 @@ public abstract class JsonType<T> {
 
   private static final class VerbatimType extends JsonType<String> {
     @Override
-    public void write(JsonGenerator out, String value) {
-      out.writeRawValue(value);
+    public void write(JsonBytes out, String value) {
+      out.raw(value.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
@@ -67,8 +81,8 @@ public abstract class JsonType<T> {
 
   private static final class IntegerType extends JsonType<Long> {
     @Override
-    public void write(JsonGenerator out, Long value) {
-      out.writeNumber(value);
+    public void write(JsonBytes out, Long value) {
+      out.number(value.longValue());
     }
 
     @Override
@@ -88,8 +102,8 @@ public abstract class JsonType<T> {
 
   private static final class BooleanType extends JsonType<Boolean> {
     @Override
-    public void write(JsonGenerator out, Boolean value) {
-      out.writeBoolean(value);
+    public void write(JsonBytes out, Boolean value) {
+      out.raw(value.toString());
     }
 
     @Override
@@ -112,12 +126,13 @@ public abstract class JsonType<T> {
     }
 
     @Override
-    public void write(JsonGenerator out, List<E> value) {
-      out.writeStartArray();
+    public void write(JsonBytes out, List<E> value) {
+      char separator = '[';
       for (E each : value) {
-        element.write(out, each);
+        element.write(out.raw(separator), each);
+        separator = ',';
       }
-      out.writeEndArray();
+      (separator == ',' ? out : out.raw(separator)).raw(']');
     }
 
     @Override
@@ -149,14 +164,14 @@ public abstract class JsonType<T> {
     }
 
     @Override
-    public void write(JsonGenerator out, Map<String, V> map) {
-      out.writeStartObject();
-      map.forEach(
-          (key, value) -> {
-            out.writeName(key);
-            valueType.write(out, value);
-          });
-      out.writeEndObject();
+    public void write(JsonBytes out, Map<String, V> map) {
+      char separator = '{';
+      for (Map.Entry<String, V> each : map.entrySet()) {
+        STRING.write(out.raw(separator), each.getKey());
+        valueType.write(out.raw(':'), each.getValue());
+        separator = ',';
+      }
+      (separator == ',' ? out : out.raw(separator)).raw('}');
     }
 
     @Override

@@ -1,13 +1,13 @@
 package dev.verdigris.discovery.consulapi.json;
 
+import dev.verdigris.json.JsonBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.io.SerializedString;
+import org.jspecify.annotations.Nullable;
 
 /// A JSON object with fixed fields. The methods that add a field return a new type.
 public final class ObjectType<T> extends JsonType<T> {
@@ -23,14 +23,14 @@ public final class ObjectType<T> extends JsonType<T> {
   }
 
   public <F> ObjectType<T> field(String name, JsonType<F> type, Function<T, F> getter) {
-    return optional(name, type, getter, _ -> false);
+    return optional(name, type, getter, null);
   }
 
   /// Adds a field that is not written if its value `isEmpty`. A filter still sees that value.
   public <F> ObjectType<T> optional(
-      String name, JsonType<F> type, Function<T, F> getter, Predicate<F> isEmpty) {
+      String name, JsonType<F> type, Function<T, F> getter, @Nullable Predicate<F> isEmpty) {
     var all = new ArrayList<>(fields);
-    all.add(new Field<>(new SerializedString(name), type, getter, isEmpty));
+    all.add(new Field<>(name, type, getter, isEmpty));
     return new ObjectType<>(List.copyOf(all));
   }
 
@@ -43,24 +43,25 @@ public final class ObjectType<T> extends JsonType<T> {
   }
 
   @Override
-  public void write(JsonGenerator out, T value) {
-    out.writeStartObject();
+  public void write(JsonBytes out, T value) {
+    int start = out.length();
     for (Field<T, ?> field : fields) {
       field.write(out, value);
     }
-    out.writeEndObject();
+    (out.length() > start ? out : out.raw(',')).array()[start] = '{'; // replaces the first comma
+    out.raw('}');
   }
 
   @Override
   Predicate<T> compile(Comparison comparison, int depth) throws FilterException {
     if (depth < comparison.selector().size()) {
       for (Field<T, ?> field : fields) {
-        if (field.name().getValue().equals(comparison.selector().get(depth))) {
+        if (field.name.equals(comparison.selector().get(depth))) {
           return field.compile(comparison, depth + 1);
         }
       }
     }
-    String names = fields.stream().map(f -> f.name().getValue()).collect(Collectors.joining(", "));
+    String names = fields.stream().map(f -> f.name).collect(Collectors.joining(", "));
     throw comparison.error(
         depth == 0
             ? "must start with one of " + names
@@ -70,13 +71,25 @@ public final class ObjectType<T> extends JsonType<T> {
                 + names);
   }
 
-  private record Field<T, F>(
-      SerializedString name, JsonType<F> type, Function<T, F> getter, Predicate<F> isEmpty) {
-    void write(JsonGenerator out, T owner) {
+  private static final class Field<T, F> {
+    private final String name;
+    private final byte[] prefix;
+    private final JsonType<F> type;
+    private final Function<T, F> getter;
+    private final @Nullable Predicate<F> isEmpty;
+
+    Field(String name, JsonType<F> type, Function<T, F> getter, @Nullable Predicate<F> isEmpty) {
+      this.name = name;
+      this.prefix = new JsonBytes().raw(',').string(name).raw(':').toByteArray();
+      this.type = type;
+      this.getter = getter;
+      this.isEmpty = isEmpty;
+    }
+
+    void write(JsonBytes out, T owner) {
       F value = getter.apply(owner);
-      if (!isEmpty.test(value)) {
-        out.writeName(name);
-        type.write(out, value);
+      if (isEmpty == null || !isEmpty.test(value)) {
+        type.write(out.raw(prefix), value);
       }
     }
 

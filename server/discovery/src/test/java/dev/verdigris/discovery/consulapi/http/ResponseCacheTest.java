@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ResponseCacheTest {
-  private final ResponseCache cache = new ResponseCache(25_000);
+  private ResponseCache cache = new ResponseCache(25_000);
   private final List<String> rendered = new ArrayList<>();
 
   private void get(String key, long index, int status, int bytes) {
@@ -56,5 +56,14 @@ class ResponseCacheTest {
       get("large", 1, 200, 20_000);
     }
     assertThat(rendered).hasSize(4);
+  }
+
+  @Test
+  void responsesThatAreReadOnceDoNotFillALargeCache() {
+    cache = new ResponseCache(16 << 20);
+    for (String key : List.of("a", "b", "c", "a", "b", "c", "c")) {
+      get(key, 1, 200, 1_000_000);
+    }
+    assertThat(rendered).containsExactly("a", "b", "c", "c");
   }
 }
