@@ -14,7 +14,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -29,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The implementation of [Catalog]. It stores what it is given, and derives immutable views from
-/// it. An edit costs time in proportion to the size of the services that it changes, and a lookup
-/// is one hash table access.
+/// it. An edit costs time in proportion to the instances that it changes, and a lookup is
+/// one hash table access.
 ///
 /// ```java
 /// var catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
@@ -45,10 +44,6 @@ public final class MemoryCatalog implements Catalog {
   /// Indexes are microseconds, as in earlier releases. This step leaves 14 significant digits, which
   /// is what Lua prints of a number.
   private static final long INDEX_STEP = 100;
-
-  private static final Comparator<Instance> INSTANCE_ORDER =
-      Comparator.<Instance, String>comparing(each -> each.node().name())
-          .thenComparing(each -> each.service().id());
 
   private final Map<String, NodeEntry> entries = new ConcurrentHashMap<>();
   private final Map<String, NodeEntry> entriesByLowercaseName = new ConcurrentHashMap<>();
@@ -72,9 +67,9 @@ public final class MemoryCatalog implements Catalog {
   private volatile long unknownNodeIndex;
 
   /// The changes to one service in one edit.
-  private record ServiceDelta(Set<Instance> removed, List<Instance> added) {
+  private record ServiceDelta(List<Instance> removed, List<Instance> added) {
     ServiceDelta() {
-      this(Collections.newSetFromMap(new IdentityHashMap<>()), new ArrayList<>());
+      this(new ArrayList<>(), new ArrayList<>());
     }
   }
 
@@ -114,8 +109,7 @@ public final class MemoryCatalog implements Catalog {
       return;
     }
     long index = nextIndex();
-    services.forEach(
-        (key, old) -> putView(key, new ServiceView(old.name(), index, old.instances())));
+    services.forEach((key, old) -> putView(key, old.with(List.of(), List.of(), index)));
     entries.values().forEach(entry -> entry.index = index);
     resetIndexes(index);
     isReady = true;
@@ -246,58 +240,45 @@ public final class MemoryCatalog implements Catalog {
   }
 
   private void publishService(String key, ServiceDelta delta, long index, Set<Topic> changed) {
-    var instances = new ArrayList<>(service(key).instances());
-    if (!delta.removed().isEmpty()) {
-      instances.removeIf(delta.removed()::contains);
+    ServiceView view = service(key).with(delta.removed(), delta.added(), index);
+    if (view.hasUnreachableNode()) {
+      view = applyLastResort(view, changed);
     }
-    delta.added().sort(INSTANCE_ORDER);
-    int from = 0;
-    var merged = new ArrayList<Instance>(instances.size() + delta.added().size());
-    for (Instance added : delta.added()) {
-      int to = -Collections.binarySearch(instances, added, INSTANCE_ORDER) - 1;
-      merged.addAll(instances.subList(from, to));
-      merged.add(added);
-      from = to;
-    }
-    merged.addAll(instances.subList(from, instances.size()));
-    applyLastResort(merged, index, changed);
     instanceCount = instanceCount() + delta.added().size() - delta.removed().size();
-    if (merged.isEmpty()) {
+    if (view.isEmpty()) {
       unknownServiceIndex = index;
       services.remove(key);
       sortedServices.remove(key);
     } else {
-      putView(key, new ServiceView(merged.getFirst().service().name(), index, List.copyOf(merged)));
+      putView(key, view);
     }
   }
 
   /// Returns the last known instances of an isolated node to a service if, and only if, it has no
   /// other usable instance in their datacenter.
-  private void applyLastResort(List<Instance> instances, long index, Set<Topic> changed) {
-    if (instances.stream().noneMatch(this::isLastKnown)) {
-      return;
-    }
+  private ServiceView applyLastResort(ServiceView view, Set<Topic> changed) {
     var served = new HashSet<String>();
-    for (Instance each : instances) {
+    for (Instance each : view.instances()) {
       if (each.status() != Status.CRITICAL && !isLastKnown(each)) {
         served.add(each.node().datacenter());
       }
     }
-    instances.replaceAll(
-        each -> {
-          boolean isLastResort = !served.contains(each.node().datacenter());
-          if (!isLastKnown(each) || isLastResort != each.isUnreachable()) {
-            return each;
-          }
-          NodeEntry entry = Objects.requireNonNull(entries.get(each.node().name()));
-          String id = each.service().id();
-          Instance next =
-              Objects.requireNonNull(entry.buildInstance(id, each, isLastResort, index));
-          entry.instances.put(id, next);
-          entry.index = index;
-          changed.add(new Topic.OfNode(entry.name));
-          return next;
-        });
+    var delta = new ServiceDelta();
+    for (Instance each : view.instances()) {
+      boolean isLastResort = !served.contains(each.node().datacenter());
+      if (isLastKnown(each) && isLastResort == each.isUnreachable()) {
+        NodeEntry entry = Objects.requireNonNull(entries.get(each.node().name()));
+        String id = each.service().id();
+        Instance next =
+            Objects.requireNonNull(entry.buildInstance(id, each, isLastResort, view.index()));
+        entry.instances.put(id, next);
+        entry.index = view.index();
+        changed.add(new Topic.OfNode(entry.name));
+        delta.removed().add(each);
+        delta.added().add(next);
+      }
+    }
+    return view.with(delta.removed(), delta.added(), view.index());
   }
 
   private boolean isLastKnown(Instance instance) {

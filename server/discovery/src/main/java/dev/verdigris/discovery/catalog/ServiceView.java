@@ -1,9 +1,15 @@
 package dev.verdigris.discovery.catalog;
 
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -11,44 +17,128 @@ import org.jspecify.annotations.Nullable;
 
 /// The instances of one service at one index. Immutable: a change to the service replaces the view,
 /// so a front end may cache what it derives from it by identity or by [#index].
+///
+/// A view of a large service only records how it differs from its predecessor. Its lists are built
+/// by the first reader, or when enough changes have accumulated to share that cost.
 public final class ServiceView {
+  /// The lists are built when there is one pending change for this many instances.
+  private static final int INSTANCES_PER_PENDING_CHANGE = 8;
+
+  private static final Comparator<Instance> ORDER =
+      Comparator.<Instance, String>comparing(each -> each.node().name())
+          .thenComparing(each -> each.service().id());
+
+  private sealed interface State {}
+
+  /// @param changes the number of removals and additions since the last [Lists]
+  private record Pending(State earlier, List<Instance> removed, List<Instance> added, int changes)
+      implements State {}
+
+  /// @param onlyDatacenter the datacenter of all instances; null if there are several or none
+  private record Lists(
+      List<Instance> all,
+      List<Instance> healthy,
+      List<Instance> passing,
+      boolean isFailOpen,
+      @Nullable String onlyDatacenter)
+      implements State {
+    static Lists of(List<Instance> all) {
+      Status worst = Status.PASSING;
+      boolean failsOpen = false;
+      String common = all.isEmpty() ? null : all.getFirst().node().datacenter();
+      for (Instance each : all) {
+        worst = worst.worst(each.status());
+        failsOpen |= "true".equals(each.service().meta().get(Service.FAIL_OPEN_KEY));
+        common = each.node().datacenter().equals(common) ? common : null;
+      }
+      List<Instance> healthy =
+          worst == Status.CRITICAL ? filter(all, each -> each.status() != Status.CRITICAL) : all;
+      List<Instance> passing =
+          worst == Status.PASSING ? all : filter(healthy, each -> each.status() == Status.PASSING);
+      return new Lists(all, healthy, passing, failsOpen, common);
+    }
+  }
+
   private final String name;
   private final long index;
-  private final List<Instance> instances;
-  private final List<Instance> passing;
-  private final List<Instance> healthy;
-  private final boolean isFailOpen;
+  private final int size;
+  private final int onUnreachableNodes;
 
-  /// The datacenter of all instances; null if there are several or none.
-  private final @Nullable String onlyDatacenter;
+  /// Readers may replace it concurrently, with equal values.
+  private volatile State state;
 
+  /// @param instances ordered by node name and ID
   ServiceView(String name, long index, List<Instance> instances) {
+    this(name, index, instances.size(), countOnUnreachableNodes(instances), Lists.of(instances));
+  }
+
+  private ServiceView(String name, long index, int size, int onUnreachableNodes, State state) {
     this.name = name;
     this.index = index;
-    this.instances = instances;
-    Status worst = Status.PASSING;
-    boolean failsOpen = false;
-    String common = instances.isEmpty() ? null : instances.getFirst().node().datacenter();
-    for (Instance each : instances) {
-      worst = worst.worst(each.status());
-      failsOpen |= "true".equals(each.service().meta().get(Service.FAIL_OPEN_KEY));
-      common = each.node().datacenter().equals(common) ? common : null;
+    this.size = size;
+    this.onUnreachableNodes = onUnreachableNodes;
+    this.state = state;
+  }
+
+  /// Returns the next view, in amortized constant time per change. It takes over the lists.
+  ///
+  /// @param removed objects that this view contains
+  ServiceView with(List<Instance> removed, List<Instance> added, long newIndex) {
+    State earlier = state;
+    int changes =
+        removed.size() + added.size() + (earlier instanceof Pending last ? last.changes : 0);
+    var next =
+        new ServiceView(
+            name,
+            newIndex,
+            size + added.size() - removed.size(),
+            onUnreachableNodes + countOnUnreachableNodes(added) - countOnUnreachableNodes(removed),
+            changes == 0 ? earlier : new Pending(earlier, removed, added, changes));
+    if (changes >= next.size / INSTANCES_PER_PENDING_CHANGE) {
+      next.lists();
     }
-    isFailOpen = failsOpen;
-    onlyDatacenter = common;
-    healthy =
-        worst == Status.CRITICAL
-            ? filter(instances, each -> each.status() != Status.CRITICAL)
-            : instances;
-    passing =
-        worst == Status.PASSING
-            ? instances
-            : filter(healthy, each -> each.status() == Status.PASSING);
+    return next;
+  }
+
+  private static int countOnUnreachableNodes(List<Instance> instances) {
+    int count = 0;
+    for (Instance each : instances) {
+      count += each.host().liveness() == NodeLiveness.UNREACHABLE ? 1 : 0;
+    }
+    return count;
+  }
+
+  private Lists lists() {
+    State current = state;
+    if (current instanceof Lists built) {
+      return built;
+    }
+    Set<Instance> removed = Collections.newSetFromMap(new IdentityHashMap<>());
+    var added = new ArrayList<Instance>();
+    for (; current instanceof Pending pending; current = pending.earlier) {
+      removed.addAll(pending.removed);
+      added.addAll(pending.added);
+    }
+    var all = new ArrayList<>(((Lists) current).all);
+    all.addAll(added);
+    all.removeIf(removed::contains);
+    all.sort(ORDER); // takes linear time for the part that is already sorted
+    Lists built = Lists.of(List.copyOf(all));
+    state = built;
+    return built;
+  }
+
+  boolean isEmpty() {
+    return size == 0;
+  }
+
+  boolean hasUnreachableNode() {
+    return onUnreachableNodes > 0;
   }
 
   /// Returns the name as the first instance spells it.
   public String name() {
-    return name;
+    return isEmpty() ? name : instances().getFirst().service().name();
   }
 
   public long index() {
@@ -57,19 +147,19 @@ public final class ServiceView {
 
   /// Returns all instances, whatever their status, ordered by node name and ID.
   public List<Instance> instances() {
-    return instances;
+    return lists().all;
   }
 
   /// Returns the sorted union of the instances' tags.
   public SortedSet<String> tags() {
     var tags = new TreeSet<String>();
-    instances.forEach(each -> tags.addAll(each.service().tags()));
+    instances().forEach(each -> tags.addAll(each.service().tags()));
     return tags;
   }
 
   /// Returns whether critical instances are available when no other instance is.
   public boolean isFailOpen() {
-    return isFailOpen;
+    return lists().isFailOpen;
   }
 
   /// Returns the instances that should receive traffic. If none is healthy and the service fails
@@ -79,9 +169,10 @@ public final class ServiceView {
   /// @param datacenter null for all datacenters
   /// @param onlyPassing whether to leave out instances with a warning
   public List<Instance> available(@Nullable String datacenter, boolean onlyPassing) {
-    List<Instance> candidates = onlyPassing ? passing : healthy;
+    Lists lists = lists();
+    List<Instance> candidates = onlyPassing ? lists.passing : lists.healthy;
     if (!candidates.isEmpty()
-        && (datacenter == null || datacenter.equalsIgnoreCase(onlyDatacenter))) {
+        && (datacenter == null || datacenter.equalsIgnoreCase(lists.onlyDatacenter))) {
       return candidates;
     }
     return available(datacenter, onlyPassing, _ -> true);
@@ -94,9 +185,10 @@ public final class ServiceView {
         datacenter == null
             ? selector
             : selector.and(each -> datacenter.equalsIgnoreCase(each.node().datacenter()));
-    List<Instance> found = filter(onlyPassing ? passing : healthy, selected);
-    return found.isEmpty() && isFailOpen
-        ? filter(instances, selected.and(each -> !each.isInMaintenance()))
+    Lists lists = lists();
+    List<Instance> found = filter(onlyPassing ? lists.passing : lists.healthy, selected);
+    return found.isEmpty() && lists.isFailOpen
+        ? filter(lists.all, selected.and(each -> !each.isInMaintenance()))
         : found;
   }
 

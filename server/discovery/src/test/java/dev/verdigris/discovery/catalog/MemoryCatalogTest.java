@@ -2,14 +2,17 @@ package dev.verdigris.discovery.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -129,5 +132,57 @@ class MemoryCatalogTest {
       case 6 -> edit.putCheck(node, Check.of("c" + random.nextInt(3), id, Status.WARNING));
       default -> edit.removeCheck(node, "c" + random.nextInt(3));
     }
+  }
+
+  @Test
+  void viewsOfALargeServiceKeepTheirContentWhenReadLate() {
+    var random = new Random(1);
+    catalog.edit(
+        edit -> IntStream.range(0, 400).forEach(i -> edit.putService("a", large("i" + i))));
+    var expected = new LinkedHashMap<ServiceView, List<Instance>>();
+    for (int round = 0; round < 300; round++) {
+      String id = "i" + random.nextInt(30);
+      Status status = Status.values()[random.nextInt(3)];
+      catalog.edit(
+          switch (random.nextInt(4)) {
+            case 0 -> edit -> edit.removeService("a", id);
+            case 1 -> edit -> edit.putService("a", large(id));
+            default -> edit -> edit.putCheck("a", Check.of(id, id, status));
+          });
+      expected.put(
+          catalog.service("large"),
+          catalog.instancesOn("a").stream()
+              .filter(each -> each.service().name().equals("large"))
+              .toList());
+    }
+
+    expected.forEach(
+        (view, instances) -> {
+          assertThat(view.instances()).isEqualTo(instances);
+          assertThat(view.available("dc1", true))
+              .isEqualTo(instances.stream().filter(i -> i.status() == Status.PASSING).toList());
+        });
+  }
+
+  @Test
+  void statusChangeAllocatesAboutTheSameInALargeServiceAsInASmallOne() {
+    catalog.edit(
+        edit -> IntStream.range(0, 5_000).forEach(i -> edit.putService("a", large("i" + i))));
+
+    assertThat(bytesAllocatedByChanges("i0")).isLessThan(2 * bytesAllocatedByChanges("1"));
+  }
+
+  private long bytesAllocatedByChanges(String id) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int i = 0; i < 2_000; i++) {
+      Check check = Check.of(id, id, Status.values()[i % 3]);
+      catalog.edit(edit -> edit.putCheck("a", check));
+    }
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  private static Service large(String id) {
+    return Service.of(id, "large", "", 80);
   }
 }
