@@ -62,6 +62,25 @@ public interface Catalog {
   /// Returns the datacenters that have nodes: the local one first, and then the others by name.
   List<String> datacenters();
 
+  /// Returns a catalog of the exported instances of each other region: the nearest first, and the
+  /// unreachable ones last. Its name is the datacenter of its [#localNode], and it has its own indexes.
+  List<Catalog> regions();
+
+  /// Replaces the other regions, after their order or their contents have changed.
+  ///
+  /// @param failingOver the services whose result may differ now; they get a new index
+  void setRegions(List<Catalog> nearestFirst, Collection<String> failingOver);
+
+  /// Returns the region with this name, or null. A datacenter of this cluster hides such a region.
+  default @Nullable Catalog region(String name) {
+    for (Catalog each : regions()) {
+      if (each.localNode().datacenter().equalsIgnoreCase(name)) {
+        return datacenters().stream().anyMatch(name::equalsIgnoreCase) ? null : each;
+      }
+    }
+    return null;
+  }
+
   /// Returns the measured round-trip time to a node: 0 for this node, and [#UNKNOWN_ROUND_TRIP] if
   /// there is no measurement. Changes notify no watcher. `node` must be spelled as in the catalog.
   long roundTripNanos(String node);

@@ -59,6 +59,7 @@ public final class MemoryCatalog implements Catalog {
   private volatile boolean isReady;
   private volatile Map<String, Long> roundTrips = Map.of();
   private volatile List<String> datacenters;
+  private volatile List<Catalog> regions = List.of();
   private volatile int instanceCount;
 
   /// The index of every unknown service: that of the last removal of a whole service.
@@ -124,6 +125,23 @@ public final class MemoryCatalog implements Catalog {
   /// Replaces the round-trip times, in nanoseconds by node name.
   public void setRoundTrips(Map<String, Long> nanosByNode) {
     roundTrips = Map.copyOf(nanosByNode);
+  }
+
+  @Override
+  public synchronized void setRegions(List<Catalog> nearestFirst, Collection<String> failingOver) {
+    regions = List.copyOf(nearestFirst);
+    long index = nextIndex();
+    for (String name : failingOver) {
+      ServiceView old = service(name);
+      if (old.isEmpty()) {
+        unknownServiceIndex = index;
+      } else {
+        putView(lowercase(name), old.with(List.of(), List.of(), index));
+      }
+      watchers.notify(new Topic.OfService(name));
+    }
+    listingIndexes.put(Topic.Listing.REGIONS, index);
+    watchers.notify(Topic.Listing.REGIONS);
   }
 
   public int instanceCount() {
@@ -378,6 +396,11 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public List<String> datacenters() {
     return datacenters;
+  }
+
+  @Override
+  public List<Catalog> regions() {
+    return regions;
   }
 
   @Override

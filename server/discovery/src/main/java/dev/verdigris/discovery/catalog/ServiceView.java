@@ -40,22 +40,25 @@ public final class ServiceView {
       List<Instance> healthy,
       List<Instance> passing,
       boolean isFailOpen,
+      boolean failsOver,
       @Nullable String onlyDatacenter)
       implements State {
     static Lists of(List<Instance> all) {
       Status worst = Status.PASSING;
       boolean failsOpen = false;
+      boolean failsOver = false;
       String common = all.isEmpty() ? null : all.getFirst().node().datacenter();
       for (Instance each : all) {
         worst = worst.worst(each.status());
         failsOpen |= "true".equals(each.service().meta().get(Service.FAIL_OPEN_KEY));
+        failsOver |= "true".equals(each.service().meta().get(Service.FAILOVER_KEY));
         common = each.node().datacenter().equals(common) ? common : null;
       }
       List<Instance> healthy =
           worst == Status.CRITICAL ? filter(all, each -> each.status() != Status.CRITICAL) : all;
       List<Instance> passing =
           worst == Status.PASSING ? all : filter(healthy, each -> each.status() == Status.PASSING);
-      return new Lists(all, healthy, passing, failsOpen, common);
+      return new Lists(all, healthy, passing, failsOpen, failsOver, common);
     }
   }
 
@@ -160,6 +163,11 @@ public final class ServiceView {
   /// Returns whether critical instances are available when no other instance is.
   public boolean isFailOpen() {
     return lists().isFailOpen;
+  }
+
+  /// Returns whether an instance asks for failover to other regions.
+  public boolean failsOver() {
+    return lists().failsOver;
   }
 
   /// Returns the instances that should receive traffic. If none is healthy and the service fails

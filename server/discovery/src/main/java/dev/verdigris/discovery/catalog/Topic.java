@@ -24,6 +24,8 @@ public sealed interface Topic {
     SERVICES,
     /// The nodes that exist, as they were registered; not their health.
     NODES,
+    /// The other regions, and everything in their catalogs.
+    REGIONS,
     /// Everything, including health.
     ALL
   }

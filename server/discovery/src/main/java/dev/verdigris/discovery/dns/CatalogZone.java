@@ -6,10 +6,12 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
@@ -20,10 +22,12 @@ import org.xbill.DNS.Type;
 final class CatalogZone implements Zone {
 
   private final Catalog catalog;
+  private final DnsConfig config;
   private final Name origin;
   private final int ttlSeconds;
   private final CatalogRecords records;
   private final ServiceAnswers services;
+  private final Map<Catalog, CatalogZone> regionZones = new HashMap<>();
 
   /// The names that only have node names below them, such as `example` for the node `a.example`.
   private Set<String> nodeParents = Set.of();
@@ -32,6 +36,7 @@ final class CatalogZone implements Zone {
 
   CatalogZone(Catalog catalog, DnsConfig config) {
     this.catalog = catalog;
+    this.config = config;
     this.origin = Names.child(config.domain(), Name.root);
     this.ttlSeconds = config.ttlSeconds();
     this.records = new CatalogRecords(origin);
@@ -54,11 +59,11 @@ final class CatalogZone implements Zone {
     if (labels.isEmpty()) {
       return Answer.NO_DATA;
     } else if (isKind(labels.getLast())) {
-      return lookupIn(catalog.localNode().datacenter(), labels, type);
+      return lookupIn(null, labels, type);
     }
     // The datacenter is written as DC or as DC.dc.
     int end = labels.size();
-    if (labels.getLast().equals("dc") && !isDatacenter("dc")) {
+    if (labels.getLast().equals("dc") && !isDatacenter("dc") && catalog.region("dc") == null) {
       end--;
     }
     int start = end;
@@ -66,7 +71,10 @@ final class CatalogZone implements Zone {
       start--;
     }
     String datacenter = String.join(".", labels.subList(start, end));
-    if (isDatacenter(datacenter)) {
+    Catalog region = catalog.region(datacenter);
+    if (region != null) {
+      return zoneOf(region).lookup(name, type);
+    } else if (isDatacenter(datacenter)) {
       return start == 0 ? Answer.NO_DATA : lookupIn(datacenter, labels.subList(0, start), type);
     } else if (start > 0) {
       return Answer.NO_SUCH_NAME;
@@ -74,6 +82,13 @@ final class CatalogZone implements Zone {
       return ofNode(catalog.localNode().name(), catalog.localNode().datacenter(), type);
     }
     return end == 0 ? Answer.NO_DATA : Answer.NO_SUCH_NAME;
+  }
+
+  private CatalogZone zoneOf(Catalog region) {
+    if (!regionZones.containsKey(region)) {
+      regionZones.keySet().retainAll(catalog.regions());
+    }
+    return regionZones.computeIfAbsent(region, _ -> new CatalogZone(region, config));
   }
 
   /// Returns the NS record of this node.
@@ -138,8 +153,9 @@ final class CatalogZone implements Zone {
     return false;
   }
 
+  /// @param datacenter null if the name has none
   /// @param labels end with a kind
-  private Answer lookupIn(String datacenter, List<String> labels, int type) {
+  private Answer lookupIn(@Nullable String datacenter, List<String> labels, int type) {
     List<String> subject = labels.subList(0, labels.size() - 1);
     if (subject.isEmpty()) {
       return Answer.NO_DATA;
@@ -154,7 +170,7 @@ final class CatalogZone implements Zone {
   }
 
   /// @param labels `[TAG.]SERVICE`, or `_SERVICE._TAG` as in RFC 2782
-  private Answer ofService(List<String> labels, String datacenter, int type) {
+  private Answer ofService(List<String> labels, @Nullable String datacenter, int type) {
     String last = labels.getLast();
     if (labels.size() == 2 && last.startsWith("_") && labels.getFirst().startsWith("_")) {
       String tag = last.equals("_tcp") ? null : last.substring(1);
@@ -168,7 +184,8 @@ final class CatalogZone implements Zone {
     return answer instanceof Answer.NoSuchName && last.startsWith("_") ? Answer.NO_DATA : answer;
   }
 
-  private Answer ofNode(String name, String datacenter, int type) {
+  private Answer ofNode(String name, @Nullable String requested, int type) {
+    String datacenter = requested == null ? catalog.localNode().datacenter() : requested;
     NodeView view = catalog.node(name);
     if (view == null || !view.node().datacenter().equalsIgnoreCase(datacenter)) {
       return nodeParents().contains(name) ? Answer.NO_DATA : Answer.NO_SUCH_NAME;

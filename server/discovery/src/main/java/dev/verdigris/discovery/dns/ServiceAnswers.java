@@ -3,6 +3,7 @@ package dev.verdigris.discovery.dns;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.regions.Failover;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,7 +27,11 @@ final class ServiceAnswers {
   /// Beyond this many cached records and tags, the least recently used services are evicted.
   static final int CACHE_WEIGHT_MAX = 100_000;
 
-  private record Selection(String datacenter, @Nullable String tag, int type) {}
+  private record Selection(@Nullable String datacenter, @Nullable String tag, int type) {
+    boolean matches(Instance instance) {
+      return tag == null || instance.service().hasTag(tag);
+    }
+  }
 
   /// What has been derived from one version of a service.
   private static final class Cached {
@@ -54,7 +59,8 @@ final class ServiceAnswers {
 
   /// @param name the service, in lowercase
   /// @param tag in lowercase; null for all instances
-  Answer lookup(String name, @Nullable String tag, String datacenter, int type) {
+  /// @param datacenter null for the local one, with failover to other regions
+  Answer lookup(String name, @Nullable String tag, @Nullable String datacenter, int type) {
     boolean isServed =
         switch (type) {
           case Type.A, Type.AAAA, Type.SRV, Type.ANY, Type.CNAME -> true;
@@ -88,7 +94,7 @@ final class ServiceAnswers {
     }
     // Clients choose the tag, so an unknown one must cost neither a scan nor a cache entry.
     if (selection.tag() != null && !tagSuffixes(cached, service).contains(selection.tag())) {
-      return Answer.NO_SUCH_NAME;
+      return records.ofInstances(withFailover(service, selection, List.of()), selection.type());
     }
     List<Instance> instances = instances(service, selection);
     answer = answer(service, selection, instances);
@@ -98,11 +104,23 @@ final class ServiceAnswers {
   }
 
   private List<Instance> instances(ServiceView service, Selection selection) {
-    String tag = selection.tag();
-    return tag == null
-        ? service.available(selection.datacenter(), onlyPassing)
-        : service.available(
-            selection.datacenter(), onlyPassing, each -> each.service().hasTag(tag));
+    String datacenter =
+        selection.datacenter() == null ? catalog.localNode().datacenter() : selection.datacenter();
+    return withFailover(
+        service,
+        selection,
+        selection.tag() == null
+            ? service.available(datacenter, onlyPassing)
+            : service.available(datacenter, onlyPassing, selection::matches));
+  }
+
+  private List<Instance> withFailover(
+      ServiceView service, Selection selection, List<Instance> local) {
+    List<Instance> remote =
+        selection.datacenter() == null && Failover.isNeeded(local)
+            ? Failover.nearest(catalog, service.name(), onlyPassing, selection::matches)
+            : List.of();
+    return remote.isEmpty() ? local : remote;
   }
 
   private Answer answer(ServiceView service, Selection selection, List<Instance> instances) {

@@ -21,6 +21,10 @@ public record Service(
   /// The metadata key that makes a service fail open if any instance sets it to `true`.
   public static final String FAIL_OPEN_KEY = "fail_open";
 
+  /// The metadata key that makes a service fail over to other regions if any instance sets it to
+  /// `true`.
+  public static final String FAILOVER_KEY = "failover";
+
   /// The metadata key with which an instance asks to be probed from other hosts at all times.
   public static final String PROBE_REMOTELY_KEY = "probe_remotely";
 

@@ -1,8 +1,10 @@
 package dev.verdigris.discovery.xds;
 
+import dev.verdigris.discovery.frontend.LatencyTiers;
 import dev.verdigris.discovery.model.Instance;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -22,25 +24,35 @@ record EndpointGroup(
 
   /// Groups instances that have an IP address. Clients reject an address that occurs twice and the
   /// weight 0, so such instances are left out; if all weights are 0, they count as 1.
-  static List<EndpointGroup> of(
-      List<Instance> instances, String datacenter, ToIntFunction<String> tierOfNode) {
-    boolean hasWeights = instances.stream().anyMatch(instance -> instance.weight() > 0);
+  ///
+  /// @param regions the instances of this cluster, and then those of each region, which is one tier
+  static List<EndpointGroup> of(List<List<Instance>> regions, ToIntFunction<String> tierOfNode) {
+    boolean hasWeights = regions.stream().flatMap(List::stream).anyMatch(each -> each.weight() > 0);
     var seen = new HashSet<Address>();
+    var datacenters = new HashMap<Integer, String>();
     var byTier = new TreeMap<Integer, SortedMap<Integer, List<Address>>>();
-    for (Instance instance : instances) {
-      int weight = hasWeights ? instance.weight() : 1;
-      var address = new Address(text(instance), instance.service().port());
-      if (weight > 0 && seen.add(address)) {
-        byTier
-            .computeIfAbsent(tierOfNode.applyAsInt(instance.node().name()), _ -> new TreeMap<>())
-            .computeIfAbsent(weight, _ -> new ArrayList<>())
-            .add(address);
+    for (int rank = 0; rank < regions.size(); rank++) {
+      for (Instance instance : regions.get(rank)) {
+        int weight = hasWeights ? instance.weight() : 1;
+        var address = new Address(text(instance), instance.service().port());
+        if (weight > 0 && seen.add(address)) {
+          int tier =
+              rank == 0
+                  ? tierOfNode.applyAsInt(instance.node().name())
+                  : LatencyTiers.UNMEASURED + rank;
+          datacenters.putIfAbsent(tier, instance.node().datacenter());
+          byTier
+              .computeIfAbsent(tier, _ -> new TreeMap<>())
+              .computeIfAbsent(weight, _ -> new ArrayList<>())
+              .add(address);
+        }
       }
     }
     var groups = new ArrayList<EndpointGroup>();
     byTier.forEach(
         (tier, byWeight) -> {
           int priority = byTier.headMap(tier).size();
+          String datacenter = Objects.requireNonNull(datacenters.get(tier));
           byWeight.forEach(
               (weight, addresses) ->
                   groups.add(new EndpointGroup(datacenter, tier, priority, weight, addresses)));

@@ -38,26 +38,24 @@ final class ResourceCache {
     private final String name;
     private final ServiceSelector selector;
     private final Set<AdsStream> subscribers = new HashSet<>();
-    private final Catalog.Watch watch;
+    private final List<Catalog.Watch> watches;
     private ByteString encoded = ByteString.EMPTY;
 
     private Endpoints(String name) {
       this.name = name;
-      this.selector = ServiceSelector.parse(name, catalog.localNode().datacenter());
-      this.watch =
-          catalog.watch(
-              new Topic.OfService(selector.service()),
-              () -> {
-                outdated.add(name);
-                scheduleRefresh();
-              });
+      this.selector = ServiceSelector.parse(name);
+      Runnable onChange =
+          () -> {
+            outdated.add(name);
+            scheduleRefresh();
+          };
+      this.watches = selector.topics().stream().map(each -> catalog.watch(each, onChange)).toList();
     }
 
     private void rebuild() {
       List<EndpointGroup> groups =
           EndpointGroup.of(
               selector.select(catalog, config.onlyPassing()),
-              selector.datacenter(),
               node -> config.nearestFirst() ? tiers.of(node) : 0);
       ByteString next = XdsMessages.endpoints(name, groups);
       if (!next.equals(encoded)) {
@@ -154,7 +152,7 @@ final class ResourceCache {
     subscriptionCount--;
     Endpoints resource = type == ResourceType.ENDPOINTS ? endpoints.get(name) : null;
     if (resource != null && resource.subscribers.remove(stream) && resource.subscribers.isEmpty()) {
-      resource.watch.close();
+      resource.watches.forEach(Catalog.Watch::close);
       endpoints.remove(name);
       stats.resources.set(endpoints.size());
     }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.TextFormat;
+import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.regions.TestRegions;
 import io.envoyproxy.envoy.config.cluster.v3.Cluster;
 import io.envoyproxy.envoy.config.core.v3.HealthStatus;
 import io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -314,6 +317,35 @@ class XdsServerTest {
     }
 
     assertThat(seen).containsExactly("false 0", "false 0", "true 1", "false 1", "true 0");
+  }
+
+  @Test
+  void serviceWithFailoverGetsOtherRegionsAtLowerPriorities() throws Exception {
+    register("a", TestRegions.withFailover(Service.of("web", "web", "", 80)));
+    Catalog eu = TestRegions.region("eu", "10.5.0.1", Service.of("web", "web", "", 80));
+    Catalog asia = TestRegions.region("asia", "10.6.0.1", Service.of("web", "web", "", 80));
+    Catalog sameAddress = TestRegions.region("us", "10.0.0.1", Service.of("web", "web", "", 80));
+    catalog.setRegions(List.of(sameAddress, eu, asia), Set.of());
+    AdsClient client = connect();
+    assertThat(endpoints(client.subscribe(EDS, "web")))
+        .containsExactly("web: p0 w1 [10.0.0.1:80*1] p1 w1 [10.5.0.1:80*1] p2 w1 [10.6.0.1:80*1]");
+
+    catalog.setRegions(List.of(asia), Set.of("web"));
+
+    assertThat(endpoints(client))
+        .containsExactly("web: p0 w1 [10.0.0.1:80*1] p1 w1 [10.6.0.1:80*1]");
+  }
+
+  @Test
+  void nameWithARegionGetsItsInstancesWhenTheRegionAppears() throws Exception {
+    AdsClient client = connect();
+    assertThat(endpoints(client.subscribe(EDS, "web.service.eu")))
+        .containsExactly("web.service.eu:");
+
+    Catalog eu = TestRegions.region("eu", "10.5.0.1", Service.of("web", "web", "", 80));
+    catalog.setRegions(List.of(eu), Set.of());
+
+    assertThat(endpoints(client)).containsExactly("web.service.eu: p0 w1 [10.5.0.1:80*1]");
   }
 
   private AdsClient connect() {

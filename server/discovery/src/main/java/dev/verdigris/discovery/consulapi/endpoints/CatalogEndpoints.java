@@ -58,7 +58,7 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
   private Reply datacenters(Request request) {
 
     reader.requireReady();
-    return Response.json(ConsulJson.STRINGS, catalog.datacenters());
+    return Response.json(ConsulJson.STRINGS, reader.datacenters());
   }
 
   private Reply nodes(Request request) {

@@ -53,15 +53,32 @@ final class CatalogReader {
       return local;
     }
     requireReady();
-    List<String> known = catalog.datacenters();
-    return known.stream()
+    if (catalog.region(requested) != null) {
+      throw ApiException.badRequest(
+          "the datacenter "
+              + requested
+              + " is another region; only its catalog and health can be read from here");
+    }
+    return catalog.datacenters().stream()
         .filter(requested::equalsIgnoreCase)
         .findFirst()
         .orElseThrow(
             () ->
                 new ApiException(
                     500,
-                    "No path to datacenter " + requested + "; the known datacenters are " + known));
+                    "No path to datacenter "
+                        + requested
+                        + "; the known datacenters are "
+                        + datacenters()));
+  }
+
+  /// Returns the datacenters of this cluster, and then the other regions.
+  List<String> datacenters() {
+    return Stream.concat(
+            catalog.datacenters().stream(),
+            catalog.regions().stream().map(region -> region.localNode().datacenter()))
+        .distinct()
+        .toList();
   }
 
   /// Reads `dc` and `node-meta`.
@@ -81,10 +98,22 @@ final class CatalogReader {
 
   /// Reads `dc`, `node-meta` and `tag`.
   Predicate<Instance> instances(Request request) {
-    Predicate<Node> nodes = nodes(request);
+    return inDatacenter(request, instancesAnywhere(request));
+  }
+
+  /// Reads `dc`, and restricts `selector` to it.
+  Predicate<Instance> inDatacenter(Request request, Predicate<Instance> selector) {
+    requireReady();
+    String datacenter = datacenter(request);
+    return each -> each.node().datacenter().equalsIgnoreCase(datacenter) && selector.test(each);
+  }
+
+  /// Reads `node-meta` and `tag`.
+  static Predicate<Instance> instancesAnywhere(Request request) {
+    List<String> meta = request.values("node-meta");
     List<String> tags = request.values("tag");
     return each ->
-        nodes.test(each.node())
+        (meta.isEmpty() || meta.stream().allMatch(pair -> hasMeta(each.node(), pair)))
             && (tags.isEmpty()
                 || tags.stream().allMatch(tag -> tag.isEmpty() || each.service().hasTag(tag)));
   }

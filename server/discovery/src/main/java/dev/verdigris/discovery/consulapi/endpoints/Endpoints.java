@@ -48,16 +48,39 @@ public final class Endpoints {
   private Endpoints() {}
 
   public static List<Route> routes(Catalog catalog, Registry registry, KvStore kv, Agent agent) {
-    var reader = new CatalogReader(catalog, new SharedSync(agent::sync));
-    var routes = new ArrayList<Route>();
-    routes.addAll(new HealthEndpoints(catalog, reader).routes());
-    routes.addAll(new CatalogEndpoints(catalog, reader).routes());
+    var sync = new SharedSync(agent::sync);
+    var reader = new CatalogReader(catalog, sync);
+    var routes = new ArrayList<>(catalogReads(catalog, sync));
     routes.addAll(new AgentEndpoints(catalog, reader, agent).routes());
     routes.addAll(new RegistrationEndpoints(catalog, registry, reader, agent).routes());
     routes.addAll(new KvEndpoints(kv, reader).routes());
-    routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
     routes.addAll(emptyLists(reader));
     routes.addAll(rejectedRoutes());
+    return routes;
+  }
+
+  /// Returns the routes that read this cluster's catalog or, if `dc` is another region, that one's.
+  static List<Route> catalogReads(Catalog catalog, SharedSync sync) {
+    var routes = new ArrayList<Route>();
+    for (Route local : readsOf(catalog, sync)) {
+      int position = routes.size();
+      Function<Request, Reply> handler =
+          request -> {
+            Catalog region = catalog.isReady() ? catalog.region(request.peek("dc")) : null;
+            Route route = region == null ? local : readsOf(region, sync).get(position);
+            return route.handler().apply(request);
+          };
+      routes.add(
+          local.path().equals("catalog/datacenters") ? local : Route.get(local.path(), handler));
+    }
+    return routes;
+  }
+
+  private static List<Route> readsOf(Catalog catalog, SharedSync sync) {
+    var reader = new CatalogReader(catalog, sync);
+    var routes = new ArrayList<>(new HealthEndpoints(catalog, reader).routes());
+    routes.addAll(new CatalogEndpoints(catalog, reader).routes());
+    routes.addAll(new PrometheusEndpoint(catalog, reader).routes());
     return routes;
   }
 

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.consulapi.http.Request;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.regions.Failover;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,14 +26,24 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader) {
 
   private Reply service(Request request) {
     String name = request.argument("a service name");
-    Predicate<Instance> instances = reader.instances(request);
+    boolean mayFailOver = request.peek("dc").isEmpty();
+    Predicate<Instance> anywhere = CatalogReader.instancesAnywhere(request);
+    Predicate<Instance> instances = reader.inDatacenter(request, anywhere);
     boolean onlyPassing = Boolean.TRUE.equals(request.bool("passing"));
     return reader.list(
         request,
         new Topic.OfService(name),
         ConsulJson.HEALTH_ENTRY,
         Instance::host,
-        filter -> select(catalog.service(name), onlyPassing, instances.and(filter)));
+        filter -> {
+          List<Instance> local =
+              select(catalog.service(name), onlyPassing, instances.and(filter)).toList();
+          List<Instance> remote =
+              mayFailOver && Failover.isNeeded(local)
+                  ? Failover.nearest(catalog, name, onlyPassing, anywhere.and(filter))
+                  : List.of();
+          return remote.isEmpty() ? local.stream() : remote.stream();
+        });
   }
 
   static Stream<Instance> select(

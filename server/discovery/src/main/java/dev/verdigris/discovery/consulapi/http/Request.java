@@ -135,6 +135,16 @@ public final class Request {
     return value == null ? "" : value;
   }
 
+  /// Does the same as [#text], but leaves the parameter unread.
+  public String peek(String name) {
+    for (Parameter each : unread) {
+      if (each.name().equals(name)) {
+        return each.value();
+      }
+    }
+    return "";
+  }
+
   /// Returns whether a parameter is present with any value but a false one.
   public boolean flag(String name) {
     String value = value(name);

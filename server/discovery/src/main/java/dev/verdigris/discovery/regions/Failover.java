@@ -1,0 +1,50 @@
+package dev.verdigris.discovery.regions;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Status;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Finds the instances of other regions that may replace the local ones. A change of the result
+/// changes the index of the local service.
+public final class Failover {
+  private Failover() {}
+
+  /// Returns the healthy instances of each region that has any, nearest region first. The local
+  /// instances decide whether a service fails over. Only if there are none do the remote ones.
+  public static List<List<Instance>> byRegion(
+      Catalog catalog, String service, boolean onlyPassing, Predicate<Instance> selector) {
+    if (catalog.regions().isEmpty()) {
+      return List.of();
+    }
+    ServiceView local = catalog.service(service);
+    if (!local.failsOver() && !local.instances().isEmpty()) {
+      return List.of();
+    }
+    return catalog.regions().stream()
+        .map(region -> region.service(service))
+        .filter(remote -> local.failsOver() || remote.failsOver())
+        .map(remote -> remote.available(null, onlyPassing, selector))
+        .filter(instances -> !instances.isEmpty())
+        .toList();
+  }
+
+  /// Returns the first element of [#byRegion], or no instances.
+  public static List<Instance> nearest(
+      Catalog catalog, String service, boolean onlyPassing, Predicate<Instance> selector) {
+    List<List<Instance>> regions = byRegion(catalog, service, onlyPassing, selector);
+    return regions.isEmpty() ? List.of() : regions.getFirst();
+  }
+
+  /// Returns whether none of the instances is healthy. Failover takes precedence over failing open.
+  public static boolean isNeeded(List<Instance> local) {
+    for (Instance each : local) {
+      if (each.status() != Status.CRITICAL) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,97 @@
+package dev.verdigris.discovery.consulapi.endpoints;
+
+import static dev.verdigris.discovery.regions.TestRegions.region;
+import static dev.verdigris.discovery.regions.TestRegions.withFailover;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.access.Identities;
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.consulapi.http.AccessPolicy;
+import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
+import dev.verdigris.discovery.consulapi.http.Listener;
+import dev.verdigris.discovery.consulapi.http.TestConnection;
+import dev.verdigris.discovery.consulapi.http.TestListener;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class RegionReadsTest {
+  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final Catalog eu = region("eu", "10.5.0.1", Service.of("web-eu", "web", "", 80));
+  private final Catalog asia = region("asia", "10.6.0.1", Service.of("web-asia", "web", "", 80));
+  private TestListener listener;
+  private TestConnection client;
+
+  @BeforeEach
+  void start() throws IOException {
+    catalog.edit(
+        edit ->
+            edit.putNode(catalog.localNode())
+                .putService("a", withFailover(Service.of("web-a", "web", "", 80))));
+    catalog.setRegions(List.of(eu, asia), Set.of());
+    listener =
+        new TestListener(
+            Endpoints.catalogReads(catalog, new SharedSync(() -> {})),
+            new AccessPolicy(new Identities(List.of()), true, AnonymousAccess.AUTO),
+            Listener.Limits.forWatchers(100));
+    client = listener.connect();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    listener.close();
+  }
+
+  @Test
+  void regionIsADatacenterOnceTheNodeHasCaughtUp() throws IOException {
+    assertThat(client.get("health/service/web?dc=eu").status()).isEqualTo(503);
+    catalog.markReady();
+
+    assertThat(client.get("catalog/datacenters?dc=eu").body())
+        .isEqualTo("[\"dc1\",\"eu\",\"asia\"]");
+    assertThat(client.get("catalog/services?dc=asia").body()).isEqualTo("{\"web\":[]}");
+    assertThat(client.get("catalog/node/host?dc=asia").body()).contains("10.6.0.1");
+    assertThat(client.get("health/service/web?dc=EU").body())
+        .contains("web-eu", "\"Datacenter\":\"eu\"")
+        .doesNotContain("web-a");
+    assertThat(client.get("health/service/web?dc=mars").body()).contains("[dc1, eu, asia]");
+  }
+
+  @Test
+  void blockingQueryFollowsAnotherRegion() throws Exception {
+    catalog.markReady();
+    long index = client.get("health/service/web?dc=eu").index();
+    client.send("GET", "health/service/web?dc=eu&index=" + index);
+    listener.awaitWatchers(1);
+
+    ((MemoryCatalog) eu).edit(edit -> edit.removeService("host", "web-eu"));
+
+    assertThat(client.receive().body()).isEqualTo("[]");
+  }
+
+  @Test
+  void blockingQueryFollowsFailoverUnlessItNamesTheDatacenter() throws Exception {
+    catalog.markReady();
+    assertThat(client.get("health/service/web?passing").body()).doesNotContain("web-eu");
+    catalog.edit(edit -> edit.putCheck("a", Check.of("c", "web-a", Status.CRITICAL)));
+    assertThat(client.get("health/service/web?passing&dc=dc1").body()).isEqualTo("[]");
+    var failedOver = client.get("health/service/web?passing");
+    assertThat(failedOver.body()).contains("web-eu").doesNotContain("web-asia");
+    client.send("GET", "health/service/web?passing&index=" + failedOver.index());
+    listener.awaitWatchers(1);
+
+    catalog.setRegions(List.of(asia, eu), Set.of("web"));
+
+    assertThat(client.receive().body()).contains("web-asia").doesNotContain("web-eu");
+  }
+}
