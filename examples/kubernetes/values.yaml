@@ -37,6 +37,7 @@ agents:
   tolerations:
     - operator: Exists
   priorityClassName: ""
+  # A node divides limits.memory among its heap, the catalog and SQLite. See docs/operations/limits.md.
   resources:
     requests: { cpu: 100m, memory: 512Mi }
     limits: { memory: 1Gi }

@@ -400,6 +400,7 @@ browserTest("the activity view lists live queries and cancels a statement", asyn
   await see(other, "web-1");
   await open(page, ams, "activity");
   await see(page, "No statements are running");
+  await see(region(page, "Memory"), "Service catalog");
   await screenshot(page, "activity-empty");
   await see(region(page, "Live queries"), "discovery_checks");
   const outcome = ams.query(ENDLESS).catch(String);

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /// Each must get a clear error, while another user and replication continue and the node's peak
 /// resident memory stays below the cap. Exits with 1 otherwise. Needs Linux.
 ///
-/// The arguments are the command that starts Verdigris. The JVM is sized as for a container of 512
+/// The arguments are the command that starts Verdigris. The nodes have a memory limit of 512
 /// MiB. For the kernel to enforce the cap too, start the command with `systemd-run --user --scope
 /// -p MemoryMax=512M`.
 public final class AbusiveClients {
@@ -292,9 +292,7 @@ public final class AbusiveClients {
               + user("abuser")
               + user("app"));
       ProcessBuilder agent = builder("agent").redirectOutput(directory.resolve("log").toFile());
-      agent
-          .environment()
-          .merge("VERDIGRIS_JAVA_OPTS", "-XX:MaxRAM=" + CAP_MIB + "m", (a, b) -> a + " " + b);
+      agent.environment().put("VERDIGRIS_MEMORY_LIMIT_MIB", Integer.toString(CAP_MIB));
       process = agent.start();
     }
 

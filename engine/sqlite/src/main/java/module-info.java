@@ -1,10 +1,11 @@
-/// A SQLite binding built on the Foreign Function and Memory API, and JSON encoding of SQLite
-/// values.
+/// A SQLite binding built on the Foreign Function and Memory API, JSON encoding of SQLite values,
+/// and the memory plan of the process.
 module dev.verdigris.sqlite {
   requires java.sql;
   requires org.xerial.sqlitejdbc;
   requires static org.jspecify;
 
   exports dev.verdigris.json;
+  exports dev.verdigris.memory;
   exports dev.verdigris.sqlite;
 }

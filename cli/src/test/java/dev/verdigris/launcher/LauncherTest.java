@@ -128,6 +128,25 @@ class LauncherTest {
   }
 
   @Test
+  void derivesANodesHeapFromTheMemoryLimit() throws Exception {
+    for (var heap : Map.of("192", "64", "400", "128", "4096", "1024").entrySet()) {
+      environment.put("VERDIGRIS_MEMORY_LIMIT_MIB", heap.getKey());
+      assertThat(run("agent").out()).contains("\n-Xmx" + heap.getValue() + "m\n");
+    }
+    assertThat(run("query").out()).doesNotContain("-Xmx");
+  }
+
+  @Test
+  void rejectsAMemoryLimitThatIsNotANumberOfMib() throws Exception {
+    for (String limit : List.of("2g", "64", "0512", "-512", "512 ", "1+999", "536870912")) {
+      environment.put("VERDIGRIS_MEMORY_LIMIT_MIB", limit);
+      var result = run("agent");
+      assertThat(result.out()).isEmpty();
+      assertThat(result.err()).contains("VERDIGRIS_MEMORY_LIMIT_MIB must be a number");
+    }
+  }
+
+  @Test
   void enablesC2OnlyForLongRunningCommands() throws Exception {
     assertThat(run("query").out()).contains("TieredStopAtLevel=1");
     assertThat(run("agent", "-c", "x").out()).doesNotContain("TieredStopAtLevel=1");

@@ -60,6 +60,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   private boolean checkData;
 
   private final List<Finding> findings = new ArrayList<>();
+  private final StringBuilder memoryTable = new StringBuilder();
 
   DoctorCommand() {}
 
@@ -130,6 +131,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
               send(admin, BasicCommand.SCHEMA_STATE).getFirst(),
               queries.list()));
       findings.addAll(BackupChecks.examine(stats));
+      if (stats.has("memory")) { // 0.2.0 has no memory plan
+        checkMemory(stats.at("memory"));
+      }
       findings.addAll(TemplateChecks.examine(send(admin, TemplatesComponent.STATUS).getFirst()));
       AdminResponse status = send(admin, BasicCommand.STATUS).getFirst();
       findings.addAll(DataChecks.conflicts(status));
@@ -150,6 +154,20 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
           String.valueOf(missingField.getMessage()),
           "run `verdigris doctor` from the same release as the node");
       return true;
+    }
+  }
+
+  private void checkMemory(AdminResponse memory) {
+    String fix =
+        "raise VERDIGRIS_MEMORY_LIMIT_MIB or the container's limit, or lower -Xmx,"
+            + " db.cache_size_kib or limits.memory_mib";
+    memory.list("mismatches").forEach(reason -> findings.add(Finding.notice(reason.text(), fix)));
+    memoryTable.append("\nMemory in MiB       used     limit\n");
+    for (AdminResponse use : memory.list("uses")) {
+      long used = Math.ceilDiv(use.number("used_bytes"), 1 << 20);
+      String row =
+          "  %-12s %9d %9d".formatted(use.text("use"), used, use.number("limit_bytes") >> 20);
+      memoryTable.append(used > 0 ? row + "\n" : "");
     }
   }
 
@@ -262,7 +280,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
           .append(finding.fix())
           .append('\n');
     }
-    return text.isEmpty() ? "Nothing is wrong.\n" : text.toString();
+    return (text.isEmpty() ? "Nothing is wrong.\n" : text.toString()) + memoryTable;
   }
 
   private static Map<String, String> json(Finding finding) {

@@ -67,6 +67,13 @@ class DoctorCommandTest {
   }
 
   @Test
+  void showsMemoryAndReportsABudgetThatExceedsTheLimit() throws Exception {
+    Files.writeString(config, Files.readString(config) + "limits.memory_mib = 99999999\n");
+    assertThat(new Cli().execute("reload", "--config", config.toString())).isZero();
+    assertFound(0, "notice: the heap (", "exceed the memory limit of", "Memory in MiB", "  heap ");
+  }
+
+  @Test
   void reportsStoppedNode() {
     agent.close();
     assertFound(3, "cannot reach the admin socket", "start the node");

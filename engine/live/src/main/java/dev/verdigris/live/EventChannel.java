@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +73,7 @@ final class EventChannel {
 
   private final ArrayList<Cursor> cursors = new ArrayList<>(1);
   private final int lagBytesMax;
-  private final BufferedBytes bufferedBytes;
+  private final MemoryAccount bufferedBytes;
   private long countedBytes;
   private Entry newest;
   private long lastBatchEnd = NO_BATCH_END;
@@ -84,7 +85,7 @@ final class EventChannel {
   /// @param lagBytesMax the most unread bytes that are buffered for one subscriber
   /// @param bufferedBytes the total for all channels; while it exceeds its limit, only the newest
   ///     events are buffered
-  EventChannel(long lastChange, boolean open, int lagBytesMax, BufferedBytes bufferedBytes) {
+  EventChannel(long lastChange, boolean open, int lagBytesMax, MemoryAccount bufferedBytes) {
     this.newest = new Entry(lastChange, 0, false);
     this.lagBytesMax = lagBytesMax;
     this.bufferedBytes = bufferedBytes;
@@ -133,7 +134,7 @@ final class EventChannel {
     newest.lines = lines;
     newest.next = appended;
     newest = appended;
-    long lagMax = bufferedBytes.isOverLimit() ? lines.length : lagBytesMax;
+    long lagMax = bufferedBytes.availableBytes() < 0 ? lines.length : lagBytesMax;
     for (Cursor cursor : cursors) {
       if (cursor.entry != null && appended.position - cursor.entry.position > lagMax) {
         cursor.entry = null;

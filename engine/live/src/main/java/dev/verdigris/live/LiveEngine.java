@@ -3,6 +3,7 @@ package dev.verdigris.live;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.live.plan.Plan;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ChangeSource;
@@ -47,7 +48,7 @@ final class LiveEngine implements AutoCloseable {
 
   /// The memory limit for the rows of those slices, of which several copies exist until they are
   /// published. Queries that exceed it are also fully re-evaluated.
-  private static final long BYTES_PER_STEP_MAX = Runtime.getRuntime().maxMemory() / 32;
+  private static final long BYTES_PER_STEP_MAX = MemoryPlan.PROCESS.heapBytes() / 32;
 
   /// After a full re-evaluation, a query pauses for this multiple of its run time.
   static final int PAUSE_FACTOR = 4;

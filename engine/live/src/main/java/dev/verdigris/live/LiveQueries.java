@@ -2,6 +2,8 @@ package dev.verdigris.live;
 
 import dev.verdigris.live.SubscriptionRejectedException.Reason;
 import dev.verdigris.live.plan.Planner;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ChangeSource;
@@ -36,16 +38,16 @@ public final class LiveQueries implements AutoCloseable {
 
   /// The limit to which that pool grows while all threads run long queries and others are waiting.
   /// It is lower on a small heap, because each thread may hold a large row and the changed rows.
-  static final int RUNNERS_MAX = Math.clamp(Runtime.getRuntime().maxMemory() >> 26, RUNNERS, 16);
+  static final int RUNNERS_MAX = Math.clamp(MemoryPlan.PROCESS.heapBytes() >> 26, RUNNERS, 16);
 
   /// The number of threads that read stored results for clients.
   static final int READERS = 4;
 
   /// The limit on the total length of all expanded queries, in characters.
-  private static final long TEXT_CHARS_MAX = Runtime.getRuntime().maxMemory() / 32;
+  private static final long TEXT_CHARS_MAX = MemoryPlan.PROCESS.heapBytes() / 32;
 
   /// The length limit of one query. Parsing needs many times that much memory.
-  private static final long TEXT_CHARS_EACH_MAX = Runtime.getRuntime().maxMemory() / 256;
+  private static final long TEXT_CHARS_EACH_MAX = MemoryPlan.PROCESS.heapBytes() / 256;
 
   /// How long a client's query may wait to be compiled.
   private static final Duration COMPILE_WAIT_MAX = Duration.ofSeconds(30);
@@ -72,7 +74,7 @@ public final class LiveQueries implements AutoCloseable {
     private Session() {
       ResultTables.prepare(config.directory());
       live = new LiveThread(this::engine, config.nanoClock(), this::onFailure);
-      var memory = new RunMemory(Runtime.getRuntime().maxMemory() / 4);
+      var memory = new RunMemory(MemoryPlan.PROCESS.limitBytes(MemoryUse.LIVE_RESULTS));
       runners =
           new WorkerPool<>(
               "live-runner",
@@ -112,6 +114,7 @@ public final class LiveQueries implements AutoCloseable {
       runners.close();
       registry.all().forEach(query -> query.channel().end(null));
       readers.close();
+      registry.bufferedBytes().close();
       if (!failed) {
         ResultTables.close(config.directory());
       }

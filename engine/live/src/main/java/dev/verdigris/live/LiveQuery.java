@@ -2,6 +2,7 @@ package dev.verdigris.live;
 
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.live.plan.Plan;
+import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.StatementOrigin;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ final class LiveQuery {
 
   /// Creates a new query.
   LiveQuery(
-      UUID id, String sql, StatementOrigin origin, long nowNanos, BufferedBytes bufferedBytes) {
+      UUID id, String sql, StatementOrigin origin, long nowNanos, MemoryAccount bufferedBytes) {
     this.origin = origin;
     this.id = id;
     this.sql = sql;
@@ -65,7 +66,7 @@ final class LiveQuery {
   }
 
   /// Restores a query that was loaded from disk at startup.
-  LiveQuery(ResultWriter.StoredQuery stored, BufferedBytes bufferedBytes) {
+  LiveQuery(ResultWriter.StoredQuery stored, MemoryAccount bufferedBytes) {
     this.id = stored.id();
     this.origin = NO_CLIENT;
     this.sql = stored.sql();

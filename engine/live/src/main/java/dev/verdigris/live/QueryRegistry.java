@@ -1,5 +1,8 @@
 package dev.verdigris.live;
 
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,11 +17,10 @@ final class QueryRegistry {
   private final Map<String, LiveQuery> bySql = new HashMap<>();
   private final Map<UUID, LiveQuery> byId = new HashMap<>();
   private long textChars;
-  private final BufferedBytes bufferedBytes =
-      new BufferedBytes(Runtime.getRuntime().maxMemory() / 16);
+  private final MemoryAccount bufferedBytes = MemoryPlan.PROCESS.open(MemoryUse.LIVE_EVENTS);
 
-  /// Returns the counter that the channels of all queries and tables share.
-  BufferedBytes bufferedBytes() {
+  /// Returns the account for the unread events in the channels of all queries and tables.
+  MemoryAccount bufferedBytes() {
     return bufferedBytes;
   }
 

@@ -3,6 +3,7 @@ package dev.verdigris.live;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.RowQuery;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ChangeSource;
@@ -32,7 +33,7 @@ final class QueryRunner implements WorkerPool.Resources {
   /// be distinguished from updates. Above it, an update is published as an insert and a delete. The
   /// limit is lower on a small heap.
   static final int CHANGED_BYTES_MAX =
-      (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
+      (int) Math.min(64 << 20, MemoryPlan.PROCESS.heapBytes() / 32);
 
   /// How long a first run continues without subscribers, for example while one reconnects.
   private static final long ABANDONED_NANOS_MAX = 1_000_000_000;

@@ -1,6 +1,7 @@
 package dev.verdigris.live;
 
 import dev.verdigris.json.JsonBytes;
+import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.store.WriteSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,13 +15,13 @@ final class TableSubscriptions {
   private final Map<String, TableUpdates> tables = new HashMap<>();
   private final Map<String, TableUpdates> view = Collections.unmodifiableMap(tables);
   private final JsonBytes json = new JsonBytes();
-  private final BufferedBytes bufferedBytes;
+  private final MemoryAccount bufferedBytes;
   private final ChangePublisher publisher;
   private final Consumer<Runnable> afterCommit;
 
   /// @param afterCommit runs an action once the events of the current step have been committed
   TableSubscriptions(
-      BufferedBytes bufferedBytes, ChangePublisher publisher, Consumer<Runnable> afterCommit) {
+      MemoryAccount bufferedBytes, ChangePublisher publisher, Consumer<Runnable> afterCommit) {
     this.bufferedBytes = bufferedBytes;
     this.publisher = publisher;
     this.afterCommit = afterCommit;

@@ -2,6 +2,7 @@ package dev.verdigris.live;
 
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
+import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.SqlNames;
@@ -29,7 +30,7 @@ final class TableUpdates {
   private long publishedBatches;
 
   /// @param keys the primary key columns, in key order
-  TableUpdates(UUID id, String table, List<String> keys, BufferedBytes bufferedBytes) {
+  TableUpdates(UUID id, String table, List<String> keys, MemoryAccount bufferedBytes) {
     this.channel = new EventChannel(0, true, LAG_BYTES_MAX, bufferedBytes);
     this.id = id;
     this.table = table;

@@ -2,13 +2,16 @@ package dev.verdigris.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import org.junit.jupiter.api.Test;
 
 /// Tests the limit on unread bytes that all channels share.
 class BufferedBytesTest {
   private static final Runnable NO_OP = () -> {};
 
-  private final BufferedBytes bufferedBytes = new BufferedBytes(1_000);
+  private final MemoryAccount bufferedBytes = MemoryPlan.PROCESS.open(MemoryUse.LIVE_EVENTS, 1_000);
 
   private EventChannel channel() {
     return new EventChannel(0, true, 800, bufferedBytes);
@@ -28,11 +31,11 @@ class BufferedBytesTest {
     TableStream alsoSlow = subscribe(other);
     one.publish(new byte[600], 1, true);
     other.publish(new byte[600], 1, true);
-    assertThat(bufferedBytes.isOverLimit()).isTrue();
+    assertThat(bufferedBytes.availableBytes()).isNegative();
     one.publish(new byte[100], 2, true);
     assertThat(one.poll(slow, NO_OP)).isInstanceOf(EventChannel.PollResult.Evicted.class);
     assertThat(other.poll(alsoSlow, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
-    assertThat(bufferedBytes.isOverLimit()).isFalse();
+    assertThat(bufferedBytes.availableBytes()).isNotNegative();
   }
 
   @Test
@@ -59,12 +62,12 @@ class BufferedBytesTest {
     EventChannel other = channel();
     TableStream closed = subscribe(other);
     other.publish(new byte[700], 1, true);
-    assertThat(bufferedBytes.isOverLimit()).isTrue();
+    assertThat(bufferedBytes.availableBytes()).isNegative();
     one.poll(stream, NO_OP);
     one.updateBufferedBytes();
-    assertThat(bufferedBytes.isOverLimit()).isFalse();
+    assertThat(bufferedBytes.availableBytes()).isNotNegative();
     closed.close();
     one.publish(new byte[700], 2, true);
-    assertThat(bufferedBytes.isOverLimit()).isFalse();
+    assertThat(bufferedBytes.availableBytes()).isNotNegative();
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class RunMemoryTest {
-  /// The number of rows that fit in the budget. Half of it is a whole number of KiB.
+  /// The number of rows that fit in the budget.
   private static final int ROWS = 12_800;
 
   private final RunMemory memory = new RunMemory((long) ROWS * RunMemory.BYTES_PER_ROW);
@@ -48,7 +48,8 @@ class RunMemoryTest {
   private FutureTask<RunMemory.Reservation> reserveOnAnotherThread(int rows) {
     var reservation = new FutureTask<>(() -> memory.reserve(rows));
     Thread thread = Thread.ofPlatform().daemon().start(reservation);
-    LiveNode.await().until(() -> !thread.isAlive() || thread.getState() == Thread.State.WAITING);
+    LiveNode.await()
+        .until(() -> !thread.isAlive() || thread.getState() == Thread.State.TIMED_WAITING);
     return reservation;
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.json;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.sqlite.ValueType;
 import java.lang.foreign.MemorySegment;
@@ -15,7 +16,7 @@ public final class RowValues {
 
   /// The maximum bytes of JSON for a row that is encoded in one buffer. Lower on a small heap.
   public static final int WHOLE_JSON_BYTES_MAX =
-      (int) Math.min(4L * ROW_BYTES_MAX, Runtime.getRuntime().maxMemory() / 32);
+      (int) Math.min(4L * ROW_BYTES_MAX, MemoryPlan.PROCESS.heapBytes() / 32);
 
   /// The maximum bytes of text and blobs in a row that [#appendIfShort] accepts.
   public static final int SHORT_BYTES_MAX = 64 << 10;

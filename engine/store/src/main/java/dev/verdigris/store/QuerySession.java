@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.WireFormat;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ public interface QuerySession {
   /// the heap for each reader, so the limit is lower with a small heap, which implies a small host.
   /// It is never below the size of a version log chunk.
   int VALUE_BYTES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 2 * WireFormat.CHANGES_BYTES_MAX, 64 << 20);
+      Math.clamp(MemoryPlan.PROCESS.heapBytes() / 8, 2 * WireFormat.CHANGES_BYTES_MAX, 64 << 20);
 
   /// Compiles the first statement of `sql` and leaves the rest as its [Statement#tail].
   ///

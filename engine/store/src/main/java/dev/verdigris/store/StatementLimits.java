@@ -1,5 +1,7 @@
 package dev.verdigris.store;
 
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.time.Duration;
 
 /// The limits that a [StatementRegistry] enforces.
@@ -10,11 +12,13 @@ import java.time.Duration;
 /// @param memoryBytes the budget that all running statements and templates share
 public record StatementLimits(
     Duration readTimeout, Duration writeTimeout, Duration slowThreshold, long memoryBytes) {
-  /// No time limits, and a budget as large as the heap. The JVM derives the heap size from the
-  /// memory limit of its container.
+  /// No time limits, and the budget that the memory plan gives to statements.
   public static final StatementLimits DEFAULT =
       new StatementLimits(
-          Duration.ZERO, Duration.ZERO, Duration.ofSeconds(5), Runtime.getRuntime().maxMemory());
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ofSeconds(5),
+          MemoryPlan.PROCESS.limitBytes(MemoryUse.STATEMENTS));
 
   public StatementLimits {
     if (readTimeout.isNegative() || writeTimeout.isNegative() || slowThreshold.isNegative()) {

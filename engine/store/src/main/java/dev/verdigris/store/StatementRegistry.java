@@ -1,5 +1,8 @@
 package dev.verdigris.store;
 
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class StatementRegistry implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatementRegistry.class.getName());
 
-  /// The part of the heap that templates and sessions may fill. Requests and live queries need the rest.
-  private static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
-
   /// Why the node stopped a statement.
   public enum StopCause {
     CANCELED,
@@ -30,7 +30,7 @@ public final class StatementRegistry implements AutoCloseable {
 
   private final Map<Long, TrackedStatement> statements = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
-  private final AtomicLong heapBytes = new AtomicLong();
+  private final MemoryAccount heap = MemoryPlan.PROCESS.open(MemoryUse.SESSIONS);
   private final AtomicLong slow = new AtomicLong();
   private final Map<StopCause, Long> stopped = new ConcurrentHashMap<>();
   private final Thread watchdog;
@@ -101,29 +101,30 @@ public final class StatementRegistry implements AutoCloseable {
   /// @return false, with nothing changed, if the growth would exceed [#heapBytesMax]
   public boolean tryResizeHeap(long fromBytes, long toBytes) {
     long growth = toBytes - fromBytes;
-    if (heapBytes.addAndGet(growth) <= heapBytesMax() || growth <= 0) {
+    heap.add(growth);
+    if (growth <= 0 || unreservedHeapBytes() >= 0) {
       return true;
     }
-    heapBytes.addAndGet(-growth);
+    heap.add(-growth);
     return false;
   }
 
   void addHeap(long bytes) {
-    heapBytes.addAndGet(bytes);
+    heap.add(bytes);
   }
 
   long unreservedHeapBytes() {
-    return heapBytesMax() - heapBytes.get();
+    return Math.min(heapBytesMax() - heap.bytes(), heap.availableBytes());
   }
 
   /// Returns the part of the budget that templates and [reservations][HeapReservation] share.
   public long heapBytesMax() {
-    return Math.min(HEAP_BYTES_MAX, limits.memoryBytes() / 2);
+    return Math.min(MemoryPlan.PROCESS.limitBytes(MemoryUse.SESSIONS), limits.memoryBytes() / 2);
   }
 
   /// Returns the estimated use of the budget.
   public long usedBytes() {
-    return heapBytes.get()
+    return heap.bytes()
         + statements.values().stream().mapToLong(TrackedStatement::memoryBytes).sum();
   }
 
@@ -138,6 +139,7 @@ public final class StatementRegistry implements AutoCloseable {
 
   @Override
   public void close() {
+    heap.close();
     watchdog.interrupt();
     try {
       watchdog.join();

@@ -1,5 +1,8 @@
 package dev.verdigris.store;
 
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.sqlite.NativeMemory;
 import dev.verdigris.store.StatementRegistry.StopCause;
 import dev.verdigris.store.TrackedStatement.Attachment;
@@ -24,6 +27,7 @@ final class StatementWatchdog {
   private record Counter(Path thread, long pageFaults) {}
 
   private final StatementRegistry registry;
+  private final MemoryAccount account = MemoryPlan.PROCESS.open(MemoryUse.STATEMENTS);
   private final Set<TrackedStatement> reportedSlow = new HashSet<>();
   private Map<TrackedStatement, Counter> counters = Map.of();
   private MemoryAttribution<TrackedStatement> attribution = new MemoryAttribution<>();
@@ -40,10 +44,11 @@ final class StatementWatchdog {
       long lastId = registry.lastId();
       LockSupport.parkNanos(POLL_NANOS);
       poll();
-      if (lastId == registry.lastId()) {
+      if (lastId == registry.lastId() && account.bytes() == 0) {
         registry.parkWhileIdle();
       }
     }
+    account.close();
   }
 
   private void poll() {
@@ -128,10 +133,16 @@ final class StatementWatchdog {
 
   /// Stops the largest statements until the others fit into the budget.
   private void checkMemory(List<TrackedStatement> statements, long budget) {
-    long excess = statements.isEmpty() ? 0 : registry.usedBytes() - budget;
-    if (excess <= 0) {
+    account.set(statements.stream().mapToLong(TrackedStatement::memoryBytes).sum());
+    if (statements.isEmpty()) {
       return;
     }
+    // The nodes of a process share the plan's budget, unless a larger one is configured.
+    long shared = Math.max(budget, MemoryPlan.PROCESS.limitBytes(MemoryUse.STATEMENTS));
+    long excess =
+        Math.max(
+            registry.usedBytes() - budget,
+            MemoryPlan.PROCESS.usedBytes(MemoryUse.STATEMENTS) - shared);
     statements.sort((one, other) -> Long.compare(other.memoryBytes(), one.memoryBytes()));
     for (TrackedStatement statement : statements) {
       if (excess > 0 && statement.memoryBytes() > 0) {

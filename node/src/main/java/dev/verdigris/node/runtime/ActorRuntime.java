@@ -2,6 +2,7 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.health.HealthPacket;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
@@ -110,6 +111,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
       throws IOException, TlsException, NodeException, InterruptedException {
     this.settings = settings;
     this.resources = resources;
+    resources.add("memory plan", MemoryPlan.PROCESS.addNode());
     resources.add("scheduler", scheduler);
     GossipSettings gossip = settings.gossip();
     memberId = gossip.memberId();
@@ -284,7 +286,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   private static ProtocolConfig protocolConfig(NodeSettings settings) {
-    ProtocolConfig defaults = QueueSizes.OF_PROCESS.scale(ProtocolConfig.DEFAULT);
+    ProtocolConfig defaults = QueueSizes.ofNode().scale(ProtocolConfig.DEFAULT);
     return Transports.adaptProtocolConfig(
         defaults
             .with(stability(settings.tombstoneGc()))

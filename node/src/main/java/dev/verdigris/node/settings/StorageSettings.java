@@ -1,5 +1,6 @@
 package dev.verdigris.node.settings;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.store.ReplicaConfig;
 import java.nio.file.Path;
 
@@ -38,8 +39,8 @@ public record StorageSettings(
     return database.toAbsolutePath().resolveSibling("subscriptions");
   }
 
-  /// Limits a default cache size to the maximum heap size, so that it is small on a small host.
+  /// Limits a default cache size to its share of the memory plan, so that it is small on a small host.
   public static long limitToHeap(long cacheKib) {
-    return Math.min(cacheKib, Runtime.getRuntime().maxMemory() >> 10);
+    return Math.min(cacheKib, MemoryPlan.PROCESS.pageCacheBytes() >> 10);
   }
 }

@@ -2,16 +2,20 @@ package dev.verdigris.node.transport;
 
 import dev.verdigris.broadcast.BroadcastLimits;
 import dev.verdigris.intake.IntakeConfig;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.net.TransportLimits;
 import dev.verdigris.statemachine.ProtocolConfig;
 
 /// Scales the replication queue limits down for a small heap, which the default limits would
 /// exhaust. Changes that are dropped as a result are recovered by sync.
 public record QueueSizes(long heapBytes) {
-  public static final QueueSizes OF_PROCESS = new QueueSizes(Runtime.getRuntime().maxMemory());
-
   /// The default limits apply at this heap size and above. Below it, they shrink proportionally.
   private static final long FULL_SIZE_HEAP_BYTES = 1L << 30;
+
+  /// Returns the sizes for a node that starts now, beside the others in this process.
+  public static QueueSizes ofNode() {
+    return new QueueSizes(MemoryPlan.PROCESS.heapBytesPerNode());
+  }
 
   public ProtocolConfig scale(ProtocolConfig config) {
     BroadcastLimits push = config.broadcast().limits();

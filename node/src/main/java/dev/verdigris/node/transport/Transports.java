@@ -41,7 +41,7 @@ public final class Transports {
         client,
         Objects.requireNonNullElse(config.link().maxMtu(), 0),
         TransportTimes.DEFAULT.withIdle(config.link().idleTimeout()),
-        QueueSizes.OF_PROCESS.scale(TransportLimits.DEFAULT),
+        QueueSizes.ofNode().scale(TransportLimits.DEFAULT),
         acceptsCompression(config),
         external == null ? null : external.getAddress());
   }

@@ -57,7 +57,7 @@ final class NodeSettingsMapper {
   }
 
   /// As in `PRAGMA cache_size`, a negative value counts KiB and a positive value counts pages. The
-  /// defaults of Verdigris and Corrosion were not chosen for this host, so the heap size limits
+  /// defaults of Verdigris and Corrosion were not chosen for this host, so the memory plan limits
   /// them.
   private static int cacheKib(long configured) {
     long kib = configured < 0 ? -configured : configured * PAGE_KIB;

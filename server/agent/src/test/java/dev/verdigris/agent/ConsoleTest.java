@@ -37,6 +37,7 @@ class ConsoleTest {
           "tables",
           "blame",
           "statements",
+          "memory",
           "cancel",
           "live-queries");
 

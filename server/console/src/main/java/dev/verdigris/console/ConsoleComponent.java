@@ -7,6 +7,7 @@ import dev.verdigris.access.Role;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.store.StoreException;
 import java.util.List;
@@ -61,6 +62,7 @@ final class ConsoleComponent implements Component<ConsoleConfig> {
         route("tables", Role.READ, (user, _) -> data.tables(user)),
         route("blame", Role.READ, data::blame),
         route("statements", Role.READ, (user, _) -> activity.statements(user)),
+        route("memory", Role.READ, (_, _) -> MemoryPlan.PROCESS.report()),
         route("cancel", Role.ADMIN, (_, parameters) -> activity.cancel(parameters)),
         // Live queries are shared and contain their parameters, so they have no single owner.
         route("live-queries", Role.ADMIN, (_, _) -> activity.liveQueries()));

@@ -1,5 +1,7 @@
 package dev.verdigris.http;
 
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.time.Duration;
 
 /// The resource limits and timeouts of the HTTP server. `docs/reference/http.md` describes what a
@@ -51,12 +53,12 @@ public record HttpLimits(
       long memoryBytes,
       Duration memoryWaitMax,
       Duration stallTimeout) {
-    /// The default limits, with a memory budget of half the maximum heap size.
+    /// The default limits, with the memory budget that the plan gives to requests.
     public static final Requests DEFAULT =
         new Requests(
             128,
             256L << 20,
-            Runtime.getRuntime().maxMemory() / 2,
+            MemoryPlan.PROCESS.limitBytes(MemoryUse.REQUESTS),
             Duration.ofSeconds(10),
             Duration.ofSeconds(30));
 

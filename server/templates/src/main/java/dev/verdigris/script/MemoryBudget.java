@@ -1,5 +1,8 @@
 package dev.verdigris.script;
 
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
+
 /// The heap memory that scripts share. Implementations are thread-safe.
 public interface MemoryBudget {
   /// Allows each script a quarter of the heap, for a process that has no other work.
@@ -12,7 +15,7 @@ public interface MemoryBudget {
 
         @Override
         public long bytesMax() {
-          return Runtime.getRuntime().maxMemory() / 4;
+          return MemoryPlan.PROCESS.limitBytes(MemoryUse.SESSIONS);
         }
 
         @Override

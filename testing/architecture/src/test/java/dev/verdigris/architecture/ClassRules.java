@@ -95,6 +95,10 @@ final class ClassRules {
   private static final List<MemberRule> MEMBER_RULES =
       List.of(
           new MemberRule(
+              bytecode -> !bytecode.name().equals("dev/verdigris/memory/MemoryPlan"),
+              Pattern.compile("java/lang/Runtime\\.maxMemory .*"),
+              "Take a share of the memory from MemoryPlan, so that the total stays bounded."),
+          new MemberRule(
               ClassRules::isInCore,
               Pattern.compile(
                   "java/lang/System\\.(?:nanoTime|currentTimeMillis) .*"

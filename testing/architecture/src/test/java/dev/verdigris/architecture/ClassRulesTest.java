@@ -47,6 +47,14 @@ class ClassRulesTest {
     assertThat(ClassRules.check(caller("agent", "agent", owner, name, descriptor))).isEmpty();
   }
 
+  @Test
+  void reportsACallerOfMaxMemoryOutsideTheMemoryPlan() {
+    assertThat(ClassRules.check(caller("node", "memory", "java/lang/Runtime", "maxMemory", "()J")))
+        .singleElement()
+        .asString()
+        .contains("MemoryPlan");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

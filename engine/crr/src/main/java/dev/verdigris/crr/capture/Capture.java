@@ -9,6 +9,9 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
@@ -37,10 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// Nothing else can run between two calls from the same trigger, so the first call passes its
 /// results to the second through fields.
 public final class Capture {
-  /// The memory limit for one transaction's captured rows, which is nearly all of the serial
-  /// collector's old generation. A statement that exceeds it fails.
-  private static final long CAPTURE_BYTES_MAX =
-      Math.min((Runtime.getRuntime().maxMemory() - (8 << 20)) / 8 * 5, Integer.MAX_VALUE);
+  /// The memory for captured rows that needs no reservation, so that small transactions succeed
+  /// while other work fills the heap.
+  private static final long FREE_BYTES = 1 << 20;
 
   /// The argument count of a variadic function, which takes a table ID, keys and change masks.
   private static final int VARIADIC = -1;
@@ -74,6 +76,7 @@ public final class Capture {
   private final KeyPacker key = new KeyPacker();
   private final PackedCells cells = new PackedCells();
   private final ChangedColumns changed = new ChangedColumns();
+  private final MemoryAccount memory = MemoryPlan.PROCESS.open(MemoryUse.TRANSACTIONS);
   private BumpResult lastBump = BumpResult.NONE;
   private byte @Nullable [] oldKeyCells;
   private long oldKeySite;
@@ -163,6 +166,7 @@ public final class Capture {
   }
 
   public void end() {
+    memory.set(0);
     capturing = false;
   }
 
@@ -274,7 +278,7 @@ public final class Capture {
       result.setError("a primary key must have at most " + WireFormat.KEY_BYTES_MAX + " bytes");
       return -1;
     }
-    if (touched.bytesToAdd(key.length()) + pending.sizeBytes() > CAPTURE_BYTES_MAX) {
+    if (!tryReserve(touched.bytesToAdd(key.length()) + pending.sizeBytes())) {
       result.setError(
           "the transaction changes more rows than this node's heap allows ("
               + touched.count()
@@ -282,6 +286,12 @@ public final class Capture {
       return -1;
     }
     return touched.add((int) arguments.longAt(0), key.bytes(), key.length());
+  }
+
+  /// Changes the transaction's reservation to `bytes`, if they are available.
+  private boolean tryReserve(long bytes) {
+    return bytes <= FREE_BYTES
+        || bytes <= Integer.MAX_VALUE && memory.tryAdd(bytes - memory.bytes());
   }
 
   /// Like [#recordRow], for a new row. In a column without affinity, SQLite treats 1 and 1.0 as the

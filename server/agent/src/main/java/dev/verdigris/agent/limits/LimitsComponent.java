@@ -5,19 +5,25 @@ import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StatementLimits;
 import dev.verdigris.store.StatementRegistry;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Connects the store's [StatementRegistry] to the configuration, the admin socket and the metrics.
+/// Connects the store's [StatementRegistry] and the [MemoryPlan] to the configuration, the admin
+/// socket and the metrics.
 final class LimitsComponent implements Component<LimitsConfig> {
+  private static final System.Logger LOG = Component.logger(LimitsComponent.class);
+  private static final MemoryPlan PLAN = MemoryPlan.PROCESS;
+
   private final NodeContext node;
   private final StatementRegistry statements;
 
@@ -32,7 +38,6 @@ final class LimitsComponent implements Component<LimitsConfig> {
   @Override
   public void reload(LimitsConfig config) {
     // A large statement fills the page cache, which must not exhaust the default budget.
-    long cacheBytes = (long) node.settings().storage().cacheKib() << 10;
     statements.setLimits(
         new StatementLimits(
             config.readTimeout(),
@@ -40,7 +45,23 @@ final class LimitsComponent implements Component<LimitsConfig> {
             config.slowStatement(),
             config.memoryMib() > 0
                 ? config.memoryMib() << 20
-                : Math.max(StatementLimits.DEFAULT.memoryBytes(), 2 * cacheBytes)));
+                : Math.max(StatementLimits.DEFAULT.memoryBytes(), 2 * cacheBytes())));
+    for (String reason : mismatches()) {
+      LOG.log(Level.WARNING, "the node may exceed its memory limit reason={0}", reason);
+    }
+  }
+
+  private long cacheBytes() {
+    return (long) node.settings().storage().cacheKib() << 10;
+  }
+
+  private List<String> mismatches() {
+    return PLAN.mismatches(cacheBytes() + statements.limits().memoryBytes());
+  }
+
+  @Override
+  public Map<String, Object> stats() {
+    return Map.of("memory", Map.of("uses", PLAN.report(), "mismatches", mismatches()));
   }
 
   @Override
@@ -67,6 +88,11 @@ final class LimitsComponent implements Component<LimitsConfig> {
                     "verdigris_memory_budget_used_bytes",
                     "The estimated memory of running statements and templates.",
                     statements::usedBytes)));
+    List<Map<String, Object>> uses = PLAN.report();
+    for (int i = 0; i < uses.size(); i++) {
+      metrics.add(memoryGauge(uses, i, "limit_bytes", "The memory limit of each `use`."));
+      metrics.add(memoryGauge(uses, i, "used_bytes", "The memory that each `use` holds."));
+    }
     for (StatementRegistry.StopCause cause : StatementRegistry.StopCause.values()) {
       metrics.add(
           new Metric(
@@ -78,6 +104,16 @@ final class LimitsComponent implements Component<LimitsConfig> {
               () -> statements.stoppedCount(cause)));
     }
     return metrics;
+  }
+
+  private static Metric memoryGauge(
+      List<Map<String, Object>> uses, int i, String field, String help) {
+    return new Metric(
+        Metric.Kind.GAUGE,
+        "verdigris_memory_" + field,
+        help,
+        Map.of("use", String.valueOf(uses.get(i).get("use"))),
+        () -> PLAN.report().get(i).get(field) instanceof Long bytes ? bytes : 0);
   }
 
   @Override

@@ -4,6 +4,6 @@ import java.time.Duration;
 
 /// The values of `[limits]`. A duration of zero disables its limit.
 ///
-/// @param memoryMib 0 to derive the budget from the heap size
+/// @param memoryMib 0 to take the budget from the memory plan
 public record LimitsConfig(
     Duration readTimeout, Duration writeTimeout, Duration slowStatement, long memoryMib) {}

@@ -1,4 +1,4 @@
-// The activity view: running statements and live queries.
+// The activity view: running statements, live queries and memory.
 
 import { h } from "preact";
 import { useState } from "preact/hooks";
@@ -11,9 +11,11 @@ import { badge, card, chip, empty, list, notice, pageHeader, pending, searchFiel
 
 /** @typedef {{ id: number, state: "waiting" | "reading" | "writing", source: string, user: string, client: string, elapsed_ms: number, memory_bytes: number, sql: string }} Statement */
 /** @typedef {{ id: string, sql: string, strategy: "keyed" | "whole" | "pending", reason: string, rows: number, changes: number, subscribers: number, cost_ms_per_second: number }} LiveQuery */
+/** @typedef {{ use: string, used_bytes: number, limit_bytes: number }} MemoryUse */
 
 const STATEMENTS_PAUSE_MS = 1000;
 const LIVE_QUERIES_PAUSE_MS = 2000;
+const MEMORY_PAUSE_MS = 2000;
 
 const TONES = /** @type {const} */ ({ waiting: "neutral", reading: "good", writing: "warning" });
 const STRATEGIES = { keyed: "Incremental", whole: "Full", pending: "Starting" };
@@ -62,6 +64,27 @@ const LIVE_QUERY_COLUMNS = [
   },
 ];
 
+/** @type {Record<string, string>} */
+const MEMORY_USES = {
+  process: "Whole process",
+  heap: "Java heap",
+  catalog: "Service catalog",
+  consul_api: "Consul API bodies",
+  requests: "HTTP requests",
+  transactions: "Large transactions",
+  live_results: "Live query results",
+  live_events: "Unread live query events",
+  sessions: "PostgreSQL sessions and templates",
+  statements: "SQLite statements",
+};
+
+/** @type {import("./widgets.js").Column<MemoryUse>[]} */
+const MEMORY_COLUMNS = [
+  { name: "Use", kind: "wide", cell: (each) => MEMORY_USES[each.use] ?? each.use },
+  { name: "Used", kind: "number", sortKey: (each) => each.used_bytes, cell: (each) => bytes(each.used_bytes) },
+  { name: "Limit", kind: "number", sortKey: (each) => each.limit_bytes, cell: (each) => bytes(each.limit_bytes) },
+];
+
 /** @param {{ session: import("./api.js").Session }} props */
 export function ActivityView({ session }) {
   const isAdmin = session.role === "admin";
@@ -76,7 +99,14 @@ export function ActivityView({ session }) {
           null,
           empty("lock", "For admins only", "Live queries are shared between users, and their text can contain data."),
         ),
+    h(Memory, {}),
   );
+}
+
+function Memory() {
+  /** @type {import("./hooks.js").Polled<MemoryUse[]>} */
+  const { data, error } = usePolled("memory", MEMORY_PAUSE_MS);
+  return card("Memory", null, data ? list(MEMORY_COLUMNS, data, (each) => each.use) : pending(error));
 }
 
 /** @param {{ isAdmin: boolean }} props */

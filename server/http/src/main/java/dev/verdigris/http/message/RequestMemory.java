@@ -1,5 +1,8 @@
 package dev.verdigris.http.message;
 
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +46,7 @@ public final class RequestMemory {
   private final int largeUnits;
   private final Semaphore small;
   private final Semaphore large;
+  private final MemoryAccount account = MemoryPlan.PROCESS.open(MemoryUse.REQUESTS);
 
   /// @param memoryBytes the budget for all requests together
   /// @param requestBytesMax the size limit of one request
@@ -69,6 +73,26 @@ public final class RequestMemory {
 
   private static int units(long bytes) {
     return (int) Math.min((bytes + UNIT_BYTES - 1) / UNIT_BYTES, Integer.MAX_VALUE / 2);
+  }
+
+  private boolean tryAcquireLarge(int units) {
+    return large.tryAcquire(units) && tryCharge(units);
+  }
+
+  /// Charges acquired units to the memory plan, or releases them if other work fills the heap.
+  private boolean tryCharge(int units) {
+    boolean fits = account.tryAdd((long) units * UNIT_BYTES);
+    if (!fits) {
+      large.release(units);
+    }
+    return fits;
+  }
+
+  private void releaseLarge(int units) {
+    if (units > 0) {
+      account.add((long) -units * UNIT_BYTES);
+      large.release(units);
+    }
   }
 
   private static HttpStatusException busy() {
@@ -126,7 +150,7 @@ public final class RequestMemory {
         smallHeld = Math.min(units, smallUnits);
       } else {
         int units = Math.min(units(bodyBytes * BYTES_PER_BYTE_READ), largeUnits);
-        await(large, units);
+        awaitLarge(units);
         largeHeld = units;
       }
     }
@@ -170,8 +194,8 @@ public final class RequestMemory {
         throw tooLarge((long) largeUnits * UNIT_BYTES);
       }
       if (largeHeld == 0) {
-        await(large, missing);
-      } else if (!large.tryAcquire(missing)) {
+        awaitLarge(missing);
+      } else if (!tryAcquireLarge(missing)) {
         throw busy();
       }
       largeHeld += missing;
@@ -186,7 +210,7 @@ public final class RequestMemory {
       if (bytes <= SMALL_RESPONSE_BYTES_MAX || missing <= 0) {
         return true;
       }
-      if (!large.tryAcquire(missing)) {
+      if (!tryAcquireLarge(missing)) {
         return false;
       }
       responseHeld += missing;
@@ -203,7 +227,7 @@ public final class RequestMemory {
       transientBytes = 0;
       int surplus = Math.min(largeHeld, smallHeld + largeHeld - units(retainedBytes));
       if (surplus > 0) {
-        large.release(surplus);
+        releaseLarge(surplus);
         largeHeld -= surplus;
       }
     }
@@ -211,6 +235,13 @@ public final class RequestMemory {
     private HttpStatusException tooLarge(long bytes) {
       return HttpStatusException.text(
           413, "the request needs more than " + bytes + " bytes of memory");
+    }
+
+    private void awaitLarge(int units) {
+      await(large, units);
+      if (!tryCharge(units)) {
+        throw busy();
+      }
     }
 
     private void await(Semaphore pool, int units) {
@@ -228,7 +259,7 @@ public final class RequestMemory {
     @Override
     public void close() {
       small.release(smallHeld);
-      large.release(largeHeld + responseHeld);
+      releaseLarge(largeHeld + responseHeld);
       smallHeld = 0;
       largeHeld = 0;
       responseHeld = 0;

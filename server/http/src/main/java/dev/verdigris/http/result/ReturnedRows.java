@@ -4,6 +4,7 @@ import dev.verdigris.http.message.RequestMemory;
 import dev.verdigris.http.statement.SqlFailureException;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Statement;
 
 /// Serializes the `RETURNING` rows of one transaction as JSON.
@@ -15,7 +16,7 @@ public final class ReturnedRows {
 
   /// The size limit for all rows of a transaction, which is lower on a small heap.
   public static final int BYTES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 32, 4 << 20, BYTES_LIMIT);
+      Math.clamp(MemoryPlan.PROCESS.heapBytes() / 32, 4 << 20, BYTES_LIMIT);
 
   private final RequestMemory.Reservation memory;
   private final RowFormat format;

@@ -2,6 +2,7 @@ package dev.verdigris.postgres.functions;
 
 import static dev.verdigris.postgres.functions.Registrar.string;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.postgres.types.TextValues;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.ValueType;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's string and binary string functions.
 final class StringFunctions {
   /// The maximum length of a string that a function builds by repeating or padding.
-  static final int CHARS_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 32, 1 << 20, 16 << 20);
+  static final int CHARS_MAX = Math.clamp(MemoryPlan.PROCESS.heapBytes() / 32, 1 << 20, 16 << 20);
 
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z_][a-z0-9_$]*");
 

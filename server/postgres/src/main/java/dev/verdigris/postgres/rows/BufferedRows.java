@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.rows;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.postgres.error.PgException;
 import dev.verdigris.postgres.error.SqlStates;
 import dev.verdigris.postgres.wire.MessageWriter;
@@ -14,7 +15,7 @@ import java.util.zip.CRC32C;
 /// could not wait for the client.
 public final class BufferedRows implements Rows {
   /// The maximum size of one statement's result in a transaction that has written.
-  static final int BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 8 << 20, 64 << 20);
+  static final int BYTES_MAX = Math.clamp(MemoryPlan.PROCESS.heapBytes() / 16, 8 << 20, 64 << 20);
 
   /// Collects encoded messages in memory, up to [#BYTES_MAX].
   public static final class Buffer extends ByteArrayOutputStream {

@@ -4,6 +4,9 @@ import dev.verdigris.listener.ClientChannel;
 import dev.verdigris.listener.HttpListener;
 import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.listener.Protocol;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import java.io.IOException;
@@ -31,7 +34,7 @@ public final class Listener implements AutoCloseable {
       return new Limits(
           watchers,
           watchers + SPARE_CONNECTIONS,
-          Runtime.getRuntime().maxMemory() / 8,
+          MemoryPlan.PROCESS.limitBytes(MemoryUse.CONSUL_API),
           Duration.ofMinutes(2));
     }
   }
@@ -73,6 +76,7 @@ public final class Listener implements AutoCloseable {
     }
   }
 
+  private final MemoryAccount memory;
   private final HttpListener http;
 
   /// @throws IOException if an address cannot be bound
@@ -83,12 +87,13 @@ public final class Listener implements AutoCloseable {
       Limits limits,
       ListenerStats stats)
       throws IOException {
+    memory = MemoryPlan.PROCESS.open(MemoryUse.CONSUL_API, limits.bodyMemoryBytes());
     var shared =
         new Shared(
             new Router(routes),
             access,
             new ReplyRunner(limits.connections()),
-            new MemoryBudget(limits.bodyMemoryBytes()),
+            new MemoryBudget(memory),
             limits,
             stats);
     http =
@@ -127,5 +132,6 @@ public final class Listener implements AutoCloseable {
   @Override
   public void close() {
     http.close();
+    memory.close();
   }
 }

@@ -1,28 +1,28 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.memory.MemoryAccount;
 import java.util.IdentityHashMap;
 
 /// Limits the memory of bodies that are being received or sent. Thread-safe.
 final class MemoryBudget {
-  private final long bytesMax;
   private final IdentityHashMap<Response, Integer> senders = new IdentityHashMap<>();
-  private long bytes;
+  private final MemoryAccount account;
 
-  MemoryBudget(long bytesMax) {
-    this.bytesMax = bytesMax;
+  MemoryBudget(MemoryAccount account) {
+    this.account = account;
   }
 
   /// Reserves memory, unless the budget is already exhausted.
   synchronized boolean tryReserve(int size) {
-    if (bytes >= bytesMax) {
+    if (account.availableBytes() <= 0) {
       return false;
     }
-    bytes += size;
+    account.add(size);
     return true;
   }
 
   synchronized void release(int size) {
-    bytes -= size;
+    account.add(-size);
   }
 
   /// Reserves memory for a response, which counts once however many connections send it.

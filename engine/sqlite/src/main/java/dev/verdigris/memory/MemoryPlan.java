@@ -1,0 +1,153 @@
+package dev.verdigris.memory;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Divides the memory limit of the process, and counts what its components hold. Thread-safe.
+///
+/// The limit is the heap, plus [#RUNTIME_BYTES], plus the rest, of which half is for SQLite's
+/// statements, a quarter for its page cache, and a quarter for network buffers. Of the heap, the catalog
+/// and the Consul API own half. The other [uses][MemoryUse] share a quarter, and borrow what those two
+/// leave unused. The last quarter is for replication queues, small objects and garbage collection.
+public final class MemoryPlan {
+  /// The environment variable that sets the limit. The launcher derives the heap size from it.
+  public static final String SETTING = "VERDIGRIS_MEMORY_LIMIT_MIB";
+
+  /// The plan that all nodes in this process share.
+  public static final MemoryPlan PROCESS =
+      new MemoryPlan(
+          Runtime.getRuntime().maxMemory(),
+          HostMemory.limitBytes(Path.of("/")),
+          System.getenv(SETTING));
+
+  /// The JVM's compiled code, class data and threads.
+  private static final long RUNTIME_BYTES = 64L << 20;
+
+  /// What SQLite and the network get even if the heap leaves less.
+  private static final long NATIVE_BYTES_MIN = 32L << 20;
+
+  private final long heapBytes;
+  private final long limitBytes;
+  private final boolean isSettingInvalid;
+  private final AtomicInteger nodes = new AtomicInteger();
+  private final Map<MemoryUse, Long> usedBytes =
+      new EnumMap<>(MemoryUse.class); // guarded by `this`
+  private long reservedHeapBytes; // guarded by `this`
+
+  /// @param hostBytes the limit of the cgroup or the host; 0 to assume four times the heap
+  /// @param setting the value of [#SETTING]
+  MemoryPlan(long heapBytes, long hostBytes, @Nullable String setting) {
+    this.heapBytes = heapBytes;
+    long mib = setting != null && setting.matches("[1-9]\\d{2,7}") ? Long.parseLong(setting) : 0;
+    long wanted = mib > 0 ? mib << 20 : hostBytes > 0 ? hostBytes : 4 * heapBytes;
+    limitBytes = hostBytes > 0 ? Math.min(wanted, hostBytes) : wanted;
+    isSettingInvalid = setting != null && !setting.isEmpty() && limitBytes != mib << 20;
+  }
+
+  /// Returns the most that all accounts of a use may hold together.
+  public long limitBytes(MemoryUse use) {
+    return switch (use) {
+      case CATALOG -> heapBytes / 8 * 3;
+      case CONSUL_API -> heapBytes / 8;
+      case REQUESTS -> heapBytes / 2;
+      // This is nearly all of the serial collector's old generation.
+      case TRANSACTIONS -> (heapBytes - (8 << 20)) / 8 * 5;
+      case LIVE_RESULTS, SESSIONS -> heapBytes / 4;
+      case LIVE_EVENTS -> heapBytes / 16;
+      case STATEMENTS -> Math.min(heapBytes, nativeBytes() / 2);
+    };
+  }
+
+  /// Returns the maximum heap size. Derive from it only the limit on one value or row. Memory that
+  /// can accumulate needs an [account][#open].
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /// Returns the part of the heap by which one node sizes its replication queues.
+  public long heapBytesPerNode() {
+    return heapBytes / Math.max(1, nodes.get());
+  }
+
+  /// Returns the limit on the default size of a page cache.
+  public long pageCacheBytes() {
+    return Math.min(heapBytes, nativeBytes() / 4);
+  }
+
+  private long nativeBytes() {
+    return Math.max(NATIVE_BYTES_MIN, limitBytes - heapBytes - RUNTIME_BYTES);
+  }
+
+  /// Counts a running node until the result is closed, which must happen once.
+  public AutoCloseable addNode() {
+    nodes.incrementAndGet();
+    return nodes::decrementAndGet;
+  }
+
+  /// Returns an empty account.
+  public MemoryAccount open(MemoryUse use) {
+    return open(use, Long.MAX_VALUE);
+  }
+
+  /// Returns an empty account that also has a limit of its own.
+  public MemoryAccount open(MemoryUse use, long bytesMax) {
+    return new MemoryAccount(this, use, bytesMax);
+  }
+
+  public synchronized long usedBytes(MemoryUse use) {
+    return usedBytes.getOrDefault(use, 0L);
+  }
+
+  synchronized long availableBytes(MemoryUse use) {
+    long available = limitBytes(use) - usedBytes(use);
+    return switch (use) {
+      case CATALOG, CONSUL_API, STATEMENTS -> available;
+      case REQUESTS, TRANSACTIONS, LIVE_RESULTS, LIVE_EVENTS, SESSIONS ->
+          Math.min(available, heapBytes / 4 * 3 - reservedHeapBytes);
+    };
+  }
+
+  synchronized void add(MemoryUse use, long delta) {
+    usedBytes.put(use, usedBytes(use) + delta);
+    reservedHeapBytes += use == MemoryUse.STATEMENTS ? 0 : delta;
+  }
+
+  /// Returns the reasons why the process may exceed its limit, as messages for the operator.
+  ///
+  /// @param sqliteBytes the effective page cache and statement budget together
+  public List<String> mismatches(long sqliteBytes) {
+    var reasons = new ArrayList<String>();
+    if (isSettingInvalid) {
+      reasons.add(SETTING + " must be a number from 100 to " + (limitBytes >> 20));
+    }
+    if (heapBytes + RUNTIME_BYTES + sqliteBytes > limitBytes) {
+      reasons.add(
+          ("the heap (%d MiB), SQLite's cache and statements (%d MiB) and the JVM (%d MiB) exceed"
+                  + " the memory limit of %d MiB")
+              .formatted(
+                  heapBytes >> 20, sqliteBytes >> 20, RUNTIME_BYTES >> 20, limitBytes >> 20));
+    }
+    return reasons;
+  }
+
+  /// Returns the current use and the limit of the process, the heap and each use, as JSON values.
+  public List<Map<String, Object>> report() {
+    Runtime runtime = Runtime.getRuntime();
+    var uses = new ArrayList<Map<String, Object>>();
+    uses.add(entry("process", HostMemory.residentBytes(), limitBytes));
+    uses.add(entry("heap", runtime.totalMemory() - runtime.freeMemory(), heapBytes));
+    for (MemoryUse use : MemoryUse.values()) {
+      uses.add(entry(use.label(), usedBytes(use), limitBytes(use)));
+    }
+    return uses;
+  }
+
+  private static Map<String, Object> entry(String use, long usedBytes, long limitBytes) {
+    return Map.of("use", use, "used_bytes", usedBytes, "limit_bytes", limitBytes);
+  }
+}

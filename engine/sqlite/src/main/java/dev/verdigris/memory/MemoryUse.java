@@ -1,0 +1,27 @@
+package dev.verdigris.memory;
+
+import java.util.Locale;
+
+/// What a [MemoryAccount] holds. Metrics depend on the [labels][#label], so none is renamed.
+public enum MemoryUse {
+  /// The in-memory catalog of service discovery, with its indexes and cached responses.
+  CATALOG,
+  /// The bodies that the Consul API is receiving or sending.
+  CONSUL_API,
+  /// Large requests and unsent responses of the HTTP API.
+  REQUESTS,
+  /// The keys of the rows that a large local transaction has changed.
+  TRANSACTIONS,
+  /// The results that live queries are comparing.
+  LIVE_RESULTS,
+  /// The events that subscribers have not read yet.
+  LIVE_EVENTS,
+  /// PostgreSQL sessions and templates.
+  SESSIONS,
+  /// What SQLite allocates for running statements. This is the only use outside the heap.
+  STATEMENTS;
+
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,8 @@
+/// Divides the memory of the process among its components and nodes. Start with `MemoryPlan`. All
+/// classes are thread-safe.
+///
+/// Sources: `docs/operations/limits.md` and `docs/adr/0098-one-memory-plan.md`.
+@NullMarked
+package dev.verdigris.memory;
+
+import org.jspecify.annotations.NullMarked;

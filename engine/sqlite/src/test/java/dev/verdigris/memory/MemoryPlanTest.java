@@ -1,0 +1,109 @@
+package dev.verdigris.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemoryPlanTest {
+  private static final long MIB = 1 << 20;
+
+  private final MemoryPlan plan = new MemoryPlan(256 * MIB, 1024 * MIB, null);
+
+  @TempDir Path root;
+
+  @ParameterizedTest
+  @CsvSource({"192, 64", "256, 85", "512, 128", "1024, 256", "24576, 6144"})
+  void allUsesTogetherStayWithinTheHeapAndTheLimit(long limitMib, long heapMib) {
+    var sized = new MemoryPlan(heapMib * MIB, 0, Long.toString(limitMib));
+    for (MemoryUse use : MemoryUse.values()) {
+      MemoryAccount account = sized.open(use);
+      assertThat(account.tryAdd(account.availableBytes())).isTrue();
+      assertThat(account.tryAdd(1)).isFalse();
+    }
+
+    long statements = sized.usedBytes(MemoryUse.STATEMENTS);
+    long heap = Arrays.stream(MemoryUse.values()).mapToLong(sized::usedBytes).sum() - statements;
+    assertThat(heap).isEqualTo(heapMib * MIB / 4 * 3);
+    assertThat(sized.mismatches(statements + sized.pageCacheBytes())).isEmpty();
+  }
+
+  @Test
+  void clientsBorrowTheUnusedShareOfTheCatalogButCannotDenyIt() {
+    assertThat(plan.open(MemoryUse.REQUESTS).tryAdd(128 * MIB)).isTrue();
+    MemoryAccount transaction = plan.open(MemoryUse.TRANSACTIONS);
+    assertThat(transaction.availableBytes()).isEqualTo(64 * MIB);
+
+    assertThat(plan.open(MemoryUse.CATALOG).tryAdd(96 * MIB)).isTrue();
+
+    assertThat(transaction.tryAdd(1)).isFalse();
+  }
+
+  @Test
+  void accountsOfTwoNodesShareALimitUntilOneCloses() {
+    MemoryAccount first = plan.open(MemoryUse.CATALOG);
+    MemoryAccount second = plan.open(MemoryUse.CATALOG);
+    first.set(90 * MIB);
+    assertThat(second.tryAdd(7 * MIB)).isFalse();
+
+    first.close();
+    first.add(-90 * MIB);
+
+    assertThat(second.availableBytes()).isEqualTo(96 * MIB);
+  }
+
+  @Test
+  void runningNodesDivideTheHeapForTheirQueues() throws Exception {
+    plan.addNode();
+    AutoCloseable second = plan.addNode();
+    assertThat(plan.heapBytesPerNode()).isEqualTo(128 * MIB);
+    second.close();
+    assertThat(plan.heapBytesPerNode()).isEqualTo(256 * MIB);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "6144, 24576, 192, 192, the heap (6144 MiB)",
+    "512, 512, , 512, exceed the memory limit of 512 MiB",
+    "64, 512, 1024, 512, from 100 to 512",
+    "128, 512, 2g, 512, must be a number"
+  })
+  void reportsSettingsThatDoNotFit(
+      long heapMib, long hostMib, String setting, long limitMib, String reason) {
+    var sized = new MemoryPlan(heapMib * MIB, hostMib * MIB, setting);
+
+    assertThat(sized.report().getFirst().get("limit_bytes")).isEqualTo(limitMib * MIB);
+    assertThat(sized.mismatches(24 * MIB)).singleElement().asString().contains(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0::/a/b, a/b/memory.max, 1048576, 1",
+    "0::/a/b, a/memory.max, 2097152, 2",
+    "0::/a/b, a/b/memory.max, max, 4096",
+    "0::/a/b, c/memory.max, 1048576, 4096",
+    "0::/, memory.max, 1048576, 1",
+    "4:memory:/docker/1, memory/memory.limit_in_bytes, 3145728, 3",
+    "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 4096"
+  })
+  void readsTheLowestLimitOfTheHostAndTheCgroups(String group, String file, String value, long mib)
+      throws IOException {
+    assertThat(HostMemory.limitBytes(root)).isZero();
+    write("proc/meminfo", "MemTotal:        4194304 kB\nMemFree: 1 kB");
+    write("proc/self/cgroup", "2:cpu:/c\n" + group);
+    write("sys/fs/cgroup/" + file, value);
+
+    assertThat(HostMemory.limitBytes(root)).isEqualTo(mib * MIB);
+  }
+
+  private void write(String file, String text) throws IOException {
+    Files.createDirectories(root.resolve(file).getParent());
+    Files.writeString(root.resolve(file), text + "\n");
+  }
+}
