@@ -24,6 +24,13 @@ public final class ProductSandbox implements AutoCloseable {
     this.progress = progress;
   }
 
+  /// Creates a sandbox for programs that are already installed.
+  public ProductSandbox(Consumer<String> progress) throws IOException {
+    this.tempDirectory = TempDirectory.create();
+    this.programs = tempDirectory.directory();
+    this.progress = progress;
+  }
+
   /// Returns the temporary directory, which is initially empty.
   public Path directory() {
     return tempDirectory.directory();

@@ -21,6 +21,8 @@ record Pgbench(PostgresBinaries programs, Path directory) {
   /// The numbers of concurrent clients that each workload runs with.
   static final List<Integer> CLIENTS = List.of(1, 8);
 
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Pattern RESULT =
       Pattern.compile("actually processed: ([0-9]+).*?tps = ([0-9.]+)", Pattern.DOTALL);
 
@@ -43,6 +45,23 @@ record Pgbench(PostgresBinaries programs, Path directory) {
 
   /// @param rate transactions per second, without the time to connect
   record Result(long transactions, double rate) {}
+
+  /// Waits until a server that has just started accepts connections.
+  void awaitReady(Server server) throws InterruptedException {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        execute(server, "SELECT 1");
+        return;
+      } catch (IOException notReady) {
+        server.process().requireRunning();
+        if (System.nanoTime() - deadline > 0) {
+          throw server.process().failed("did not start: " + notReady.getMessage());
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+    }
+  }
 
   /// Inserts the rows into an empty [#TABLE].
   void fill(Server server) throws IOException, InterruptedException {
@@ -83,7 +102,7 @@ record Pgbench(PostgresBinaries programs, Path directory) {
         List.of(
             "--host=" + Server.HOST,
             "--port=" + server.port(),
-            "--username=bench",
+            "--username=" + PostgresBinaries.USER,
             server.database()));
     return programs.run(program, arguments.toArray(String[]::new));
   }

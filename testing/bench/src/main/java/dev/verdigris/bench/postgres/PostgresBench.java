@@ -1,25 +1,40 @@
 package dev.verdigris.bench.postgres;
 
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.Programs;
 import dev.verdigris.bench.harness.Rounds;
-import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.bench.postgres.Pgbench.Workload;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// Runs `pgbench` alternately against a node and PostgreSQL for a few seconds each.
+/// Compares this build with a baseline: PostgreSQL, or another build. The baseline and one node for
+/// each dialect keep running, and each round runs `pgbench` briefly against all of them in turn.
 public final class PostgresBench {
-  /// One row of the report, with the transactions per second of each round.
-  private record ResultRow(String workload, List<Double> verdigris, List<Double> postgres) {}
+  /// The time for the JIT compiler before each workload, in measured runs.
+  private static final int WARM_UP_RUNS = 4;
+
+  private static final String LINE = "%-30s %-16s %8s  %-17s %7s  %s%n";
+
+  /// The results of one server for one workload, with a value for each round.
+  ///
+  /// @param rates transactions per second
+  /// @param cpuMicros the server's CPU time per transaction
+  record Series(String name, List<Double> rates, List<Double> cpuMicros) {}
 
   private final Pgbench pgbench;
   private final Duration duration;
   private final int rounds;
   private final Consumer<String> progress;
+
+  /// The baseline comes first.
+  private final List<Server> subjects = new ArrayList<>();
 
   private PostgresBench(Pgbench pgbench, Duration duration, int rounds, Consumer<String> progress) {
     this.pgbench = pgbench;
@@ -30,65 +45,118 @@ public final class PostgresBench {
 
   /// Runs the benchmark.
   ///
-  /// @param dialect the node's `api.pg.dialect`
+  /// @param launcher the baseline's `verdigris` command, or null to compare with PostgreSQL
   /// @param duration the duration of each run
   /// @return the results as a table
-  public static String run(String dialect, Duration duration, int rounds, Consumer<String> progress)
+  public static String run(
+      @Nullable Path launcher,
+      List<String> dialects,
+      Duration duration,
+      int rounds,
+      Consumer<String> progress)
       throws IOException, InterruptedException {
-    try (TempDirectory tempDirectory = TempDirectory.create()) {
-      var pgbench = new Pgbench(PostgresBinaries.find(), tempDirectory.directory());
-      return new PostgresBench(pgbench, duration, rounds, progress).run(dialect);
-    }
-  }
-
-  private String run(String dialect) throws IOException, InterruptedException {
-    Path verdigris = Files.createDirectory(pgbench.directory().resolve("verdigris"));
-    try (VerdigrisNode node = VerdigrisNode.startWithDialect(verdigris, Pgbench.TABLE, dialect);
-        RealPostgres peer = RealPostgres.start(pgbench.programs())) {
-      pgbench.execute(peer, Pgbench.TABLE);
-      pgbench.fill(node);
-      pgbench.fill(peer);
-      var lines = new ArrayList<ResultRow>();
-      for (int clients : Pgbench.CLIENTS) {
-        for (Workload workload : Workload.values()) {
-          lines.add(compare(workload, clients, node, peer));
-        }
+    try (var sandbox = new ProductSandbox(progress)) {
+      var pgbench = new Pgbench(PostgresBinaries.find(), sandbox.directory());
+      var bench = new PostgresBench(pgbench, duration, rounds, progress);
+      bench.add(
+          launcher == null
+              ? Server.postgres(sandbox, pgbench)
+              : Server.verdigris(
+                  sandbox, pgbench, "baseline", List.of(launcher.toAbsolutePath().toString()), ""));
+      for (String dialect : dialects) {
+        String setting = "dialect = \"" + dialect + '"';
+        bench.add(Server.verdigris(sandbox, pgbench, dialect, Programs.verdigris(), setting));
       }
-      return table(dialect, peer.name().replaceAll(" \\(.*", ""), lines);
+      return bench.measureAll();
     }
   }
 
-  /// Runs one warm-up round followed by the measured rounds.
-  private ResultRow compare(Workload workload, int clients, Server node, Server peer)
-      throws IOException, InterruptedException {
-    var line = new ResultRow(workload.label(clients), new ArrayList<>(), new ArrayList<>());
-    for (int round = 0; round <= rounds; round++) {
-      double nodeRate = pgbench.run(node, workload, clients, duration).rate();
-      double peerRate = pgbench.run(peer, workload, clients, duration).rate();
-      progress.accept(
-          "%s: %.0f per second, PostgreSQL %.0f".formatted(line.workload(), nodeRate, peerRate));
-      if (round > 0) {
-        line.verdigris().add(nodeRate);
-        line.postgres().add(peerRate);
-      }
-    }
-    return line;
+  private void add(Server server) throws IOException, InterruptedException {
+    subjects.add(server);
+    pgbench.fill(server);
   }
 
-  private static String table(String dialect, String peer, List<ResultRow> lines) {
+  private String measureAll() throws IOException, InterruptedException {
     var table =
         new StringBuilder(
-            "transactions per second, medians%n%-42s %8s %18s %6s%n"
-                .formatted(dialect + " dialect", "a node", peer, "ratio"));
-    for (ResultRow line : lines) {
-      table.append(
-          "%-42s %8.0f %18.0f %6.2f%n"
-              .formatted(
-                  line.workload(),
-                  Rounds.median(line.verdigris()),
-                  Rounds.median(line.postgres()),
-                  Rounds.median(Rounds.ratios(line.verdigris(), line.postgres()))));
+            "medians of %d rounds; ratios to the baseline in the same round, with their range%n"
+                    .formatted(rounds)
+                + LINE.formatted("", "", "tx/s", "ratio", "CPU us", "ratio"));
+    for (Workload workload : Workload.values()) {
+      for (int clients : Pgbench.CLIENTS) {
+        table.append(lines(workload.label(clients), measure(workload, clients)));
+      }
     }
     return table.toString();
+  }
+
+  private List<Series> measure(Workload workload, int clients)
+      throws IOException, InterruptedException {
+    var results = new ArrayList<Series>();
+    for (Server subject : subjects) {
+      progress.accept(workload.label(clients) + ": warming up " + subject.name());
+      pgbench.run(subject, workload, clients, duration.multipliedBy(WARM_UP_RUNS));
+      results.add(new Series(subject.name(), new ArrayList<>(), new ArrayList<>()));
+    }
+    for (int round = 0; round < rounds; round++) {
+      measureRound(workload, clients, order(round, subjects.size()), results);
+      progress.accept(
+          workload.label(clients)
+              + ": "
+              + results.stream()
+                  .map(series -> "%s %.0f/s".formatted(series.name(), series.rates().getLast()))
+                  .toList());
+    }
+    return results;
+  }
+
+  /// A server's CPU time covers the whole round, to include the background work after its run.
+  private void measureRound(
+      Workload workload, int clients, List<Integer> order, List<Series> results)
+      throws IOException, InterruptedException {
+    List<Double> cpuBefore = subjects.stream().map(Server::cpuSeconds).toList();
+    var transactions = new long[subjects.size()];
+    for (int i : order) {
+      Pgbench.Result result = pgbench.run(subjects.get(i), workload, clients, duration);
+      transactions[i] = result.transactions();
+      results.get(i).rates().add(result.rate());
+    }
+    for (int i : order) {
+      double cpuSeconds = subjects.get(i).cpuSeconds() - cpuBefore.get(i);
+      results.get(i).cpuMicros().add(cpuSeconds * 1e6 / transactions[i]);
+    }
+  }
+
+  /// Returns the order of the subjects in a round. Over `2 * count` rounds, each subject has each
+  /// position twice, and runs as often before any other as after it.
+  static List<Integer> order(int round, int count) {
+    var order = new ArrayList<>(IntStream.range(0, count).boxed().toList());
+    Collections.rotate(order, round / 2);
+    return round % 2 == 0 ? order : order.reversed();
+  }
+
+  /// Formats the results of one workload, of which the first are the baseline's.
+  static String lines(String workload, List<Series> results) {
+    Series baseline = results.getFirst();
+    var lines = new StringBuilder(line(workload, baseline, "", ""));
+    for (Series series : results.subList(1, results.size())) {
+      lines.append(
+          line(
+              "",
+              series,
+              Rounds.summary(Rounds.ratios(series.rates(), baseline.rates())),
+              Rounds.summary(Rounds.ratios(series.cpuMicros(), baseline.cpuMicros()))));
+    }
+    return lines.toString();
+  }
+
+  private static String line(String workload, Series series, String rateRatio, String cpuRatio) {
+    return LINE.formatted(
+        workload,
+        series.name(),
+        Rounds.format(Rounds.median(series.rates())),
+        rateRatio,
+        Rounds.format(Rounds.median(series.cpuMicros())),
+        cpuRatio);
   }
 }

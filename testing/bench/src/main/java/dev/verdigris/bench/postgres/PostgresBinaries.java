@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 
 /// The executables of a local PostgreSQL installation.
 public record PostgresBinaries(Path directory) {
+  /// The superuser of new databases, which needs no password.
+  public static final String USER = "bench";
+
   /// Debian's installation root, with one directory per version.
   private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
@@ -48,6 +51,55 @@ public record PostgresBinaries(Path directory) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Prepares to run PostgreSQL as an unprivileged user if necessary, because it does not run as
+  /// root.
+  ///
+  /// @param directory the directory to transfer to that user
+  /// @return the command prefix that switches to that user
+  public static List<String> asUser(Path directory) throws IOException {
+    if (!"root".equals(System.getProperty("user.name"))) {
+      return List.of();
+    }
+    String other = "nobody";
+    Files.setOwner(
+        directory,
+        directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(other));
+    return List.of("setpriv", "--reuid=" + other, "--clear-groups", "--");
+  }
+
+  /// Creates the data directory of a new server.
+  public void createDatabase(List<String> asUser, Path data)
+      throws IOException, InterruptedException {
+    run(
+        asUser,
+        "initdb",
+        "--pgdata=" + data,
+        "--auth=trust",
+        "--username=" + USER,
+        "--encoding=UTF8",
+        "--no-locale",
+        "--no-sync");
+  }
+
+  /// Returns the command that runs a server on the loopback interface, with `synchronous_commit`
+  /// off. Like a Verdigris node with default settings, it does not wait for `fsync` and can lose
+  /// its latest transactions on a power failure.
+  ///
+  /// @param settings further parameters, each as `--name=value`
+  public List<String> serverCommand(List<String> asUser, Path data, int port, String... settings) {
+    var command = new ArrayList<>(asUser);
+    command.addAll(
+        List.of(
+            directory.resolve("postgres").toString(),
+            "-D" + data,
+            "--port=" + port,
+            "--listen_addresses=" + Server.HOST,
+            "--unix_socket_directories=",
+            "--synchronous_commit=off"));
+    command.addAll(List.of(settings));
+    return command;
   }
 
   /// Runs one of the executables to completion.

@@ -1,5 +1,5 @@
-/// Compares a node's PostgreSQL interface with PostgreSQL itself (`PostgresBench`) or with another
-/// build (`BaselineBench`).
+/// Compares a node's PostgreSQL interface with PostgreSQL itself or with another build. Start with
+/// `PostgresBench`.
 ///
 /// The command's thread coordinates, and PostgreSQL's own tools generate the load. Source:
 /// postgresql.org/docs/current/pgbench.html.

@@ -5,7 +5,6 @@ import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.postgres.PostgresBinaries;
-import dev.verdigris.bench.postgres.RealPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,29 +30,18 @@ final class Postgres implements Product {
             .run(List.of(), "postgres", "--version")
             .strip()
             .replaceAll(".*\\(PostgreSQL\\) ([\\d.]+).*", "$1");
-    List<String> asUser = RealPostgres.asUser(sandbox.directory());
+    List<String> asUser = PostgresBinaries.asUser(sandbox.directory());
     List<Integer> ports = ProductSandbox.freePorts(Cluster.NODES);
     var nodes = new ArrayList<PostgresCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {
       Path data = sandbox.directory().resolve("node" + i);
-      var command = new ArrayList<>(asUser);
-      command.add(programs.directory().resolve("postgres").toString());
-      command.addAll(
-          List.of(
-              "-D",
-              data.toString(),
-              "-p",
-              String.valueOf(ports.get(i)),
-              "-k",
-              sandbox.directory().toString(),
-              "-c",
-              "listen_addresses=127.0.0.1",
-              "-c",
-              "synchronous_commit=off",
-              "-c",
-              "max_connections=" + CONNECTIONS,
-              "-c",
-              "wal_keep_size=2GB"));
+      List<String> command =
+          programs.serverCommand(
+              asUser,
+              data,
+              ports.get(i),
+              "--max_connections=" + CONNECTIONS,
+              "--wal_keep_size=2GB");
       nodes.add(
           new PostgresCluster.Node(
               sandbox.server("node" + i + ".log", "INT", command), data, ports.get(i)));

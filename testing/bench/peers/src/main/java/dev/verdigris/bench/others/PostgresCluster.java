@@ -27,7 +27,7 @@ import org.postgresql.PGNotification;
 /// Replicas do not deliver notifications. Watchers therefore `LISTEN` on the primary, as they would
 /// from another machine, and the statement that writes a watched row also notifies them.
 final class PostgresCluster implements Cluster {
-  private static final String USER = "bench";
+  private static final String USER = PostgresBinaries.USER;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -68,19 +68,7 @@ final class PostgresCluster implements Cluster {
       throws IOException, InterruptedException {
     var cluster = new PostgresCluster(version, programs, asUser, nodes);
     Node primary = nodes.getFirst();
-    programs.run(
-        asUser,
-        "initdb",
-        "-D",
-        primary.data().toString(),
-        "-A",
-        "trust",
-        "-U",
-        USER,
-        "-E",
-        "UTF8",
-        "--no-locale",
-        "--no-sync");
+    programs.createDatabase(asUser, primary.data());
     primary.process().start();
     awaitReady(primary);
     cluster.execute("CREATE TABLE items (id BIGINT PRIMARY KEY, value TEXT)");

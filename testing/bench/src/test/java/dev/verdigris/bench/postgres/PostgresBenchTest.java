@@ -2,15 +2,15 @@ package dev.verdigris.bench.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.bench.postgres.BaselineBench.Series;
+import dev.verdigris.bench.postgres.PostgresBench.Series;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class BaselineBenchTest {
+class PostgresBenchTest {
   @Test
   void sixRoundsRunThreeNodesInEveryOrder() {
-    assertThat(IntStream.range(0, 6).mapToObj(round -> BaselineBench.order(round, 3)))
+    assertThat(IntStream.range(0, 6).mapToObj(round -> PostgresBench.order(round, 3)))
         .doesNotHaveDuplicates()
         .allSatisfy(order -> assertThat(order).containsExactlyInAnyOrder(0, 1, 2));
   }
@@ -23,7 +23,7 @@ class BaselineBenchTest {
     var subject =
         new Series("postgres", List.of(900.0, 1_500.0, 3_300.0), List.of(66.0, 45.0, 18.0));
 
-    assertThat(BaselineBench.lines("reads", List.of(baseline, subject)))
+    assertThat(PostgresBench.lines("reads", List.of(baseline, subject)))
         .isEqualToNormalizingWhitespace(
             """
             reads baseline 2,000 30
