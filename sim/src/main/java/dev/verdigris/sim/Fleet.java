@@ -131,7 +131,7 @@ public final class Fleet {
 
   /// Advances virtual time and samples the queue lengths periodically.
   private void advance(Duration duration) {
-    traffic.addKeepAlives(config.nodes(), Traffic.IDLE_TIMEOUT, duration);
+    traffic.addKeepAlives(config.nodes(), duration);
     long end = world.schedule.elapsedNanos() + duration.toNanos();
     while (world.schedule.elapsedNanos() < end) {
       long left = end - world.schedule.elapsedNanos();

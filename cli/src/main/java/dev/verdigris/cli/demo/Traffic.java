@@ -4,8 +4,6 @@ import dev.verdigris.cli.nodes.NodeStatus;
 
 /// Counts the changesets from other nodes that a node relayed or received more than once.
 record Traffic(long relayed, long duplicates) {
-  static final Traffic NONE = new Traffic(0, 0);
-
   static Traffic of(NodeStatus status) {
     return new Traffic(status.relayed(), status.duplicates());
   }

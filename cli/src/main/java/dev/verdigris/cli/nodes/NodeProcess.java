@@ -40,7 +40,6 @@ public final class NodeProcess {
   private volatile @Nullable Ports ports;
   private @Nullable VerdigrisClient client;
   private @Nullable Process process;
-  private boolean isLowPriority;
 
   /// @param detached whether the node may outlive this process. Otherwise it stops when this
   ///     process exits, even if it is killed
@@ -74,12 +73,6 @@ public final class NodeProcess {
     return known;
   }
 
-  /// Runs the node at the lowest CPU priority from its next start. Use this for a node that
-  /// represents one on a separate machine.
-  public synchronized void yieldToOthers() {
-    isLowPriority = true;
-  }
-
   /// Starts the process without waiting for it to become ready.
   public synchronized void start() throws IOException {
     var arguments = new ArrayList<>(List.of("agent", "--config", files.config().toString()));
@@ -102,8 +95,7 @@ public final class NodeProcess {
   /// Returns the command line. A detached node ignores SIGHUP so that it survives the closing of
   /// the terminal.
   private List<String> command(List<String> arguments) {
-    var java = new ArrayList<String>(isLowPriority ? List.of("nice", "-n", "19") : List.of());
-    java.addAll(JavaCommand.with(arguments));
+    List<String> java = JavaCommand.with(arguments);
     if (!detached) {
       return java;
     }
@@ -147,14 +139,6 @@ public final class NodeProcess {
 
   public synchronized boolean isRunning() {
     return process != null && process.isAlive();
-  }
-
-  /// Returns the CPU time that the process has used, or zero if it is not running or the system
-  /// does not report it.
-  public synchronized Duration cpu() {
-    return process == null
-        ? Duration.ZERO
-        : process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   synchronized long pid() {

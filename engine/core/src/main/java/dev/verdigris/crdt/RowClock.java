@@ -21,8 +21,4 @@ public record RowClock(long causalLength, @Nullable Stamp sentinel, List<@Nullab
   public RowClock {
     cells = Collections.unmodifiableList(Arrays.asList(cells.toArray(new Cell[0])));
   }
-
-  public boolean isAlive() {
-    return causalLength % 2 == 1;
-  }
 }

@@ -23,10 +23,6 @@ public final class RangeSet {
         throw new IllegalArgumentException("invalid range: " + first + " to " + last);
       }
     }
-
-    public long count() {
-      return last - first + 1;
-    }
   }
 
   /// The bounds `first0, last0, first1, last1, …`. Each `first` exceeds the preceding `last` by at

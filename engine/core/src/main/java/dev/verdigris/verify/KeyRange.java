@@ -7,6 +7,4 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param after the exclusive lower bound, or null for the start of the table
 /// @param until the inclusive upper bound, or null for the end of the table
-public record KeyRange(@Nullable PackedKey after, @Nullable PackedKey until) {
-  public static final KeyRange ALL = new KeyRange(null, null);
-}
+public record KeyRange(@Nullable PackedKey after, @Nullable PackedKey until) {}

@@ -177,15 +177,6 @@ final class LiveQuery {
     return rows;
   }
 
-  long pauseNanos() {
-    return pauseNanos;
-  }
-
-  /// Returns the evaluation cost, in nanoseconds per second.
-  double cost() {
-    return cost;
-  }
-
   // Members guarded by the engine's lock.
 
   void admit(long newNumber, byte[] newColumns) {

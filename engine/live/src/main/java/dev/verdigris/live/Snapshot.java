@@ -66,10 +66,6 @@ final class Snapshot implements AutoCloseable {
     return connection;
   }
 
-  boolean isHeld() {
-    return held;
-  }
-
   /// Starts a read transaction on the latest state.
   void begin() {
     internalSql.control("BEGIN");

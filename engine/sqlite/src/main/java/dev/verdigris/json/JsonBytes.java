@@ -62,11 +62,6 @@ public final class JsonBytes {
     length = 0;
   }
 
-  /// Discards everything after the first `toLength` bytes.
-  public void truncate(int toLength) {
-    length = toLength;
-  }
-
   /// Appends a JSON fragment verbatim.
   public JsonBytes raw(byte[] json) {
     reserve(json.length);

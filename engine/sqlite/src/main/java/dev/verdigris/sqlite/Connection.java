@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// A connection to one SQLite database.
 ///
 /// Only one platform thread may use it at a time, and passing it to another thread requires a
-/// happens-before edge. Only [#interrupt], [#explainAbort] and [#denyLargeValues] may be called concurrently. Virtual threads are rejected,
-/// because a native call pins the carrier thread for as long as a query runs.
+/// happens-before edge. Only [#explainAbort] and [#denyLargeValues] may be called concurrently.
+/// Virtual threads are rejected, because a native call pins the carrier thread for as long as a
+/// query runs.
 ///
 /// Every SQLite error is thrown as a [SqliteException]. Using a closed connection is a programming
 /// error and throws `IllegalStateException`.
@@ -86,7 +87,7 @@ public final class Connection implements AutoCloseable {
   /// The value limit that [#denyLargeValues] replaced, or 0. Guarded by `handleLock`.
   private int replacedValueLimit;
 
-  // Written under `handleLock`, so that an interrupt never uses a freed connection.
+  // Written under `handleLock`, so that another thread never uses a freed connection.
   private long handle;
 
   private Connection(long handle) {
@@ -296,17 +297,6 @@ public final class Connection implements AutoCloseable {
   }
 
   // Control.
-
-  /// Aborts the running statement with [SqliteException#isInterrupted]. Does nothing if no
-  /// statement is running or the connection is closed. Safe to call from any thread. To also stop
-  /// statements that have not started yet, use [#stopWhen].
-  public void interrupt() {
-    synchronized (handleLock) {
-      if (handle != 0) {
-        Native.interrupt(handle);
-      }
-    }
-  }
 
   /// Until [#clearAbort], statements that are interrupted fail with `reason` in their message. Safe
   /// to call from any thread.

@@ -50,7 +50,6 @@ final class Native {
   private static final MemorySegment OPEN = link("open_v2", 135);
   private static final MemorySegment CLOSE = link("close_v2", 179);
   private static final MemorySegment EXEC = link("exec", 55);
-  private static final MemorySegment INTERRUPT = link("interrupt", 64);
   private static final MemorySegment BUSY_TIMEOUT = link("busy_timeout", 14);
   private static final MemorySegment CHANGES = link("changes64", 253);
 
@@ -150,10 +149,6 @@ final class Native {
 
   static int exec(long db, MemorySegment sql) {
     return (int) Downcalls.words(EXEC, db, sql.address(), 0L, 0L, 0L);
-  }
-
-  static void interrupt(long db) {
-    Downcalls.words(INTERRUPT, db);
   }
 
   static int busyTimeout(long db, int millis) {

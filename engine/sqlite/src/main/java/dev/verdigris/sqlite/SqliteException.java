@@ -89,7 +89,7 @@ public final class SqliteException extends RuntimeException {
     return code() == ResultCode.BUSY || code() == ResultCode.LOCKED;
   }
 
-  /// Returns whether [Connection#interrupt] or [Connection#stopWhen] aborted the statement.
+  /// Returns whether [Connection#stopWhen] aborted the statement.
   public boolean isInterrupted() {
     return code() == ResultCode.INTERRUPT;
   }

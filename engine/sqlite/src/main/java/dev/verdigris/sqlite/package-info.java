@@ -2,7 +2,7 @@
 /// and user-defined functions. Start with `Connection.open`, then `Statement`. `SqliteLibrary`
 /// describes how the native library is located.
 ///
-/// A `Connection` may be used by one platform thread at a time; only `interrupt` is thread-safe.
+/// A `Connection` may be used by one platform thread at a time.
 /// Sources: sqlite.org/c3ref, sqlite.org/loadext.html and `docs/adr/0002-sqlite-through-ffm.md`.
 @NullMarked
 package dev.verdigris.sqlite;

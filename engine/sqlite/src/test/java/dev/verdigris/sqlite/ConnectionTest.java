@@ -273,31 +273,6 @@ class ConnectionTest {
 
   @Test
   @Timeout(120)
-  void anotherThreadInterruptsAQuery() throws Exception {
-    var started = new CountDownLatch(1);
-    connection.stopWhen(
-        () -> {
-          started.countDown(); // called from inside the running query
-          return false;
-        });
-    try (var executor = Executors.newSingleThreadExecutor()) {
-      var interrupter =
-          executor.submit(
-              () -> {
-                started.await();
-                connection.interrupt();
-                return null;
-              });
-      var failure =
-          catchThrowableOfType(SqliteException.class, () -> connection.prepare(ENDLESS).step());
-      assertThat(failure.isInterrupted()).isTrue();
-      interrupter.get();
-    }
-    assertThat(single(connection.prepare("SELECT 5"))).isEqualTo(5);
-  }
-
-  @Test
-  @Timeout(120)
   void stopConditionInterruptsCurrentAndLaterQueries() {
     var polls = new AtomicInteger();
     connection.stopWhen(() -> polls.incrementAndGet() > 10);
@@ -325,22 +300,22 @@ class ConnectionTest {
 
   @Test
   @Timeout(120)
-  void interruptIsSafeDuringClose() throws Exception {
+  void denyLargeValuesIsSafeDuringClose() throws Exception {
     for (int round = 0; round < 50; round++) {
       var victim = Connection.openMemory();
       var running = new CountDownLatch(1);
       try (var executor = Executors.newSingleThreadExecutor()) {
-        var interrupts =
+        var denials =
             executor.submit(
                 () -> {
                   running.countDown();
                   for (int i = 0; i < 1_000; i++) {
-                    victim.interrupt();
+                    victim.denyLargeValues();
                   }
                 });
         running.await();
         victim.close();
-        interrupts.get();
+        denials.get();
       }
     }
   }
@@ -498,7 +473,6 @@ class ConnectionTest {
   void closedConnectionRejectsUse() {
     connection.close();
     connection.close();
-    connection.interrupt();
     assertThatThrownBy(() -> connection.prepare("SELECT 1"))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(connection::changes).isInstanceOf(IllegalStateException.class);

@@ -94,9 +94,6 @@ public interface Replication {
   /// that the configuration allows are then removed in the background. Does not block.
   void allowTombstoneGc(long beforeEpochSecond);
 
-  /// Returns the causal length given to a row for which no clock exists.
-  long initialCausalLength();
-
   /// Raises the initial causal length, and rewrites, as local transactions, the rows that only this
   /// node has written.
   ///

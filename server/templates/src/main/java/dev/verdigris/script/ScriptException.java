@@ -4,7 +4,6 @@ package dev.verdigris.script;
 public final class ScriptException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final transient Position at;
   private final transient Value thrown;
   private final boolean isUncatchable;
 
@@ -14,7 +13,6 @@ public final class ScriptException extends RuntimeException {
 
   private ScriptException(Position at, String message, Value thrown, boolean isUncatchable) {
     super(at + ": " + message);
-    this.at = at;
     this.thrown = thrown;
     this.isUncatchable = isUncatchable;
   }
@@ -27,10 +25,6 @@ public final class ScriptException extends RuntimeException {
   /// Creates an exception that the script cannot catch.
   static ScriptException limitExceeded(Position at, String message) {
     return new ScriptException(at, message, new Value.Text(message), true);
-  }
-
-  public Position at() {
-    return at;
   }
 
   Value thrown() {

@@ -6,8 +6,6 @@ import java.util.Arrays;
 ///
 /// @param sorted all values in ascending order
 public record Distribution(double[] sorted) {
-  public static final Distribution NONE = new Distribution(new double[0]);
-
   public static Distribution of(double[] values) {
     double[] sorted = values.clone();
     Arrays.sort(sorted);

@@ -42,7 +42,7 @@ public final class Traffic {
   private static final int HEADER_BYTES = 72;
 
   /// The default of `gossip.idle_timeout`. A connection gets a keep-alive after half of it.
-  public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   /// The transport keeps a connection alive for this long after its last message.
   private static final double KEPT_ALIVE_SECONDS = 600;
@@ -114,9 +114,9 @@ public final class Traffic {
   /// Adds the keep-alives that a long-running cluster sends during `time`, and their
   /// acknowledgments. The estimate treats the messages on a connection as a Poisson process at the
   /// idle rate, so it is too high for a busy cluster.
-  public void addKeepAlives(int nodes, Duration idleTimeout, Duration time) {
+  public void addKeepAlives(int nodes, Duration time) {
     double messagesPerSecond = IDLE_MESSAGES_PER_SECOND / (nodes - 1);
-    double silent = StrictMath.exp(-messagesPerSecond * idleTimeout.toMillis() / 2_000);
+    double silent = StrictMath.exp(-messagesPerSecond * IDLE_TIMEOUT.toMillis() / 2_000);
     double abandoned = StrictMath.exp(-messagesPerSecond * KEPT_ALIVE_SECONDS);
     double perMessage = Math.max(0, silent - abandoned) / (1 - silent);
     keepAlivesOwed += nodes * IDLE_MESSAGES_PER_SECOND * perMessage * time.toNanos() / 1e9;

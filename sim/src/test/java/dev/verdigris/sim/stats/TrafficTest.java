@@ -25,7 +25,7 @@ class TrafficTest {
   private static double keepAlivesPerNodeAndSecond(int nodes) {
     var traffic = new Traffic();
     for (int i = 0; i < 100; i++) {
-      traffic.addKeepAlives(nodes, Traffic.IDLE_TIMEOUT, Duration.ofMillis(100));
+      traffic.addKeepAlives(nodes, Duration.ofMillis(100));
     }
     return transportPackets(traffic) / 2.0 / nodes / 10;
   }

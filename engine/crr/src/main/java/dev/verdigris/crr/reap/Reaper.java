@@ -72,10 +72,6 @@ public final class Reaper {
     public boolean isEmpty() {
       return tombstones.isEmpty();
     }
-
-    public int count() {
-      return tombstones.size();
-    }
   }
 
   /// Scans the clocks after a position, in its own transaction.

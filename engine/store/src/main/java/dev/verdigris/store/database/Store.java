@@ -403,11 +403,6 @@ public final class Store
   }
 
   @Override
-  public long initialCausalLength() {
-    return writer.callLocal(Deadline.NONE, replica -> replica.tombstones().initialCausalLength());
-  }
-
-  @Override
   public long raiseInitialCausalLength(long causalLength) {
     return clusterWrites.raiseInitialCausalLength(causalLength);
   }

@@ -24,10 +24,6 @@ public final class SpillSpace {
     return directory;
   }
 
-  long reservedBytes() {
-    return reserved.get();
-  }
-
   /// Reserves space for a result that has already spilled `alreadySpilled` bytes.
   ///
   /// @return false if a limit would be exceeded
