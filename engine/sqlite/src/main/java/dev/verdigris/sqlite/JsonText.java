@@ -1,5 +1,6 @@
 package dev.verdigris.sqlite;
 
+import dev.verdigris.sqlite.JsonScanner.MalformedJsonException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,195 +21,78 @@ public final class JsonText {
   /// Limited because parsing a number takes time quadratic in its length.
   static final int NUMBER_CHARACTERS_MAX = 1_000;
 
-  private final String text;
-  private int position;
-  private int depth;
-
-  private JsonText(String text) {
-    this.text = text;
-  }
+  private JsonText() {}
 
   /// @throws IllegalArgumentException if `text` is not exactly one JSON value
   public static @Nullable Object parse(String text) {
-    var json = new JsonText(text);
-    Object value = json.value();
-    json.skipSpace();
-    if (json.position < text.length()) {
-      throw json.malformed("trailing characters");
+    var json = new JsonScanner(text);
+    try {
+      Object value = value(json, 1);
+      json.end();
+      return value;
+    } catch (MalformedJsonException malformed) {
+      throw new IllegalArgumentException(malformed.getMessage(), malformed);
     }
-    return value;
   }
 
-  private @Nullable Object value() {
-    skipSpace();
-    return switch (peek()) {
-      case '{' -> object();
-      case '[' -> array();
-      case '"' -> string();
-      case 't' -> literal("true", true);
-      case 'f' -> literal("false", false);
-      case 'n' -> literal("null", null);
-      default -> number();
+  private static @Nullable Object value(JsonScanner json, int depth) throws MalformedJsonException {
+    if (json.accept('{')) {
+      return object(json, depth);
+    }
+    if (json.accept('[')) {
+      return array(json, depth);
+    }
+    if (json.peek() == '"') {
+      return json.string();
+    }
+    String literal = json.value();
+    return switch (literal) {
+      case "true" -> true;
+      case "false" -> false;
+      case "null" -> null;
+      default -> number(json, literal);
     };
   }
 
-  private Map<String, @Nullable Object> object() {
+  private static Map<String, @Nullable Object> object(JsonScanner json, int depth)
+      throws MalformedJsonException {
+    requireDepth(json, depth);
     var members = new LinkedHashMap<String, @Nullable Object>();
-    enter();
-    if (!accept('}')) {
+    if (!json.accept('}')) {
       do {
-        skipSpace();
-        String key = string();
-        skipSpace();
-        expect(':');
-        members.put(key, value());
-        skipSpace();
-      } while (accept(','));
-      expect('}');
+        String key = json.string();
+        json.require(':');
+        members.put(key, value(json, depth + 1));
+      } while (json.accept(','));
+      json.require('}');
     }
-    depth--;
     return members;
   }
 
-  private List<@Nullable Object> array() {
+  private static List<@Nullable Object> array(JsonScanner json, int depth)
+      throws MalformedJsonException {
+    requireDepth(json, depth);
     var elements = new ArrayList<@Nullable Object>();
-    enter();
-    if (!accept(']')) {
+    if (!json.accept(']')) {
       do {
-        elements.add(value());
-        skipSpace();
-      } while (accept(','));
-      expect(']');
+        elements.add(value(json, depth + 1));
+      } while (json.accept(','));
+      json.require(']');
     }
-    depth--;
     return elements;
   }
 
-  private void enter() {
-    position++;
-    if (++depth > NESTING_MAX) {
-      throw malformed("nested too deep");
-    }
-    skipSpace();
-  }
-
-  private String string() {
-    expect('"');
-    var out = new StringBuilder();
-    while (true) {
-      char c = peek();
-      position++;
-      if (c == '"') {
-        return out.toString();
-      }
-      if (c < 0x20) {
-        throw malformed("control character in a string");
-      }
-      out.append(c == '\\' ? escape() : c);
+  private static void requireDepth(JsonScanner json, int depth) throws MalformedJsonException {
+    if (depth > NESTING_MAX) {
+      throw json.malformed("nested too deep");
     }
   }
 
-  private char escape() {
-    char c = peek();
-    position++;
-    return switch (c) {
-      case '"', '\\', '/' -> c;
-      case 'b' -> '\b';
-      case 'f' -> '\f';
-      case 'n' -> '\n';
-      case 'r' -> '\r';
-      case 't' -> '\t';
-      case 'u' -> hex();
-      default -> throw malformed("unknown escape");
-    };
-  }
-
-  private char hex() {
-    int code = 0;
-    for (int i = 0; i < 4; i++, position++) {
-      int digit = Character.digit(peek(), 16);
-      if (digit < 0 || peek() > 'f') {
-        throw malformed("bad \\u escape");
-      }
-      code = code << 4 | digit;
+  private static Object number(JsonScanner json, String literal) throws MalformedJsonException {
+    if (literal.length() > NUMBER_CHARACTERS_MAX) {
+      throw json.malformed("the number is too long");
     }
-    return (char) code;
-  }
-
-  private Object number() {
-    int start = position;
-    accept('-');
-    if (!accept('0')) {
-      digits();
-    }
-    boolean isInteger = true;
-    if (accept('.')) {
-      isInteger = false;
-      digits();
-    }
-    if (accept('e') || accept('E')) {
-      isInteger = false;
-      if (!accept('+')) {
-        accept('-');
-      }
-      digits();
-    }
-    if (position - start > NUMBER_CHARACTERS_MAX) {
-      throw malformed("the number is too long");
-    }
-    String number = text.substring(start, position);
-    return isInteger ? new BigInteger(number) : Double.valueOf(number) + 0.0; // normalizes -0.0
-  }
-
-  private void digits() {
-    int start = position;
-    while (position < text.length()
-        && text.charAt(position) >= '0'
-        && text.charAt(position) <= '9') {
-      position++;
-    }
-    if (position == start) {
-      throw malformed("a value was expected");
-    }
-  }
-
-  private @Nullable Object literal(String word, @Nullable Object value) {
-    if (!text.startsWith(word, position)) {
-      throw malformed("a value was expected");
-    }
-    position += word.length();
-    return value;
-  }
-
-  private void skipSpace() {
-    while (position < text.length() && " \t\n\r".indexOf(text.charAt(position)) >= 0) {
-      position++;
-    }
-  }
-
-  private char peek() {
-    if (position >= text.length()) {
-      throw malformed("unexpected end of input");
-    }
-    return text.charAt(position);
-  }
-
-  private void expect(char expected) {
-    if (peek() != expected) {
-      throw malformed("'" + expected + "' was expected");
-    }
-    position++;
-  }
-
-  private boolean accept(char expected) {
-    if (position < text.length() && text.charAt(position) == expected) {
-      position++;
-      return true;
-    }
-    return false;
-  }
-
-  private IllegalArgumentException malformed(String reason) {
-    return new IllegalArgumentException("malformed JSON at character " + position + ": " + reason);
+    boolean isInteger = literal.chars().noneMatch(c -> c == '.' || c == 'e' || c == 'E');
+    return isInteger ? new BigInteger(literal) : Double.valueOf(literal) + 0.0; // normalizes -0.0
   }
 }

@@ -3,6 +3,7 @@ package dev.verdigris.postgres.types;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RealText;
 import dev.verdigris.postgres.wire.MessageWriter;
+import dev.verdigris.sqlite.JsonScanner;
 import java.math.BigDecimal;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.types;
 
+import dev.verdigris.sqlite.JsonScanner;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -29,10 +30,10 @@ final class SqliteJsonb {
     try {
       jsonb.element(in, 0);
     } catch (BufferUnderflowException | NumberFormatException _) {
-      throw new JsonScanner.MalformedJsonException();
+      throw new JsonScanner.MalformedJsonException("malformed JSONB");
     }
     if (in.hasRemaining()) {
-      throw new JsonScanner.MalformedJsonException();
+      throw new JsonScanner.MalformedJsonException("malformed JSONB");
     }
     return jsonb.json.toString();
   }
@@ -41,7 +42,7 @@ final class SqliteJsonb {
     int head = in.get();
     long size = size(in, head >> 4 & 0xf);
     if (size < 0 || size > in.remaining() || depth > DEPTH_MAX) {
-      throw new JsonScanner.MalformedJsonException();
+      throw new JsonScanner.MalformedJsonException("malformed JSONB");
     }
     int end = in.position() + (int) size;
     int kind = head & 0xf;
@@ -56,10 +57,10 @@ final class SqliteJsonb {
       case 9 -> string(characters(in, end), true);
       case 10 -> string(characters(in, end), false);
       case 11, 12 -> elements(in, end, kind == 12, depth);
-      default -> throw new JsonScanner.MalformedJsonException();
+      default -> throw new JsonScanner.MalformedJsonException("malformed JSONB");
     }
     if (in.position() != end) {
-      throw new JsonScanner.MalformedJsonException();
+      throw new JsonScanner.MalformedJsonException("malformed JSONB");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.postgres.types;
 
+import dev.verdigris.sqlite.JsonScanner;
 import java.lang.foreign.MemorySegment;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

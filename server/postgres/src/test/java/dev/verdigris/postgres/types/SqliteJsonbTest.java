@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.JsonScanner;
 import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

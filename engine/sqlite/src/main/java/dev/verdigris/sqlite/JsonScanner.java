@@ -1,30 +1,34 @@
-package dev.verdigris.postgres.types;
+package dev.verdigris.sqlite;
+
+import java.util.HexFormat;
 
 /// A strict, incremental JSON scanner.
 ///
 /// Sources: RFC 8259.
-final class JsonScanner {
+public final class JsonScanner {
   /// The same nesting limit as in SQLite's JSON functions.
   private static final int DEPTH_MAX = 1000;
+
+  private static final String END = "unexpected end of input";
 
   private final String text;
   private int at;
 
-  JsonScanner(String text) {
+  public JsonScanner(String text) {
     this.text = text;
   }
 
   /// Thrown when the text is not valid JSON.
-  static final class MalformedJsonException extends Exception {
+  public static final class MalformedJsonException extends Exception {
     private static final long serialVersionUID = 1;
 
-    MalformedJsonException() {
-      super(null, null, false, false);
+    public MalformedJsonException(String message) {
+      super(message, null, false, false);
     }
   }
 
   /// Returns whether the entire text is a single JSON value.
-  static boolean isJson(String text) {
+  public static boolean isJson(String text) {
     try {
       var scanner = new JsonScanner(text);
       scanner.value();
@@ -36,14 +40,14 @@ final class JsonScanner {
   }
 
   /// Skips whitespace and returns the next character without consuming it; 0 at the end.
-  char peek() {
+  public char peek() {
     while (at < text.length() && isWhitespace(text.charAt(at))) {
       at++;
     }
     return at < text.length() ? text.charAt(at) : 0;
   }
 
-  boolean accept(char expected) {
+  public boolean accept(char expected) {
     if (peek() != expected || at == text.length()) {
       return false;
     }
@@ -51,20 +55,20 @@ final class JsonScanner {
     return true;
   }
 
-  void require(char expected) throws MalformedJsonException {
+  public void require(char expected) throws MalformedJsonException {
     if (!accept(expected)) {
-      throw new MalformedJsonException();
+      throw malformed(at == text.length() ? END : "'" + expected + "' was expected");
     }
   }
 
-  void end() throws MalformedJsonException {
+  public void end() throws MalformedJsonException {
     if (peek() != 0 || at < text.length()) {
-      throw new MalformedJsonException();
+      throw malformed("trailing characters");
     }
   }
 
   /// Consumes a value and returns its source text.
-  String value() throws MalformedJsonException {
+  public String value() throws MalformedJsonException {
     peek();
     int from = at;
     value(0);
@@ -73,7 +77,7 @@ final class JsonScanner {
 
   private void value(int depth) throws MalformedJsonException {
     if (depth > DEPTH_MAX) {
-      throw new MalformedJsonException();
+      throw malformed("nested too deep");
     }
     switch (peek()) {
       case '{' -> {
@@ -106,12 +110,15 @@ final class JsonScanner {
 
   private void word(String word) throws MalformedJsonException {
     if (!text.startsWith(word, at)) {
-      throw new MalformedJsonException();
+      throw malformed("a value was expected");
     }
     at += word.length();
   }
 
   private void number() throws MalformedJsonException {
+    if (at == text.length()) {
+      throw malformed(END);
+    }
     accept('-');
     if (at < text.length() && text.charAt(at) == '0') {
       at++;
@@ -137,12 +144,12 @@ final class JsonScanner {
       at++;
     }
     if (at == from) {
-      throw new MalformedJsonException();
+      throw malformed("a value was expected");
     }
   }
 
   /// Consumes a string and returns its unescaped content.
-  String string() throws MalformedJsonException {
+  public String string() throws MalformedJsonException {
     require('"');
     int from = at;
     while (at < text.length()
@@ -158,7 +165,7 @@ final class JsonScanner {
     while (at < text.length() && text.charAt(at) != '"') {
       char character = text.charAt(at++);
       if (character < ' ') {
-        throw new MalformedJsonException();
+        throw malformed("control character in a string");
       }
       content.append(character == '\\' ? escaped() : character);
     }
@@ -167,7 +174,7 @@ final class JsonScanner {
   }
 
   private char escaped() throws MalformedJsonException {
-    char letter = at < text.length() ? text.charAt(at++) : 0;
+    char letter = next();
     return switch (letter) {
       case '"', '\\', '/' -> letter;
       case 'b' -> '\b';
@@ -175,15 +182,31 @@ final class JsonScanner {
       case 'n' -> '\n';
       case 'r' -> '\r';
       case 't' -> '\t';
-      case 'u' -> {
-        if (at + 4 > text.length() || !text.substring(at, at + 4).matches("[0-9a-fA-F]{4}")) {
-          throw new MalformedJsonException();
-        }
-        at += 4;
-        yield (char) Integer.parseInt(text, at - 4, at, 16);
-      }
-      default -> throw new MalformedJsonException();
+      case 'u' -> hex();
+      default -> throw malformed("unknown escape");
     };
+  }
+
+  private char hex() throws MalformedJsonException {
+    for (int i = 0; i < 4; i++) {
+      if (!HexFormat.isHexDigit(next())) {
+        at--;
+        throw malformed("bad \\u escape");
+      }
+    }
+    return (char) HexFormat.fromHexDigits(text, at - 4, at);
+  }
+
+  private char next() throws MalformedJsonException {
+    if (at == text.length()) {
+      throw malformed(END);
+    }
+    return text.charAt(at++);
+  }
+
+  /// Returns an exception that gives the current position.
+  MalformedJsonException malformed(String reason) {
+    return new MalformedJsonException("malformed JSON at character " + at + ": " + reason);
   }
 
   private static boolean isWhitespace(char character) {
