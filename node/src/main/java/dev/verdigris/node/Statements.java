@@ -68,14 +68,7 @@ final class Statements {
     for (; hasRow; hasRow = statement.step()) {
       @Nullable Object[] values = new Object[columns.size()];
       for (int i = 0; i < values.length; i++) {
-        values[i] =
-            switch (statement.columnType(i)) {
-              case INTEGER -> statement.columnLong(i);
-              case FLOAT -> statement.columnDouble(i);
-              case TEXT -> statement.columnText(i);
-              case BLOB -> statement.columnBlob(i);
-              case NULL -> null;
-            };
+        values[i] = statement.columnObject(i);
       }
       action.accept(new Row(columns, values));
     }

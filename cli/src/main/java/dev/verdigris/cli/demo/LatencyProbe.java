@@ -4,7 +4,6 @@ import dev.verdigris.cli.input.Column;
 import dev.verdigris.cli.input.Table;
 import dev.verdigris.cli.nodes.NodeFailedException;
 import dev.verdigris.cli.nodes.NodeProcess;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,12 +86,12 @@ final class LatencyProbe {
 
   private static PollResult pollUntilVisible(NodeProcess node, long id) {
     var query = Statement.of("SELECT 1 FROM probe WHERE id = ?", id);
-    var rows = new RowCount();
+    var rows = new ArrayList<List<@Nullable Object>>();
     long start = System.nanoTime();
     for (long polls = 1; ; polls++) {
-      node.client().query(query, null, rows);
+      node.client().query(query, null, rows::add);
       long now = System.nanoTime();
-      if (rows.count > 0) {
+      if (!rows.isEmpty()) {
         return new PollResult(now, polls, Duration.ofNanos(now - start));
       }
       if (now - start > SEEN_TIMEOUT.toNanos()) {
@@ -103,20 +102,6 @@ final class LatencyProbe {
                 + " s ago");
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-  }
-
-  private static final class RowCount implements RowSink {
-    private int count;
-
-    @Override
-    public void columns(List<String> names) {
-      // The column name is not needed.
-    }
-
-    @Override
-    public void row(List<@Nullable Object> values) {
-      count++;
     }
   }
 }

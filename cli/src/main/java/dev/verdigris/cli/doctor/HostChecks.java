@@ -1,5 +1,6 @@
 package dev.verdigris.cli.doctor;
 
+import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.schema.Ddl;
@@ -120,7 +121,7 @@ public final class HostChecks {
   }
 
   private void checkBootstrap() {
-    String ownAddress = text(advertised(config));
+    String ownAddress = AddressText.of(advertised(config));
     List<String> peers = config.gossip().bootstrap();
     if (!peers.isEmpty() && peers.stream().allMatch(ownAddress::equals)) {
       findings.add(
@@ -184,10 +185,5 @@ public final class HostChecks {
                 "raise the MTU with `ip link set "
                     + name
                     + " mtu 1500`; for a tunnel, also raise the MTU of the underlying path"));
-  }
-
-  private static String text(InetSocketAddress address) {
-    String host = address.getAddress().getHostAddress();
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
   }
 }

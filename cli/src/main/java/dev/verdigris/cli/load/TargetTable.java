@@ -1,6 +1,5 @@
 package dev.verdigris.cli.load;
 
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.postgres.sql.schema.ColumnTypes;
@@ -118,15 +117,7 @@ record TargetTable(String name, List<Column> columns, List<ForeignKey> foreignKe
     node.query(
         Statement.of(sql, parameter),
         null,
-        new RowSink() {
-          @Override
-          public void columns(List<String> names) {}
-
-          @Override
-          public void row(List<@Nullable Object> values) {
-            rows.add(values.stream().map(String::valueOf).toList());
-          }
-        });
+        values -> rows.add(values.stream().map(String::valueOf).toList()));
     return rows;
   }
 

@@ -37,13 +37,7 @@ public record Change(
 
   /// Returns the approximate memory use of this change.
   public long estimatedBytes() {
-    long valueBytes =
-        switch (value) {
-          case SqlValue.Text(var utf8) -> utf8.length;
-          case SqlValue.Blob(var bytes) -> bytes.length;
-          case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> 0;
-        };
-    return FIXED_BYTES + key.bytes().length + column.length() + valueBytes;
+    return FIXED_BYTES + key.bytes().length + column.length() + SqlValue.contentBytes(value);
   }
 
   public boolean isRow() {

@@ -84,6 +84,15 @@ public sealed interface SqlValue {
     return new Blob(bytes);
   }
 
+  /// Returns the length of a text or BLOB in bytes, and 0 for any other value.
+  static int contentBytes(SqlValue value) {
+    return switch (value) {
+      case Text(var utf8) -> utf8.length;
+      case Blob(var bytes) -> bytes.length;
+      case Null _, Int _, Real _ -> 0;
+    };
+  }
+
   /// The order that resolves a conflict between two writes with the same column version: the
   /// greater value wins.
   ///

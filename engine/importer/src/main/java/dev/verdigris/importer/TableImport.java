@@ -357,13 +357,7 @@ final class TableImport implements AutoCloseable {
   private static long size(List<SqlValue> values) {
     long size = 0;
     for (SqlValue value : values) {
-      size +=
-          switch (value) {
-                case SqlValue.Text(var utf8) -> utf8.length;
-                case SqlValue.Blob(var bytes) -> bytes.length;
-                case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> 0;
-              }
-              + VALUE_OVERHEAD_BYTES;
+      size += SqlValue.contentBytes(value) + VALUE_OVERHEAD_BYTES;
     }
     return size;
   }

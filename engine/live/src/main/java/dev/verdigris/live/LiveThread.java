@@ -2,6 +2,7 @@ package dev.verdigris.live;
 
 import dev.verdigris.store.FeedListener;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.Threads;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -190,7 +191,7 @@ final class LiveThread implements FeedListener, AutoCloseable {
           if (request.decided.compareAndSet(false, true)) {
             engine.releaseSnapshot();
             request.released.countDown();
-            await(request.resume);
+            Threads.await(request.resume);
             engine.reacquireSnapshot();
             request.reacquired.countDown();
           }
@@ -220,12 +221,6 @@ final class LiveThread implements FeedListener, AutoCloseable {
     }
   }
 
-  private static void await(CountDownLatch latch) {
-    while (!await(latch, Duration.ofSeconds(1))) {
-      // The requesting thread always releases the latch.
-    }
-  }
-
   /// Waits for the latch and preserves the interrupt status.
   private static boolean await(CountDownLatch latch, Duration wait) {
     boolean interrupted = Thread.interrupted();
@@ -246,16 +241,6 @@ final class LiveThread implements FeedListener, AutoCloseable {
   public void close() {
     closed = true;
     LockSupport.unpark(thread);
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.join(thread);
   }
 }

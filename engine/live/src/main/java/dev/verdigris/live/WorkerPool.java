@@ -1,6 +1,7 @@
 package dev.verdigris.live;
 
 import dev.verdigris.sql.parser.Sql;
+import dev.verdigris.store.Threads;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -147,18 +148,6 @@ final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable 
       closed = true;
     }
     threads.forEach(Thread::interrupt);
-    boolean interrupted = false;
-    for (Thread thread : List.copyOf(threads)) {
-      while (thread.isAlive()) {
-        try {
-          thread.join();
-        } catch (InterruptedException e) {
-          interrupted = true;
-        }
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    List.copyOf(threads).forEach(Threads::join);
   }
 }

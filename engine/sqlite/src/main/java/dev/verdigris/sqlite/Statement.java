@@ -320,6 +320,17 @@ public final class Statement implements AutoCloseable {
     return bytes.toArray(ValueLayout.JAVA_BYTE);
   }
 
+  /// Returns the value as a `Long`, `Double`, `String` or `byte[]`, or null for NULL.
+  public @Nullable Object columnObject(int column) {
+    return switch (columnType(column)) {
+      case INTEGER -> columnLong(column);
+      case FLOAT -> columnDouble(column);
+      case TEXT -> columnText(column);
+      case BLOB -> columnBlob(column);
+      case NULL -> null;
+    };
+  }
+
   /// Like [#columnText], for a column that cannot be NULL.
   public String requireText(int column) {
     return Objects.requireNonNull(columnText(column));

@@ -1,5 +1,6 @@
 package dev.verdigris.node.peers;
 
+import dev.verdigris.store.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -52,21 +53,7 @@ final class SnapshotWork {
       }
     } finally {
       stopped.set(true);
-      joinUninterruptibly(worker);
-    }
-  }
-
-  private static void joinUninterruptibly(Thread worker) {
-    boolean interrupted = Thread.interrupted();
-    while (worker.isAlive()) {
-      try {
-        worker.join();
-      } catch (InterruptedException _) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      Threads.join(worker);
     }
   }
 }

@@ -283,7 +283,7 @@ public final class RemoteWrites {
     sql.control("SAVEPOINT vg_names");
     try {
       for (List<Change> slice : slices) {
-        resolveOrRegister(slice);
+        unknownSchema.resolveOrRegister(merger, slice);
       }
     } catch (UnmergeableException e) {
       sql.control("ROLLBACK TO vg_names");
@@ -292,19 +292,6 @@ public final class RemoteWrites {
       throw e;
     } finally {
       sql.control("RELEASE vg_names");
-    }
-  }
-
-  private void resolveOrRegister(List<Change> slice) throws UnmergeableException {
-    try {
-      merger.resolve(slice);
-    } catch (UnmergeableException e) {
-      if (!e.isUnknownName()) {
-        throw e;
-      }
-      unknownSchema.register(slice);
-      merger.clearCaches();
-      merger.resolve(slice);
     }
   }
 

@@ -31,6 +31,20 @@ public final class UnknownSchemaRegistry {
     this.objects = objects;
   }
 
+  /// Resolves the names of these changes, and [registers][#register] them first if one is unknown.
+  public void resolveOrRegister(Merger merger, List<Change> changes) throws UnmergeableException {
+    try {
+      merger.resolve(changes);
+    } catch (UnmergeableException e) {
+      if (!e.isUnknownName()) {
+        throw e;
+      }
+      register(changes);
+      merger.clearCaches();
+      merger.resolve(changes);
+    }
+  }
+
   /// Registers everything that these changes need, within the current transaction.
   ///
   /// @throws UnmergeableException if they exceed a limit or conflict with the local schema. Some

@@ -178,30 +178,7 @@ public final class TriggerSql {
   }
 
   private String clockOfOldKey(String keyIs, String version, String site) {
-    return "UPDATE "
-        + quoted(table.clock())
-        + " SET "
-        + CL
-        + " = "
-        + LENGTH_AFTER_DELETE
-        + ", "
-        + SITE
-        + " = "
-        + site
-        + ", "
-        + VER
-        + " = "
-        + version
-        + ", "
-        + CELLS
-        + " = vg_take("
-        + SITE
-        + ", "
-        + VER
-        + ", "
-        + CELLS
-        + ") WHERE "
-        + keyIs;
+    return markDeleted(keyIs, version, site, "vg_take(" + SITE + ", " + VER + ", " + CELLS + ")");
   }
 
   private String clockOfNewKey(String key, String version, String site) {
@@ -243,6 +220,10 @@ public final class TriggerSql {
   }
 
   private String clockOfDeleted(String keyIs, String version, String site) {
+    return markDeleted(keyIs, version, site, "NULL");
+  }
+
+  private String markDeleted(String keyIs, String version, String site, String cells) {
     return "UPDATE "
         + quoted(table.clock())
         + " SET "
@@ -259,7 +240,9 @@ public final class TriggerSql {
         + version
         + ", "
         + CELLS
-        + " = NULL WHERE "
+        + " = "
+        + cells
+        + " WHERE "
         + keyIs;
   }
 

@@ -161,7 +161,7 @@ public final class RowRepairs {
 
   private void merge(Stamp version, List<Change> changes) {
     try {
-      resolve(changes);
+      preparations.unknownSchema().resolveOrRegister(merger, changes);
     } catch (UnmergeableException e) {
       throw new IllegalStateException(e.reason(), e);
     }
@@ -177,19 +177,6 @@ public final class RowRepairs {
       merge(version, changes);
     }
     sql.control("RELEASE vg_repair");
-  }
-
-  private void resolve(List<Change> changes) throws UnmergeableException {
-    try {
-      merger.resolve(changes);
-    } catch (UnmergeableException e) {
-      if (!e.isUnknownName()) {
-        throw e;
-      }
-      preparations.unknownSchema().register(changes);
-      merger.clearCaches();
-      merger.resolve(changes);
-    }
   }
 
   private void requireState(ReplicatedTable table, RowState target) {

@@ -72,14 +72,7 @@ public record ConsulRows(ClientSql store) implements Rows {
   private static List<@Nullable Object> row(dev.verdigris.sqlite.Statement statement) {
     var row = new ArrayList<@Nullable Object>(statement.columnCount());
     for (int i = 0; i < statement.columnCount(); i++) {
-      row.add(
-          switch (statement.columnType(i)) {
-            case INTEGER -> statement.columnLong(i);
-            case FLOAT -> statement.columnDouble(i);
-            case TEXT -> statement.columnText(i);
-            case BLOB -> statement.columnBlob(i);
-            case NULL -> null;
-          });
+      row.add(statement.columnObject(i));
     }
     return row;
   }

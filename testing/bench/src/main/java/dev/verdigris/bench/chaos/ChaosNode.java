@@ -4,7 +4,6 @@ import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.nodes.Ports;
 import dev.verdigris.client.ClientException;
-import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
@@ -174,18 +173,7 @@ final class ChaosNode {
   /// @throws ClientException if the node is unreachable or rejects the query
   List<List<@Nullable Object>> query(String sql, Object... parameters) {
     var rows = new ArrayList<List<@Nullable Object>>();
-    client.query(
-        Statement.of(sql, parameters),
-        QUERY_TIMEOUT,
-        new RowSink() {
-          @Override
-          public void columns(List<String> names) {}
-
-          @Override
-          public void row(List<@Nullable Object> values) {
-            rows.add(values);
-          }
-        });
+    client.query(Statement.of(sql, parameters), QUERY_TIMEOUT, rows::add);
     return rows;
   }
 

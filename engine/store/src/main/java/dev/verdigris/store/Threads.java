@@ -1,8 +1,8 @@
-package dev.verdigris.store.concurrent;
+package dev.verdigris.store;
 
 import java.util.concurrent.CountDownLatch;
 
-/// Uninterruptible waits for the store's own threads.
+/// Uninterruptible waits for threads that use the database.
 public final class Threads {
   private Threads() {}
 
