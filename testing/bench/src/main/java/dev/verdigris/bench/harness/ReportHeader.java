@@ -1,5 +1,6 @@
 package dev.verdigris.bench.harness;
 
+import dev.verdigris.jsontree.JsonTree;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -31,6 +32,6 @@ public record ReportHeader(String bench, Machine machine, Instant start, Duratio
             "machine",
             machine.toJson());
     json.putAll(Json.object(namesAndValues));
-    return Json.text(json);
+    return JsonTree.toText(json) + "\n";
   }
 }
