@@ -65,7 +65,8 @@ public final class PostgresBench {
                   sandbox, pgbench, "baseline", List.of(launcher.toAbsolutePath().toString()), ""));
       for (String dialect : dialects) {
         String setting = "dialect = \"" + dialect + '"';
-        bench.add(Server.verdigris(sandbox, pgbench, dialect, Programs.verdigris(), setting));
+        String name = dialect + "-dialect";
+        bench.add(Server.verdigris(sandbox, pgbench, name, Programs.verdigris(), setting));
       }
       return bench.measureAll();
     }
