@@ -32,6 +32,7 @@ public enum ProblemCode {
 
   /// The query of a DNS zone fails, so the zone is not served.
   DNS_ZONE_FAILING(false),
+  REGIONS_INCOMPLETE(false),
   /// This node has no peers, and a signer has another cluster ID, as after a missed rollback.
   CLUSTER_ID_MISMATCH(false),
   /// This node may still be missing data that its peers had when it started.

@@ -1,5 +1,6 @@
 package dev.verdigris.backup;
 
+import dev.verdigris.component.RegionTables;
 import dev.verdigris.crr.types.Finding;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.importer.ImportReport;
@@ -27,10 +28,17 @@ import java.util.function.BooleanSupplier;
 /// The snapshot is not modified. The replacement is atomic: if the process dies at any point, the
 /// node has either the previous database or the new one.
 public final class Restore {
-  /// The service catalog, which describes the hosts of the cluster that made a backup.
+  /// The service catalog, which describes the hosts and regions of the cluster that made a backup.
   private static final Set<String> CATALOG_TABLES =
       Set.of(
-          "discovery_nodes", "discovery_services", "discovery_checks", "discovery_deregistrations");
+          "discovery_nodes",
+          "discovery_services",
+          "discovery_checks",
+          "discovery_deregistrations",
+          RegionTables.EXPORTS,
+          RegionTables.REMOTE_SERVICES,
+          RegionTables.REGIONS,
+          RegionTables.GATEWAYS);
 
   private final Path snapshot;
   private final Path database;

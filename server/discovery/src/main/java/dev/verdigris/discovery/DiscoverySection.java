@@ -3,6 +3,7 @@ package dev.verdigris.discovery;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.RegionTables;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
@@ -143,7 +144,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
   @Override
   public List<SchemaText> tables(DiscoveryConfig config) {
     return config.isEnabled()
-        ? List.of(new SchemaText("[discovery]", CatalogTables.SCHEMA))
+        ? List.of(new SchemaText("[discovery]", CatalogTables.SCHEMA), RegionTables.SCHEMA)
         : List.of();
   }
 

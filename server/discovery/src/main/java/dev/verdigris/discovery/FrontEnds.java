@@ -3,6 +3,7 @@ package dev.verdigris.discovery;
 import dev.verdigris.discovery.consulapi.ConsulApiSection;
 import dev.verdigris.discovery.dns.DnsSection;
 import dev.verdigris.discovery.frontend.FrontEndType;
+import dev.verdigris.discovery.regions.RegionsSection;
 import dev.verdigris.discovery.xds.XdsSection;
 import java.util.List;
 
@@ -10,7 +11,7 @@ import java.util.List;
 final class FrontEnds {
   /// Front ends start in this order and stop in reverse.
   static final List<FrontEndType<?>> ALL =
-      List.of(new ConsulApiSection(), new DnsSection(), new XdsSection());
+      List.of(new RegionsSection(), new ConsulApiSection(), new DnsSection(), new XdsSection());
 
   private FrontEnds() {}
 }

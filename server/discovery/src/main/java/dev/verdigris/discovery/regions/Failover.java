@@ -12,23 +12,25 @@ import java.util.function.Predicate;
 public final class Failover {
   private Failover() {}
 
-  /// Returns the healthy instances of each region that has any, nearest region first. The local
-  /// instances decide whether a service fails over. Only if there are none do the remote ones.
+  /// Returns the healthy instances of each region that has any, nearest region first.
   public static List<List<Instance>> byRegion(
       Catalog catalog, String service, boolean onlyPassing, Predicate<Instance> selector) {
     if (catalog.regions().isEmpty()) {
       return List.of();
     }
     ServiceView local = catalog.service(service);
-    if (!local.failsOver() && !local.instances().isEmpty()) {
-      return List.of();
-    }
     return catalog.regions().stream()
         .map(region -> region.service(service))
-        .filter(remote -> local.failsOver() || remote.failsOver())
+        .filter(remote -> appliesTo(local, remote))
         .map(remote -> remote.available(null, onlyPassing, selector))
         .filter(instances -> !instances.isEmpty())
         .toList();
+  }
+
+  /// The local instances decide whether a service fails over. Only if there are none do the remote
+  /// ones.
+  static boolean appliesTo(ServiceView local, ServiceView remote) {
+    return local.instances().isEmpty() ? remote.failsOver() : local.failsOver();
   }
 
   /// Returns the first element of [#byRegion], or no instances.

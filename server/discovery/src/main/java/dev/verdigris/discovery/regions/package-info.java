@@ -2,7 +2,8 @@
 /// rows, the bridge carries them to the other regions, and every host loads them into one catalog
 /// per region.
 ///
-/// Start with [Failover], which is thread-safe.
+/// Start with `RegionsComponent`, whose thread `discovery-regions` owns all state. The front ends
+/// call [Failover], which is thread-safe.
 @NullMarked
 package dev.verdigris.discovery.regions;
 

@@ -273,7 +273,8 @@ public final class CatalogRows {
     execute("DELETE FROM discovery_deregistrations WHERE node = ?", node);
   }
 
-  private List<String> names(String sql, Object... parameters) {
+  /// Returns the first column of a query as text.
+  public List<String> names(String sql, Object... parameters) {
     return query(sql, row -> RowDecoder.text(row, 0), parameters);
   }
 
@@ -288,7 +289,7 @@ public final class CatalogRows {
     }
   }
 
-  private void execute(String sql, Object... parameters) {
+  public void execute(String sql, Object... parameters) {
     try (Statement statement = prepare.apply(sql)) {
       bind(statement, parameters);
       statement.run();

@@ -1,0 +1,129 @@
+package dev.verdigris.discovery.regions;
+
+import dev.verdigris.discovery.definition.DefinitionLimits;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.Json;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What other regions learn about an instance: one JSON object in the column `instances`. Defaults
+/// are omitted and unknown fields are ignored, so a later release may add fields.
+record ExportedInstance(String node, String nodeAddress, Service service, Status status) {
+  static final int PER_SERVICE_MAX = 32;
+
+  /// The length of one object, with its separator.
+  static final int CHARS_MAX = 2048;
+
+  private static final int TAGS_MAX = 64;
+
+  /// An instance that is too large keeps this many tags, of at most the length of a DNS label.
+  private static final int KEPT_TAGS_MAX = 12;
+
+  private static final int KEPT_TAG_CHARS_MAX = 63;
+
+  /// Returns the object for a healthy instance, or null if other regions would reject it.
+  static @Nullable String encode(Instance instance, boolean failsOver) {
+    Map<String, String> flag = failsOver ? Map.of(Service.FAILOVER_KEY, "true") : Map.of();
+    var meta = new TreeMap<>(instance.service().meta());
+    meta.putAll(flag);
+    List<String> tags = instance.service().tags();
+    String whole = encode(instance, tags, meta);
+    if (whole != null) {
+      return whole;
+    }
+    var kept = tags.stream().filter(tag -> tag.length() <= KEPT_TAG_CHARS_MAX).limit(KEPT_TAGS_MAX);
+    return encode(instance, kept.toList(), flag);
+  }
+
+  private static @Nullable String encode(
+      Instance instance, List<String> tags, Map<String, String> meta) {
+    Service service = instance.service();
+    var fields = new LinkedHashMap<String, Object>();
+    fields.put("node", instance.node().name());
+    fields.put("node_address", instance.node().address());
+    fields.put("id", service.id());
+    fields.put("address", service.address());
+    fields.put("port", service.port());
+    fields.put("tags", tags);
+    fields.put("meta", meta);
+    fields.values().removeAll(List.of("", List.of(), Map.of()));
+    if (instance.weight() != 1) {
+      fields.put("weight", instance.weight());
+    }
+    if (instance.status() == Status.WARNING) {
+      fields.put("warning", true);
+    }
+    String text = Json.write(fields);
+    return text.length() < CHARS_MAX - 1 && decode(service.name(), "[" + text + "]") != null
+        ? text
+        : null;
+  }
+
+  /// Returns the instances in a row, or null if any is malformed or exceeds a limit.
+  static @Nullable List<ExportedInstance> decode(String service, String json) {
+    try {
+      if (!(Json.parse(json) instanceof List<?> list)
+          || list.size() > PER_SERVICE_MAX
+          || json.length() > CHARS_MAX * Math.max(1, list.size())) {
+        return null;
+      }
+      var instances = new ArrayList<ExportedInstance>();
+      for (Object each : list) {
+        ExportedInstance instance = each instanceof Map<?, ?> fields ? of(service, fields) : null;
+        if (instance == null) {
+          return null;
+        }
+        instances.add(instance);
+      }
+      return instances;
+    } catch (InvalidDefinitionException _) {
+      return null;
+    }
+  }
+
+  private static @Nullable ExportedInstance of(String name, Map<?, ?> fields) {
+    if (!(fields.get("node") instanceof String node && Names.isNodeName(node))
+        || !(fields.get("node_address") instanceof String host && Names.isHost(host))
+        || !(fields.get("id") instanceof String id && !id.isEmpty())
+        || !(get(fields, "address", "") instanceof String address)
+        || !(address.isEmpty() || Names.isHost(address))
+        || !(get(fields, "port", 0L) instanceof Long port && isUnsignedShort(port))
+        || !(get(fields, "weight", 1L) instanceof Long weight && isUnsignedShort(weight))
+        || !(get(fields, "tags", List.of()) instanceof List<?> tags && tags.size() <= TAGS_MAX)
+        || !(get(fields, "meta", Map.of()) instanceof Map<?, ?> pairs)
+        || pairs.size() > DefinitionLimits.META_ENTRIES_MAX) {
+      return null;
+    }
+    var meta = new TreeMap<String, String>();
+    pairs.forEach((key, value) -> meta.put(String.valueOf(key), String.valueOf(value)));
+    var service =
+        new Service(
+            id,
+            name,
+            tags.stream().map(String::valueOf).toList(),
+            address,
+            port.intValue(),
+            meta,
+            new Service.Weights(Math.max(1, weight.intValue()), weight.intValue()),
+            Service.Extras.NONE);
+    boolean isWarning = Boolean.TRUE.equals(fields.get("warning"));
+    return new ExportedInstance(node, host, service, isWarning ? Status.WARNING : Status.PASSING);
+  }
+
+  private static Object get(Map<?, ?> fields, String name, Object ifAbsent) {
+    Object value = fields.get(name);
+    return value == null ? ifAbsent : value;
+  }
+
+  private static boolean isUnsignedShort(long number) {
+    return number >= 0 && number <= Names.PORT_MAX;
+  }
+}

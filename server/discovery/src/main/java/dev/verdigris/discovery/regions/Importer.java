@@ -1,0 +1,60 @@
+package dev.verdigris.discovery.regions;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.ServiceView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps [Catalog#regions] equal to the imported rows. Not thread-safe.
+final class Importer {
+  private final Catalog local;
+  private final Map<String, RemoteRegion> regions = new HashMap<>();
+
+  /// The changed services on which a local lookup may depend.
+  private final Set<String> failingOver = new HashSet<>();
+
+  Importer(Catalog local) {
+    this.local = local;
+  }
+
+  /// @param touched the services whose rows may have changed, by region; null for all
+  /// @return the regions of which rows were skipped
+  List<String> load(RegionRows rows, @Nullable Map<String, Set<String>> touched, int instancesMax) {
+    List<String> ranked = rows.rankedRegions(local.localNode().datacenter());
+    for (String name : List.copyOf(regions.keySet())) {
+      if (!ranked.contains(name)) {
+        Objects.requireNonNull(regions.remove(name)).clear();
+      }
+    }
+    for (String name : ranked) {
+      boolean isNew = !regions.containsKey(name);
+      if (touched == null || isNew) {
+        region(name).loadAll(rows, instancesMax);
+      } else if (touched.containsKey(name)) {
+        region(name).load(rows, touched.get(name), instancesMax);
+      }
+    }
+    List<Catalog> catalogs = ranked.stream().map(name -> region(name).catalog()).toList();
+    if (!catalogs.equals(local.regions())) {
+      catalogs.forEach(each -> each.services().forEach(this::onChange));
+    }
+    local.setRegions(catalogs, failingOver);
+    failingOver.clear();
+    return ranked.stream().filter(name -> !region(name).isComplete()).toList();
+  }
+
+  private RemoteRegion region(String name) {
+    return regions.computeIfAbsent(name, _ -> new RemoteRegion(name, this::onChange));
+  }
+
+  private void onChange(ServiceView remote) {
+    if (Failover.appliesTo(local.service(remote.name()), remote)) {
+      failingOver.add(remote.name());
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.verdigris.discovery.regions;
+
+import dev.verdigris.component.Component;
+import dev.verdigris.component.config.InvalidValueException;
+import dev.verdigris.component.config.Key;
+import dev.verdigris.component.config.Setting;
+import dev.verdigris.component.config.Types;
+import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.frontend.DiscoveryContext;
+import dev.verdigris.discovery.frontend.FrontEndType;
+import java.util.List;
+import java.util.Locale;
+
+/// Declares the keys of [RegionsConfig].
+public final class RegionsSection implements FrontEndType<RegionsConfig> {
+  private static final Key<List<String>> SERVICES =
+      Key.of("discovery.export_services", Types.listOf(RegionsSection::pattern))
+          .orElse(List.of("*"))
+          .reloadable();
+  private static final Key<Long> EXPORTED_MAX =
+      Key.of("discovery.export_instances", Types.number(1, ExportedInstance.PER_SERVICE_MAX))
+          .orElse(5L)
+          .reloadable();
+  private static final Key<Long> IMPORTED_MAX =
+      Key.of("discovery.max_imported_instances", Types.number(1, 1_000_000))
+          .orElse(10_000L)
+          .reloadable();
+
+  private static String pattern(Setting setting) throws InvalidValueException {
+    String text = Types.TEXT.read(setting);
+    if (!text.matches("[^*]+\\*?|\\*")) {
+      throw new InvalidValueException(setting, "a service name, or a prefix followed by *");
+    }
+    return text.toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public Class<RegionsConfig> type() {
+    return RegionsConfig.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(SERVICES, EXPORTED_MAX, IMPORTED_MAX);
+  }
+
+  @Override
+  public RegionsConfig read(Values values) {
+    return new RegionsConfig(
+        values.get(SERVICES),
+        values.get(EXPORTED_MAX).intValue(),
+        values.get(IMPORTED_MAX).intValue());
+  }
+
+  @Override
+  public Component<RegionsConfig> create(DiscoveryContext context, RegionsConfig config) {
+    return new RegionsComponent(context.server().node(), context.catalog(), config);
+  }
+}

@@ -1,0 +1,141 @@
+package dev.verdigris.discovery.regions;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.CatalogEditor;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.definition.DefinitionLimits;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeLiveness;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// The catalog of another region, loaded from rows that are not trusted. Not thread-safe.
+final class RemoteRegion {
+  private final String name;
+  private final MemoryCatalog catalog;
+
+  /// Receives a service as it was before a change, and as it is afterwards.
+  private final Consumer<ServiceView> onChange;
+
+  private boolean isComplete;
+
+  RemoteRegion(String name, Consumer<ServiceView> onChange) {
+    this.name = name;
+    this.onChange = onChange;
+    catalog = new MemoryCatalog(node("", ""));
+    catalog.markReady();
+  }
+
+  Catalog catalog() {
+    return catalog;
+  }
+
+  /// Returns whether all rows were valid and within the limit.
+  boolean isComplete() {
+    return isComplete;
+  }
+
+  /// Reads the rows of some services again. While rows are skipped, it reads all of them, so that
+  /// every host skips the same ones.
+  void load(RegionRows rows, Collection<String> services, int instancesMax) {
+    if (!isComplete || !read(rows, services, instancesMax)) {
+      loadAll(rows, instancesMax);
+    }
+  }
+
+  void loadAll(RegionRows rows, int instancesMax) {
+    List<String> stored = rows.remoteServices(name, instancesMax + 1);
+    var services = new LinkedHashSet<>(stored);
+    catalog.services().forEach(each -> services.add(each.name()));
+    isComplete = read(rows, services, instancesMax) && stored.size() <= instancesMax;
+  }
+
+  /// Removes all instances, which ends the blocking queries on this region.
+  void clear() {
+    var empty = new HashMap<String, List<ExportedInstance>>();
+    catalog.services().forEach(each -> empty.put(each.name(), List.of()));
+    replace(empty);
+  }
+
+  private boolean read(RegionRows rows, Collection<String> services, int instancesMax) {
+    List<String> valid = services.stream().filter(RemoteRegion::isServiceName).toList();
+    boolean hasAll = valid.size() == services.size();
+    int free = instancesMax - catalog.instanceCount();
+    for (String each : valid) {
+      free += catalog.service(each).instances().size();
+    }
+    var next = new HashMap<String, List<ExportedInstance>>();
+    for (String each : valid) {
+      var instances = ExportedInstance.decode(each, rows.remoteInstances(name, each));
+      if (instances == null || instances.size() > free) {
+        hasAll = false;
+        instances = List.of();
+      }
+      free -= instances.size();
+      next.put(each, instances);
+    }
+    replace(next);
+    return hasAll;
+  }
+
+  private static boolean isServiceName(String text) {
+    return !text.isEmpty()
+        && text.length() <= DefinitionLimits.NAME_CHARS_MAX
+        && text.equals(text.toLowerCase(Locale.ROOT));
+  }
+
+  private void replace(Map<String, List<ExportedInstance>> next) {
+    var before = new ArrayList<ServiceView>();
+    next.keySet().forEach(each -> before.add(catalog.service(each)));
+    catalog.edit(
+        edit -> {
+          // Removals come first, because an instance may move to another service.
+          for (ServiceView service : before) {
+            List<ExportedInstance> kept = next.getOrDefault(service.name(), List.of());
+            service.instances().forEach(each -> removeUnless(edit, each, kept));
+          }
+          next.values().forEach(instances -> instances.forEach(each -> put(edit, each)));
+        });
+    for (ServiceView old : before) {
+      ServiceView now = catalog.service(old.name());
+      if (!now.instances().equals(old.instances())) {
+        onChange.accept(old);
+        onChange.accept(now);
+      }
+    }
+  }
+
+  private static void removeUnless(CatalogEditor edit, Instance old, List<ExportedInstance> kept) {
+    String node = old.node().name();
+    String id = old.service().id();
+    if (kept.stream()
+        .noneMatch(each -> each.node().equals(node) && each.service().id().equals(id))) {
+      edit.removeService(node, id).removeCheck(node, "service:" + id);
+      if (edit.servicesOf(node).isEmpty()) {
+        edit.removeNode(node);
+      }
+    }
+  }
+
+  private void put(CatalogEditor edit, ExportedInstance instance) {
+    String node = instance.node();
+    String id = instance.service().id();
+    edit.putNode(node(node, instance.nodeAddress()))
+        .setLiveness(node, NodeLiveness.EXTERNAL)
+        .putService(node, instance.service())
+        .putCheck(node, Check.of("service:" + id, id, instance.status()));
+  }
+
+  private Node node(String node, String address) {
+    return new Node(node, Node.idOf(node), address, name, Map.of(), Map.of());
+  }
+}
