@@ -174,6 +174,31 @@ browserTest("the cluster view lists the members and charts their writes", async 
   }
 });
 
+browserTest("the cluster view shows regions and a paused breaker, and notices dead gateways", async (page) => {
+  await open(page, ams, "cluster");
+  await region(page, "Members").waitFor();
+  const bridges = JSON.stringify({ "discovery-export": { status: "paused", reason: `40 deletions ${MARKUP}` } });
+  await ams.write(
+    "INSERT INTO bridge_regions VALUES ('eu', 'held', 1, 0), ('us', 'current', 1, 80), ('asia', 'unreachable', 1, NULL)",
+    [
+      `INSERT INTO bridge_gateways (id, name, region, node, state, bridges)
+        SELECT 'g', name, 'eu', actor, 'active', ? FROM discovery_nodes WHERE name = 'fra'`,
+      [bridges],
+    ],
+  );
+  try {
+    await seeAll(rows(region(page, "Regions")), /^asiaUnreachable/, /^euthis regionHeld/, /^usCurrent.*80 ms$/);
+    await seeAll(rows(region(page, "Gateways")), /^fraActivediscovery-exportPaused40 deletions <img/);
+    await review(page, "regions");
+
+    await ams.write("UPDATE bridge_gateways SET node = 'gone'");
+    await seeAll(rows(region(page, "Regions")), /^asiaUnknown/, /^eu.*Unknown/, /^usUnknown/);
+  } finally {
+    await ams.write("DELETE FROM bridge_regions", "DELETE FROM bridge_gateways");
+  }
+  await region(page, "Regions").waitFor({ state: "detached" });
+});
+
 browserTest("the cluster view handles 1,000 members", async (page) => {
   const members = Array.from({ length: 999 }, (_, i) => ({
     actor_id: `${String(i).padStart(8, "0")}-0000-4000-8000-000000000000`,

@@ -7,6 +7,7 @@ import { code, div, li, p, span, strong, ul } from "./dom.js";
 import { bytes, capitalize, count, dateTime, duration, matches, plural, short } from "./format.js";
 import { usePolled } from "./hooks.js";
 import { useNodeNames } from "./node-names.js";
+import { Regions } from "./regions.js";
 import { healthOf } from "./status.js";
 import {
   badge,
@@ -143,6 +144,7 @@ export function ClusterView({ status: { data: status, error, samples }, session 
     stats(status, peers.data?.members ?? []),
     problems(status.problems, peers.data?.unreachable ?? []),
     div("columns", h(Chart, { spec: WRITE_RATE, samples }), h(Chart, { spec: DELAY, samples })),
+    members && h(Regions, { members }),
     members ? h(Members, { members }) : card("Members", null, pending(peers.error)),
   );
 }
