@@ -45,6 +45,13 @@ final class DiscoveryCommand extends ReportCommand {
   private double scale;
 
   @Option(
+      names = "--instances",
+      paramLabel = "N",
+      defaultValue = "100000",
+      description = "Number of instances in the large catalog (default: ${DEFAULT-VALUE}).")
+  private int instances;
+
+  @Option(
       names = "--consul",
       paramLabel = "FILE",
       description = "Consul's executable (default: version 1.7.3, installed with micromamba).")
@@ -66,6 +73,6 @@ final class DiscoveryCommand extends ReportCommand {
         only.isEmpty()
             ? EnumSet.allOf(Workload.class)
             : only.stream().map(Workload::parse).collect(Collectors.toSet());
-    return new DiscoverySettings(workloads, rounds, scale, consul);
+    return new DiscoverySettings(workloads, rounds, scale, instances, consul);
   }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
   static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /// A condition that may fail while an agent starts.
@@ -84,5 +84,9 @@ record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
 
   double memoryMebibytes() {
     return ResourceUsage.memoryBytes(List.of(process)) / (1024.0 * 1024);
+  }
+
+  double peakMebibytes() throws IOException {
+    return ResourceUsage.peakMemoryBytes(process) / (1024.0 * 1024);
   }
 }

@@ -5,23 +5,24 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/// Compares lookups in a large and a small catalog of Verdigris, and measures a node's memory.
+/// Measures how the lookups, status changes and memory of Verdigris depend on the catalog's size.
 ///
-/// The rows are written with SQL on one node and looked up on a second one, which thus receives them
-/// as it would from a fleet. Lookups cycle through all services, so the large catalog also has the larger working set. HTTP is measured again with the same services in both, whose responses fit in the cache.
-final class CatalogSize {
+/// Except in [#register] and [#statusChanges], the rows are written with SQL on one node, and a second
+/// node is measured, which thus receives them as it would from a fleet.
+record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
   private static final int SMALL = 1_000;
-  private static final int LARGE = 100_000;
   private static final int INSTANCES_PER_SERVICE = 10;
   private static final int INSTANCES_PER_HOST = 100;
   private static final int HOSTS_PER_TRANSACTION = 10;
-  private static final double SLOWDOWN_MAX = 1.5;
-  private static final double MEBIBYTES_MAX = 400;
+
+  /// Memory counts as steady after this idle time.
+  private static final Duration SETTLING = Duration.ofSeconds(15);
 
   /// Yields the instances from `?1` up to `?2`, host by host, for `?3` services. The IDs and
   /// addresses are those of [Service].
@@ -56,71 +57,190 @@ final class CatalogSize {
           FROM instances
           """);
 
-  private CatalogSize() {}
-
-  static List<Row> measure(DiscoverySettings settings, ProductSandbox sandbox)
-      throws IOException, InterruptedException {
-    int hosts = Math.max(SMALL, settings.scaled(LARGE)) / INSTANCES_PER_HOST;
+  /// Lookups cycle through all services, so the large catalog also has the larger working set. HTTP is
+  /// measured again with the same services in both, whose responses fit in the cache.
+  List<Row> lookups() throws IOException, InterruptedException {
     Cluster small = Cluster.startVerdigris(sandbox, "small", 2);
     Cluster large = Cluster.startVerdigris(sandbox, "large", 2);
-    List<Service> few = load(small, SMALL / INSTANCES_PER_HOST);
-    List<Service> all = load(large, hosts);
-    double afterLoad = large.agents().getLast().memoryMebibytes();
-    var baseline = new Lookups(small.agents().getLast(), few);
-    var ofFew = new Lookups(large.agents().getLast(), few);
-    var ofAll = new Lookups(large.agents().getLast(), all);
-    String size = String.format(Locale.ROOT, "%,d instances: ", hosts * INSTANCES_PER_HOST);
-    Row.Target target = Row.Target.ratioAtLeast(1 / SLOWDOWN_MAX);
-    var rows = new ArrayList<Row>();
+    load(small, SMALL);
+    load(large, instances());
+    awaitCatalog(small, SMALL);
+    Agent reader = awaitCatalog(large, instances());
+    var rows = new ArrayList<>(memory(reader, "received", 300));
+    var baseline = new Lookups(small.agents().getLast(), services(SMALL));
+    var ofFew = new Lookups(reader, services(SMALL));
+    var ofAll =
+        new Lookups(reader, services(Math.min(instances(), 65_536 * INSTANCES_PER_SERVICE)));
+    Row.Target target = Row.Target.ratioAtLeast(0.7);
     rows.addAll(
         Lookups.rows(
             Turns.afterWarmUp(settings, ofAll::dns, baseline::dns),
-            size + "DNS, all services",
+            name("DNS, all services"),
             target));
     rows.addAll(
         Lookups.rows(
             Turns.afterWarmUp(settings, ofAll::http, baseline::http),
-            size + "HTTP, all services",
+            name("HTTP, all services"),
             target));
     rows.addAll(
         Lookups.rows(
             Turns.measure(settings, ofFew::http, baseline::http),
-            size + "HTTP, 100 services",
+            name("HTTP, 100 services"),
             target));
     rows.add(
         new Row(
-            size + "resident memory, MiB",
-            List.of(large.agents().getLast().memoryMebibytes()),
+            name("after lookups, MiB"),
+            List.of(reader.memoryMebibytes()),
             List.of(small.agents().getLast().memoryMebibytes()),
-            Row.Target.valueAtMost(MEBIBYTES_MAX)));
-    rows.add(new Row("  directly after receiving them, MiB", List.of(afterLoad), List.of(), null));
+            null));
+    small.kill();
+    large.kill();
     return rows;
   }
 
-  private static List<Service> load(Cluster cluster, int hosts) throws InterruptedException {
-    int instances = hosts * INSTANCES_PER_HOST;
+  /// Registers each instance, with a TTL check, in a request of its own.
+  List<Row> register() throws IOException, InterruptedException {
+    Cluster cluster = Cluster.startVerdigris(sandbox, "owner", 1);
+    registerAll(cluster, services(instances()));
+    List<Row> rows = memory(awaitCatalog(cluster, instances()), "registered", 260);
+    cluster.kill();
+    return rows;
+  }
+
+  /// Measures a new node that joins a node with the catalog.
+  List<Row> join() throws IOException, InterruptedException {
+    List<Double> tenth = join(instances() / SMALL * INSTANCES_PER_HOST);
+    List<Double> all = join(instances());
+    List<String> names = List.of(name("join, s"), "  steady, MiB", "  peak, MiB");
+    Row.Target target = Row.Target.ratioAtMost(10);
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> new Row(names.get(i), List.of(all.get(i)), List.of(tenth.get(i)), target))
+        .toList();
+  }
+
+  private List<Double> join(int instances) throws IOException, InterruptedException {
+    Cluster cluster = Cluster.startVerdigris(sandbox, "join" + instances + "-", 2, 1);
+    load(cluster, instances);
+    long start = System.nanoTime();
+    cluster.agents().getLast().process().start();
+    Agent joined = awaitCatalog(cluster, instances);
+    double seconds = (System.nanoTime() - start) / 1e9;
+    Thread.sleep(settings.scaled(SETTLING));
+    List<Double> values = List.of(seconds, joined.memoryMebibytes(), joined.peakMebibytes());
+    cluster.kill();
+    return values;
+  }
+
+  /// Flips the checks of five instances of a large service, and of a service that has only five.
+  List<Row> statusChanges() throws IOException, InterruptedException {
+    Cluster cluster = Cluster.startVerdigris(sandbox, "flipping", 2);
+    var large = new Service("large", 0, settings.scaled(5_000));
+    var small = new Service("small", 0, 5);
+    registerAll(cluster, List.of(large, small));
+    awaitCatalog(cluster, large.instances() + small.instances());
+    Turns<Lookups.Sample> turns =
+        Turns.afterWarmUp(
+            settings,
+            window -> flip(cluster, large, small.instances(), window),
+            window -> flip(cluster, small, small.instances(), window));
+    cluster.kill();
+    String name = String.format(Locale.ROOT, "Status changes, service of %,d", large.instances());
+    return Lookups.rows(turns, name, Row.Target.ratioAtLeast(0.5));
+  }
+
+  private static Lookups.Sample flip(Cluster cluster, Service service, int slots, Duration window)
+      throws IOException {
+    try (var connections = new Connections(cluster.agents().getFirst().http(), slots)) {
+      var isPassing = new boolean[slots];
+      double cpu = cluster.cpuSeconds();
+      ClosedLoop loop =
+          ClosedLoop.run(
+              window,
+              slots,
+              slot -> {
+                isPassing[slot] = !isPassing[slot];
+                connections.get(slot).send(service.statusRequest(slot, isPassing[slot]));
+              },
+              slot -> connections.get(slot).receive());
+      return new Lookups.Sample(
+          loop.perSecond(), (cluster.cpuSeconds() - cpu) * 1e6 / loop.requests());
+    }
+  }
+
+  private static void registerAll(Cluster cluster, List<Service> services) throws IOException {
+    int slots = Lookups.CONCURRENCY;
+    List<String> bodies =
+        services.stream()
+            .flatMap(each -> IntStream.range(0, each.instances()).mapToObj(each::definition))
+            .toList();
+    try (var connections = new Connections(cluster.agents().getFirst().http(), slots)) {
+      for (int i = 0; i < bodies.size() + slots; i++) {
+        if (i >= slots) {
+          connections.get(i % slots).receive();
+        }
+        if (i < bodies.size()) {
+          connections
+              .get(i % slots)
+              .send(HttpConnection.request("PUT", "/v1/agent/service/register", bodies.get(i)));
+        }
+      }
+    }
+  }
+
+  private List<Row> memory(Agent agent, String how, double peakMax)
+      throws IOException, InterruptedException {
+    Thread.sleep(settings.scaled(SETTLING));
+    return List.of(
+        new Row(
+            name(how + ", steady, MiB"),
+            List.of(agent.memoryMebibytes()),
+            List.of(),
+            Row.Target.valueAtMost(200)),
+        new Row(
+            "  peak, MiB",
+            List.of(agent.peakMebibytes()),
+            List.of(),
+            Row.Target.valueAtMost(peakMax)));
+  }
+
+  private int instances() {
+    return Math.max(1, settings.scaled(settings.instances()) / SMALL) * SMALL;
+  }
+
+  private String name(String figure) {
+    return String.format(Locale.ROOT, "%,d instances: %s", instances(), figure);
+  }
+
+  private static List<Service> services(int instances) {
+    return IntStream.range(0, instances / INSTANCES_PER_SERVICE)
+        .mapToObj(i -> new Service("app-" + i, i * INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE))
+        .toList();
+  }
+
+  private static void load(Cluster cluster, int instances) {
     int batch = HOSTS_PER_TRANSACTION * INSTANCES_PER_HOST;
     var writer =
         new VerdigrisClient(
             URI.create("http://127.0.0.1:" + cluster.agents().getFirst().own()), null);
-    Agent reader = cluster.agents().getLast();
-    List<Service> services =
-        IntStream.range(0, instances / INSTANCES_PER_SERVICE)
-            .mapToObj(
-                i -> new Service("app-" + i, i * INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE))
-            .toList();
     for (int first = 0; first < instances; first += batch) {
       int end = Math.min(instances, first + batch);
       var statements = new ArrayList<Statement>();
       for (String insert : INSERTS) {
-        statements.add(Statement.of(INSTANCES + insert, first, end, services.size()));
+        statements.add(
+            Statement.of(INSTANCES + insert, first, end, instances / INSTANCES_PER_SERVICE));
       }
       writer.transact(statements, null);
     }
+  }
+
+  /// Returns the last agent, once it serves this many instances.
+  private static Agent awaitCatalog(Cluster cluster, int instances) throws InterruptedException {
+    Agent reader = cluster.agents().getLast();
     reader.await(
         "receive " + instances + " instances",
-        () -> reader.metric("verdigris_discovery_instances") == instances);
-    reader.awaitListed(services.getLast());
-    return services;
+        () ->
+            reader.metric("verdigris_discovery_instances") == instances
+                && reader.metric("verdigris_discovery_ready") == 1);
+    return reader;
   }
 }

@@ -74,7 +74,7 @@ final class CheckCost implements AutoCloseable {
         turns.row(
             String.format(Locale.ROOT, "%,d checks every 10 s, %% of a core", checks),
             sample -> sample.cpuSeconds() * 1e11 / sample.nanos(),
-            Row.Target.valueAtMost(5)));
+            Row.Target.valueAtMost(4)));
   }
 
   private void register(Duration interval) throws IOException {

@@ -18,10 +18,16 @@ import java.util.stream.Stream;
 record Cluster(List<Agent> agents) {
   private static final String CONSUL_VERSION = "1.7.3";
 
-  /// Starts Verdigris nodes with default settings, as users start them.
+  /// Starts Verdigris nodes as users start them. Only the limits on registrations are raised.
   ///
   /// @param name the prefix of the nodes' names and directories
   static Cluster startVerdigris(ProductSandbox sandbox, String name, int size)
+      throws IOException, InterruptedException {
+    return startVerdigris(sandbox, name, size, size);
+  }
+
+  /// Starts only the first nodes. The others join them when the caller starts their processes.
+  static Cluster startVerdigris(ProductSandbox sandbox, String name, int size, int started)
       throws IOException, InterruptedException {
     List<Ports> ports = Ports.free(2 * size);
     var agents = new ArrayList<Agent>();
@@ -46,6 +52,8 @@ record Cluster(List<Agent> agents) {
 
           [discovery]
           node_name = "%6$s"
+          max_services = 1000000
+          max_checks = 1000000
           consul_api_addr = "127.0.0.1:%7$d"
           dns_addr = "127.0.0.1:%8$d"
           """
@@ -54,13 +62,14 @@ record Cluster(List<Agent> agents) {
                   agent.own(),
                   agent.metrics(),
                   gossipPort(ports, i),
-                  peers(ports, i),
+                  peers(ports.subList(0, 2 * started), i),
                   name + i,
                   agent.http(),
                   agent.dns()));
       agents.add(agent);
     }
-    return start(agents);
+    start(agents.subList(0, started));
+    return new Cluster(List.copyOf(agents));
   }
 
   /// Starts three Consul servers with the Raft timing that Consul recommends for production.

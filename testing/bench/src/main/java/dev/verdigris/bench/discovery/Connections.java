@@ -9,8 +9,12 @@ final class Connections implements AutoCloseable {
   private final int port;
   private final List<HttpConnection> opened = new ArrayList<>();
 
-  Connections(int port) {
+  /// Opens `count` connections.
+  Connections(int port, int count) throws IOException {
     this.port = port;
+    for (int i = 0; i < count; i++) {
+      open();
+    }
   }
 
   HttpConnection open() throws IOException {

@@ -76,7 +76,9 @@ public final class DiscoveryBench {
     return switch (workload) {
       case DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS -> consulVersion;
       case WATCHERS -> "without watchers";
-      case CATALOG_SIZE -> "1,000 instances";
+      case LARGE_SERVICE -> "a service of 5";
+      case CATALOG_SIZE, CATALOG_REGISTER -> "1,000 instances";
+      case CATALOG_JOIN -> "a tenth of the instances";
     };
   }
 
@@ -89,10 +91,10 @@ public final class DiscoveryBench {
       case WATCHERS -> IdleWatchers.measure(settings, verdigris());
       case FAILOVER -> Failover.compare(settings, verdigris(), consul());
       case CHECKS -> CheckCost.compare(settings, verdigris(), consul());
-      case CATALOG_SIZE -> {
-        stopClusters();
-        yield CatalogSize.measure(settings, sandbox);
-      }
+      case LARGE_SERVICE -> catalogSize().statusChanges();
+      case CATALOG_SIZE -> catalogSize().lookups();
+      case CATALOG_REGISTER -> catalogSize().register();
+      case CATALOG_JOIN -> catalogSize().join();
     };
   }
 
@@ -139,12 +141,14 @@ public final class DiscoveryBench {
     return consul;
   }
 
-  private void stopClusters() throws InterruptedException {
+  /// Stops the two clusters, because the remaining workloads start their own.
+  private CatalogSize catalogSize() throws InterruptedException {
     if (verdigris != null) {
       verdigris.kill();
     }
     if (consul != null) {
       consul.kill();
     }
+    return new CatalogSize(settings, sandbox);
   }
 }

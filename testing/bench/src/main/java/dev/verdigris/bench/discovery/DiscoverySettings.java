@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param workloads the workloads to run
 /// @param scale the factor for durations and for the numbers of instances, watchers and checks
+/// @param instances the size of the large catalog, before scaling
 /// @param consul Consul's executable; null to install the pinned version
 public record DiscoverySettings(
-    Set<Workload> workloads, int rounds, double scale, @Nullable Path consul) {
+    Set<Workload> workloads, int rounds, double scale, int instances, @Nullable Path consul) {
   private static final Duration WINDOW = Duration.ofSeconds(2);
   private static final Duration WARM_UP = Duration.ofSeconds(6);
 
@@ -24,6 +25,10 @@ public record DiscoverySettings(
     }
     if (!(scale >= 0.01 && scale <= 1)) {
       throw new IllegalArgumentException("--scale must be from 0.01 to 1, but is " + scale);
+    }
+    if (instances < 1_000 || instances > 1_000_000) {
+      throw new IllegalArgumentException(
+          "--instances must be from 1000 to 1000000, but is " + instances);
     }
     if (consul != null && !(Files.isRegularFile(consul) && Files.isExecutable(consul))) {
       throw new IllegalArgumentException("--consul is not an executable file: " + consul);

@@ -59,17 +59,14 @@ final class IdleWatchers {
   }
 
   private Sample run(Duration duration, int count) throws IOException, InterruptedException {
-    try (var watchers = new Connections(agent.http());
-        var writers = new Connections(agent.http())) {
+    try (var watchers = new Connections(agent.http(), 0);
+        var writers = new Connections(agent.http(), WRITTEN.instances())) {
       for (int i = 0; i < count; i++) {
         watchers.open().send(watchRequests.get(i % watchRequests.size()));
       }
       agent.await(
           "report " + count + " watchers",
           () -> agent.metric("verdigris_consul_api_watchers") == count);
-      for (int i = 0; i < WRITTEN.instances(); i++) {
-        writers.open();
-      }
       double before = agent.metric(WAKE_UPS);
       double cpu = agent.cpuSeconds();
       ClosedLoop loop =

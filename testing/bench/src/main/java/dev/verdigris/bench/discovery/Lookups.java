@@ -55,10 +55,7 @@ final class Lookups {
 
   /// Requests `/v1/health/service`.
   Sample http(Duration duration) throws IOException {
-    try (var connections = new Connections(agent.http())) {
-      for (int slot = 0; slot < CONCURRENCY; slot++) {
-        connections.open();
-      }
+    try (var connections = new Connections(agent.http(), CONCURRENCY)) {
       var pending = new int[CONCURRENCY];
       return run(
           duration,

@@ -9,7 +9,10 @@ public enum Workload {
   WATCHERS("watchers"),
   FAILOVER("failover"),
   CHECKS("checks"),
-  CATALOG_SIZE("catalog-size");
+  LARGE_SERVICE("large-service"),
+  CATALOG_SIZE("catalog-size"),
+  CATALOG_REGISTER("catalog-register"),
+  CATALOG_JOIN("catalog-join");
 
   private final String label;
 

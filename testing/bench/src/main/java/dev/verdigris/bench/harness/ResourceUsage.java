@@ -76,6 +76,11 @@ public final class ResourceUsage {
     return bytes;
   }
 
+  /// Returns the highest resident memory that a server's first process has had.
+  public static long peakMemoryBytes(ServerProcess server) throws IOException {
+    return bytes(Files.readString(processes(server).getFirst().resolve("status")), "VmHWM");
+  }
+
   static long bytes(String report, String name) {
     Matcher line = KIB.matcher(report);
     while (line.find()) {

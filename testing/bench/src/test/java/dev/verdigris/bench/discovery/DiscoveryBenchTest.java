@@ -51,7 +51,7 @@ class DiscoveryBenchTest {
     var order = new StringBuilder();
     Turns<Integer> turns =
         Turns.measure(
-            new DiscoverySettings(Set.of(), 3, 1, null),
+            new DiscoverySettings(Set.of(), 3, 1, 1_000, null),
             _ -> order.append('V').length(),
             _ -> order.append('C').length());
     assertThat(order).hasToString("VCCVVC");
