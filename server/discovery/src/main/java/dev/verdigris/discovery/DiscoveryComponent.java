@@ -23,6 +23,9 @@ import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistryCounters;
 import dev.verdigris.discovery.registry.RegistrySettings;
 import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -48,6 +51,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   private final NodeContext node;
   private final DiscoveryConfig initial;
+  private final MemoryAccount memory;
   private final MemoryCatalog catalog;
   private final List<X509Certificate> authorities;
   private final LocalRegistry registry;
@@ -78,7 +82,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   DiscoveryComponent(ComponentContext context, DiscoveryConfig config) {
-    this(context.node(), config, context::requestShutdown);
+    this(context.node(), config, Long.MAX_VALUE, context::requestShutdown);
     var shared = new DiscoveryContext(context, catalog, registry, files);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
@@ -88,14 +92,17 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   /// Creates the component without front ends.
-  DiscoveryComponent(NodeContext node, DiscoveryConfig config, Runnable shutdown) {
+  DiscoveryComponent(
+      NodeContext node, DiscoveryConfig config, long catalogBytesMax, Runnable shutdown) {
     this.node = node;
     this.initial = config;
     String name = config.host().name();
+    this.memory = MemoryPlan.PROCESS.open(MemoryUse.CATALOG, catalogBytesMax);
     this.catalog =
         new MemoryCatalog(
             localNode(
-                node, name == null ? hostName() : name, config.host().datacenter(), config.host()));
+                node, name == null ? hostName() : name, config.host().datacenter(), config.host()),
+            memory);
     this.authorities = readAuthorities(config.checkCaFile());
     this.registry =
         new LocalRegistry(node, catalog, settings(node, authorities, config.limits()), shutdown);
@@ -164,6 +171,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   public synchronized void start() throws IOException, TlsException {
     boolean isStarted = false;
     try {
+      started.add("catalog memory", memory);
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, CatalogTables.INSTANCES_SELECT);
       started.add("service registry", registry).start();
       started

@@ -82,6 +82,7 @@ final class TestNodes implements AutoCloseable {
     @Nullable String address;
     @Nullable Path caFile;
     int servicesMax = 100_000;
+    long catalogBytesMax = Long.MAX_VALUE;
     Duration removeAfter = Duration.ofHours(1);
     Duration unsupervisedMax = Duration.ofMinutes(10);
     Duration catchUpTimeout = Duration.ofMinutes(1);
@@ -137,7 +138,7 @@ final class TestNodes implements AutoCloseable {
                   ReaperConfig.OFF),
               (node, resources) -> {
                 if (isEnabled) {
-                  var started = new DiscoveryComponent(node, config, () -> {});
+                  var started = new DiscoveryComponent(node, config, catalogBytesMax, () -> {});
                   started.start();
                   resources.add("discovery", started::stop);
                   component = started;

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.admin;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
@@ -102,7 +103,7 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
 
   private void list(String service, String node, Replies replies)
       throws IOException, RegistryException {
-    requireReady();
+    requireComplete(service);
     for (ServiceView view :
         service.isEmpty() ? catalog.services() : List.of(catalog.service(service))) {
       for (Instance each : view.instances()) {
@@ -115,14 +116,18 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
 
   /// Returns an [Explanation] for each instance of a service, as JSON.
   public List<Map<String, Object>> explain(String service) throws RegistryException {
-    requireReady();
+    requireComplete(service);
     return registry.health().explain(service).stream().map(Explanation::toJson).toList();
   }
 
-  private void requireReady() throws RegistryException {
+  /// @param service empty for all services
+  private void requireComplete(String service) throws RegistryException {
     if (!catalog.isReady()) {
       throw new RegistryException(
           Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again");
+    }
+    if (!catalog.isComplete(service.isEmpty() ? Topic.Listing.ALL : new Topic.OfService(service))) {
+      throw new RegistryException(Reason.UNAVAILABLE, Catalog.INCOMPLETE);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.catalog;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.memory.MemoryPlan;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -21,6 +22,9 @@ public interface Catalog {
   /// The round-trip time to a node that has not been measured.
   long UNKNOWN_ROUND_TRIP = Long.MAX_VALUE;
 
+  /// The error for a topic that is not [complete][#isComplete].
+  String INCOMPLETE = "this node's catalog does not fit in memory; raise " + MemoryPlan.SETTING;
+
   /// A registered listener.
   interface Watch extends AutoCloseable {
     @Override
@@ -34,6 +38,10 @@ public interface Catalog {
   /// then, a front end must return an error instead of a result. Becoming ready changes the index
   /// of every topic and notifies every watcher.
   boolean isReady();
+
+  /// Returns false if a topic may lack instances, because the catalog has reached its memory limit.
+  /// A front end must then return an error. Test this both before and after reading the data.
+  boolean isComplete(Topic topic);
 
   /// Returns a service, which has no instances if it is unknown.
   ServiceView service(String name);

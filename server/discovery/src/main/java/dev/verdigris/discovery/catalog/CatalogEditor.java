@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.catalog;
 
+import static dev.verdigris.discovery.catalog.CatalogLimit.bytesOf;
+
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
@@ -23,12 +25,18 @@ public final class CatalogEditor {
   static final String NODE_ITSELF = "";
 
   private final Map<String, NodeEntry> entries;
+  private final Catalog catalog;
+  private final CatalogLimit limit;
 
   /// The IDs of the instances whose views are outdated, by node.
   final Map<NodeEntry, Set<String>> outdated = new LinkedHashMap<>();
 
-  CatalogEditor(Map<String, NodeEntry> entries) {
+  boolean hasOmitted;
+
+  CatalogEditor(Map<String, NodeEntry> entries, Catalog catalog, CatalogLimit limit) {
     this.entries = entries;
+    this.catalog = catalog;
+    this.limit = limit;
   }
 
   /// Adds or replaces a node. A new node is alive.
@@ -157,10 +165,60 @@ public final class CatalogEditor {
     }
   }
 
+  /// Replaces an instance and all its checks, or the checks of the node if the ID is empty. If that
+  /// exceeds the memory limit, its whole service is omitted, except for this node's own instances.
+  public void replaceInstance(
+      String node, String id, @Nullable Service service, List<Check> checks) {
+    long before = limit.memory.bytes();
+    boolean mayOmit = !id.isEmpty() && !node.equals(catalog.localNode().name());
+    if (mayOmit && isOmitted(service)) {
+      store(node, id, null, List.of());
+      return;
+    }
+    store(node, id, service, checks);
+    long bytes = limit.memory.bytes();
+    if (!mayOmit || bytes <= before || limit.memory.availableBytes() > bytes / 9) {
+      return;
+    }
+    if (service == null) {
+      store(node, id, null, List.of()); // checks without an instance are hidden anyway
+      return;
+    }
+    // The last tenth is reserved for changes to the services that are being served.
+    ServiceView view = catalog.service(service.name());
+    int bit = CatalogLimit.bit(service.name());
+    if (limit.memory.availableBytes() < 0 || view.isEmpty() || limit.incomplete.get(bit)) {
+      limit.omitted.set(bit);
+      hasOmitted = true;
+      view.instances().forEach(each -> removeIfOmitted(each.node().name(), each.service().id()));
+      outdated.forEach((entry, ids) -> ids.forEach(each -> removeIfOmitted(entry.name, each)));
+    }
+  }
+
+  private boolean isOmitted(@Nullable Service service) {
+    return service != null && limit.omitted.get(CatalogLimit.bit(service.name()));
+  }
+
+  private void removeIfOmitted(String node, String id) {
+    if (!node.equals(catalog.localNode().name()) && isOmitted(servicesOf(node).get(id))) {
+      store(node, id, null, List.of());
+    }
+  }
+
+  private void store(String node, String id, @Nullable Service service, List<Check> checks) {
+    var _ = service == null ? removeService(node, id) : putService(node, service);
+    for (Check old : checksOf(node, id)) {
+      if (checks.stream().noneMatch(each -> each.id().equals(old.id()))) {
+        removeCheck(node, old.id());
+      }
+    }
+    checks.forEach(check -> putCheck(node, check));
+  }
+
   public CatalogEditor putService(String node, Service service) {
     NodeEntry entry = entry(node);
     if (!service.equals(entry.services.get(service.id()))) {
-      entry.services.put(service.id(), service);
+      limit.memory.add(bytesOf(service) - bytesOf(entry.services.put(service.id(), service)));
       entry.remotelyProbed.remove(service.id());
       if ("true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
         entry.remotelyProbed.add(service.id());
@@ -173,16 +231,22 @@ public final class CatalogEditor {
   /// Removes an instance, which hides its checks.
   public CatalogEditor removeService(String node, String id) {
     NodeEntry entry = entries.get(node);
-    if (entry != null && entry.services.remove(id) != null) {
+    if (entry != null && entry.services.containsKey(id)) {
+      limit.memory.add(-bytesOf(entry.services.remove(id)));
       entry.remotelyProbed.remove(id);
       markOutdated(entry, id);
     }
     return this;
   }
 
-  public CatalogEditor putCheck(String node, Check check) {
+  public CatalogEditor putCheck(String node, Check given) {
     NodeEntry entry = entry(node);
-    Check before = entry.checks.get(check.id());
+    Check before = entry.checks.get(given.id());
+    Service owner = entry.services.get(given.serviceId());
+    Check check = // shares the strings that are already stored
+        given.withIds(
+            before == null ? given.id() : before.id(),
+            owner == null ? given.serviceId() : owner.id());
     if (before != null && !before.serviceId().equals(check.serviceId())) {
       removeCheck(node, check.id());
     }
@@ -192,6 +256,7 @@ public final class CatalogEditor {
           check.serviceId(),
           () -> {
             Check replaced = entry.checks.put(check.id(), check);
+            limit.memory.add(bytesOf(check) - bytesOf(replaced));
             if (replaced != null) {
               entry.unlink(replaced);
             }
@@ -206,6 +271,7 @@ public final class CatalogEditor {
     NodeEntry entry = entries.get(node);
     Check removed = entry == null ? null : entry.checks.remove(id);
     if (entry != null && removed != null) {
+      limit.memory.add(-bytesOf(removed));
       entry.unlink(removed);
       markOutdated(entry, removed.serviceId());
     }
@@ -240,12 +306,6 @@ public final class CatalogEditor {
   public Map<String, Service> servicesOf(String node) {
     NodeEntry entry = entries.get(node);
     return entry == null ? Map.of() : Collections.unmodifiableMap(entry.services);
-  }
-
-  /// Returns a live view of the checks that are stored under a node name, by ID.
-  public Map<String, Check> checksOf(String node) {
-    NodeEntry entry = entries.get(node);
-    return entry == null ? Map.of() : Collections.unmodifiableMap(entry.checks);
   }
 
   /// Returns the checks that are stored for one instance.

@@ -7,8 +7,12 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.health.OwnerStatus;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,6 +59,7 @@ public final class MemoryCatalog implements Catalog {
   private final Watchers watchers = new Watchers();
   private final AtomicLong lastIndex = new AtomicLong();
 
+  private final CatalogLimit limit;
   private volatile Node localNode;
   private volatile boolean isReady;
   private volatile Map<String, Long> roundTrips = Map.of();
@@ -74,8 +79,15 @@ public final class MemoryCatalog implements Catalog {
     }
   }
 
-  /// Creates an empty catalog that is not ready.
+  /// Creates an empty catalog that is not ready, and whose memory is not counted.
   public MemoryCatalog(Node localNode) {
+    this(localNode, MemoryPlan.PROCESS.open(MemoryUse.CATALOG));
+    limit.memory.close();
+  }
+
+  /// @param memory counts the estimated size, and limits [CatalogEditor#replaceInstance]
+  public MemoryCatalog(Node localNode, MemoryAccount memory) {
+    this.limit = new CatalogLimit(memory);
     this.localNode = localNode;
     this.datacenters = List.of(localNode.datacenter());
     resetIndexes(nextIndex());
@@ -83,12 +95,16 @@ public final class MemoryCatalog implements Catalog {
 
   /// Applies a batch of changes under one index, and notifies the watchers of what has changed.
   public synchronized void edit(Consumer<CatalogEditor> changes) {
-    var editor = new CatalogEditor(entries);
+    var editor = new CatalogEditor(entries, this, limit);
     try {
       changes.accept(editor);
     } finally {
+      boolean hasNewOmissions = editor.hasOmitted && limit.publish(false);
       if (!editor.outdated.isEmpty()) {
         publish(editor.outdated);
+      }
+      if (hasNewOmissions) {
+        watchers.topics().forEach(watchers::notify);
       }
     }
   }
@@ -96,6 +112,28 @@ public final class MemoryCatalog implements Catalog {
   /// Returns the names under which anything is stored, including hidden instances and checks.
   public List<String> storedNodeNames() {
     return List.copyOf(entries.keySet());
+  }
+
+  /// Returns the IDs of the instances under which anything is stored for a node.
+  public synchronized Set<String> storedInstanceIds(String node) {
+    var ids = new HashSet<String>();
+    NodeEntry entry = entries.get(node);
+    if (entry != null) {
+      ids.addAll(entry.services.keySet());
+      entry.checks.values().forEach(check -> ids.add(check.serviceId()));
+    }
+    return ids;
+  }
+
+  /// Runs `load`, which must replace every instance. Omitted services that fit then become complete.
+  public void reload(Runnable load) {
+    edit(_ -> limit.omitted.clear());
+    load.run();
+    synchronized (this) {
+      if (limit.publish(true)) {
+        watchers.topics().forEach(watchers::notify);
+      }
+    }
   }
 
   /// Returns a check as its row was last stored, even if it is hidden.
@@ -332,6 +370,17 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public boolean isReady() {
     return isReady;
+  }
+
+  @Override
+  public boolean isComplete(Topic topic) {
+    BitSet incomplete = limit.incomplete;
+    return incomplete.isEmpty()
+        || switch (topic) {
+          case Topic.OfService(String name) -> !incomplete.get(CatalogLimit.bit(name));
+          case Topic.OfNode(String name) -> name.equalsIgnoreCase(localNode.name());
+          case Topic.Listing listing -> listing == Topic.Listing.NODES;
+        };
   }
 
   @Override

@@ -84,7 +84,7 @@ final class CheckParser {
     var definition =
         new CheckDefinition(
             id,
-            name,
+            name.intern(),
             serviceId,
             json.text("Notes", TEXT_MAX),
             status,

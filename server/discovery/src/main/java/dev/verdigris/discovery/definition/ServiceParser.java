@@ -49,7 +49,7 @@ final class ServiceParser {
 
   /// Reads the fields other than the checks. The name is empty if it is missing.
   static Service service(Fields json) throws InvalidDefinitionException {
-    String name = json.name("Name");
+    String name = json.name("Name").intern();
     String id = json.name("ID");
     json.rejectIfSet(NO_MESH, "Kind", "Proxy");
     Fields connect = json.object("Connect");

@@ -2,6 +2,7 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.regions.Failover;
 import java.util.HashMap;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.ExtendedErrorCodeOption;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /// Answers queries for services. The records of a large service are cached until it changes, so
@@ -66,7 +69,12 @@ final class ServiceAnswers {
           case Type.A, Type.AAAA, Type.SRV, Type.ANY, Type.CNAME -> true;
           default -> false;
         };
+    var topic = new Topic.OfService(name);
+    boolean wasComplete = catalog.isComplete(topic);
     Answer answer = select(name, new Selection(datacenter, tag, isServed ? type : Type.ANY));
+    if (!wasComplete || !catalog.isComplete(topic)) {
+      return new Answer.Failure(Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, Catalog.INCOMPLETE);
+    }
     return isServed || answer instanceof Answer.NoSuchName ? answer : Answer.NO_DATA;
   }
 

@@ -2,7 +2,9 @@ package dev.verdigris.discovery.loader;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
+import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.concurrent.Worker;
 import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.tables.CatalogKey;
@@ -43,6 +45,9 @@ public final class CatalogLoader implements AutoCloseable {
   /// members gradually, and would otherwise report the missing ones as failed.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
 
+  /// A catalog that does not fit is loaded again after this time, plus 20 times that of its last load.
+  private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
+
   /// The local health score (0 to 8) from which this node distrusts its own verdicts.
   private static final int FAILING_PROBES_SCORE = 6;
 
@@ -69,6 +74,7 @@ public final class CatalogLoader implements AutoCloseable {
   private final Listener listener;
   private volatile Map<ActorId, InetSocketAddress> activeAddresses = Map.of();
   private volatile @Nullable HealthProblem failure;
+  private volatile @Nullable HealthProblem overflow;
 
   private @Nullable CatalogReader reader;
   private @Nullable TableChanges changes;
@@ -78,6 +84,7 @@ public final class CatalogLoader implements AutoCloseable {
   private boolean hasImportedTables;
   private boolean isAnnounced;
   private long firstLoadNanos;
+  private long reloadAtNanos;
 
   public CatalogLoader(
       NodeContext node, MemoryCatalog catalog, HealthTracker health, Listener listener) {
@@ -114,7 +121,7 @@ public final class CatalogLoader implements AutoCloseable {
 
   /// Returns why the catalog cannot follow the tables, or null if it can.
   public @Nullable HealthProblem failure() {
-    return failure;
+    return failure == null ? overflow : failure;
   }
 
   /// Returns when the catalog shows the committed state of these rows.
@@ -163,9 +170,19 @@ public final class CatalogLoader implements AutoCloseable {
     }
     readMembers();
     boolean hasTables = reader().read(CatalogRows::hasImportedTables);
-    if (changes == null || hasTables != hasImportedTables) {
+    long now = System.nanoTime();
+    if (changes == null
+        || hasTables != hasImportedTables
+        || (overflow != null && now - reloadAtNanos > 0)) {
       hasImportedTables = hasTables;
       loadAll();
+      reloadAtNanos = now + RELOAD_DELAY.toNanos() + 20 * (System.nanoTime() - now);
+    }
+    if (catalog.isComplete(Topic.Listing.ALL)) {
+      overflow = null;
+    } else if (overflow == null) {
+      overflow = new HealthProblem(Instant.now(), Catalog.INCOMPLETE);
+      LOG.log(Level.ERROR, "lookups of some services fail reason={0}", Catalog.INCOMPLETE);
     }
     updateRoundTrips();
     if (!isAnnounced

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Reads rows from one snapshot, and turns them into edits of the catalog. Applying an edit reads no
 /// row, so a slow disk never holds the catalog's lock.
@@ -27,9 +29,12 @@ import java.util.function.Consumer;
 /// An instance is always read together with all its checks. The changes of one transaction arrive
 /// table by table, and an instance that appeared without its checks would be passing.
 final class RowImporter {
-  /// The first load is applied in parts of about this many instances, between which health changes
-  /// get their turn.
-  private static final int BATCH_INSTANCES = 2_000;
+  /// Edits are applied in parts of about this many instances, which bounds their memory and gives
+  /// health changes their turn.
+  private static final int BATCH_INSTANCES = 500;
+
+  /// A larger node is read instance by instance, which is slower.
+  private static final int NODE_INSTANCES_MAX = 2_000;
 
   private final CatalogRows rows;
   private final MemoryCatalog catalog;
@@ -59,34 +64,31 @@ final class RowImporter {
     if (hasImportedTables) {
       names.addAll(rows.importedNodes());
     }
-    int instances = 0;
-    for (String name : names) {
-      instances += loadNode(name);
-      if (instances >= BATCH_INSTANCES) {
-        instances = 0;
-        applyEdits();
-      }
-    }
-    applyEdits();
+    catalog.reload(
+        () -> {
+          names.forEach(this::loadNode);
+          applyEdits();
+        });
   }
 
   void load(Collection<CatalogKey> keys, Set<String> importedNodes) {
     var wholeNodes = new HashSet<>(importedNodes);
     var instancesByNode = new HashMap<String, Set<String>>();
+    keys.stream()
+        .filter(key -> key.kind() == CatalogKey.Kind.NODE)
+        .forEach(key -> wholeNodes.add(key.node()));
     for (CatalogKey key : keys) {
       Set<String> ids = instancesByNode.computeIfAbsent(key.node(), _ -> new HashSet<>());
-      switch (key.kind()) {
-        case NODE -> wholeNodes.add(key.node());
-        case SERVICE -> ids.add(key.id());
-        case CHECK -> {
-          Check before = catalog.storedCheck(key.node(), key.id());
-          CheckRow after = rows.check(key.node(), key.id());
-          if (before != null) {
-            ids.add(before.serviceId());
-          }
-          if (after != null) {
-            ids.add(after.check().serviceId());
-          }
+      if (key.kind() == CatalogKey.Kind.SERVICE) {
+        ids.add(key.id());
+      } else if (!wholeNodes.contains(key.node())) {
+        Check before = catalog.storedCheck(key.node(), key.id());
+        CheckRow after = rows.check(key.node(), key.id());
+        if (before != null) {
+          ids.add(before.serviceId());
+        }
+        if (after != null) {
+          ids.add(after.check().serviceId());
         }
       }
     }
@@ -116,26 +118,62 @@ final class RowImporter {
         row != null && isValid(row) && !rows.isDeregistrationOf(node, row.service())
             ? row.service()
             : null;
-    var checks = new HashMap<String, Check>();
-    rows.checksOf(node, id).forEach(each -> checks.put(each.check().id(), each.check()));
+    replace(node, id, service, rows.checksOf(node, id).stream().map(CheckRow::check).toList());
+    applyFullBatch();
+  }
+
+  private void replace(String node, String id, @Nullable Service service, List<Check> checks) {
     editedNodes.add(node);
+    edits.add(editor -> editor.replaceInstance(node, id, service, checks));
+  }
+
+  private void applyFullBatch() {
+    if (edits.size() >= BATCH_INSTANCES) {
+      applyEdits();
+    }
+  }
+
+  private void loadNode(String name) {
+    NodeRow row = rows.node(name);
+    boolean isImported = hasImportedTables && rows.isImportedNode(name);
+    Set<String> ids = catalog.storedInstanceIds(name);
+    List<String> rowIds = rows.serviceIds(name);
+    if (row != null && !isImported && rowIds.size() > NODE_INSTANCES_MAX) {
+      // Stored instances go first, so that a new owner does not revive those of the previous one.
+      ids.add("");
+      ids.forEach(id -> loadInstance(name, id));
+      putNode(name, row, false);
+      rowIds.stream().filter(id -> !ids.contains(id)).forEach(id -> loadInstance(name, id));
+    } else {
+      loadAtOnce(name, row != null, ids);
+      putNode(name, row, isImported);
+      applyFullBatch();
+    }
+  }
+
+  private void putNode(String name, @Nullable NodeRow row, boolean isImported) {
+    ActorId owner = row == null ? null : row.owner();
+    owners.compute(name, (_, _) -> owner);
+    editedNodes.add(name);
     edits.add(
         editor -> {
-          if (service != null) {
-            editor.putService(node, service);
+          if (row != null) {
+            editor.putNode(row.node());
+          } else if (isImported) {
+            // Consul sync does not store the address of a host, so clients must resolve its name.
+            String datacenter = catalog.localNode().datacenter();
+            editor.putNode(new Node(name, Node.idOf(name), name, datacenter, Map.of(), Map.of()));
           } else {
-            editor.removeService(node, id);
+            editor.removeNode(name);
           }
-          replaceChecks(editor, node, editor.checksOf(node, id), checks);
+          health.setOwner(name, owner);
         });
   }
 
-  /// @return the number of the node's instances
-  private int loadNode(String name) {
-    NodeRow row = rows.node(name);
+  private void loadAtOnce(String name, boolean hasRow, Set<String> ids) {
     var services = new HashMap<String, Service>();
     var checks = new HashMap<String, Check>();
-    if (row != null) {
+    if (hasRow) {
       rows.services(name).stream()
           .filter(RowImporter::isValid)
           .forEach(each -> services.put(each.service().id(), each.service()));
@@ -148,40 +186,11 @@ final class RowImporter {
     if (hasImportedTables) {
       addImported(name, services, checks);
     }
-    ActorId owner = row == null ? null : row.owner();
-    owners.compute(name, (_, _) -> owner);
-    editedNodes.add(name);
-    edits.add(
-        editor -> {
-          if (row != null) {
-            editor.putNode(row.node());
-          } else if (services.isEmpty() && checks.isEmpty()) {
-            editor.removeNode(name);
-          } else {
-            // Consul sync does not store the address of a host, so clients must resolve its name.
-            String datacenter = catalog.localNode().datacenter();
-            editor.putNode(new Node(name, Node.idOf(name), name, datacenter, Map.of(), Map.of()));
-          }
-          for (String id : List.copyOf(editor.servicesOf(name).keySet())) {
-            if (!services.containsKey(id)) {
-              editor.removeService(name, id);
-            }
-          }
-          services.values().forEach(service -> editor.putService(name, service));
-          replaceChecks(editor, name, editor.checksOf(name).values(), checks);
-          health.setOwner(name, owner);
-        });
-    return services.size();
-  }
-
-  private static void replaceChecks(
-      CatalogEditor editor, String node, Collection<Check> before, Map<String, Check> after) {
-    for (Check each : List.copyOf(before)) {
-      if (!after.containsKey(each.id())) {
-        editor.removeCheck(node, each.id());
-      }
-    }
-    after.values().forEach(check -> editor.putCheck(node, check));
+    Map<String, List<Check>> checksById =
+        checks.values().stream().collect(Collectors.groupingBy(Check::serviceId));
+    ids.addAll(services.keySet());
+    ids.addAll(checksById.keySet());
+    ids.forEach(id -> replace(name, id, services.get(id), checksById.getOrDefault(id, List.of())));
   }
 
   /// Adds the rows of Consul sync, except for instances that are also registered with Verdigris.

@@ -23,6 +23,9 @@ final class TableChanges implements AutoCloseable {
           CatalogTables.DEREGISTRATIONS, CatalogKey.Kind.SERVICE,
           CatalogTables.CHECKS, CatalogKey.Kind.CHECK);
 
+  /// Further keys wait for the next batch, as text, which is a third of the size.
+  private static final int KEYS_PER_TABLE_MAX = 5_000;
+
   private record Source(EventStream events, CatalogKey.Kind kind, boolean isImported) {}
 
   /// @param keys the touched rows of the catalog's own tables
@@ -56,8 +59,13 @@ final class TableChanges implements AutoCloseable {
     var batch = new Batch(new HashSet<>(), new HashSet<>());
     for (Source source : sources) {
       EventStream events = source.events();
+      int end = batch.keys().size() + KEYS_PER_TABLE_MAX;
       for (byte[] lines = events.next(wake); lines != null; lines = events.next(wake)) {
         new String(lines, StandardCharsets.UTF_8).lines().forEach(line -> add(line, source, batch));
+        if (batch.keys().size() >= end) {
+          wake.run();
+          break;
+        }
       }
       if (events.isEnded()) {
         return null;

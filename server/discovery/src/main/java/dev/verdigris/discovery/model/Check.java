@@ -64,6 +64,11 @@ public record Check(
         id, name, serviceId, type, newStatus, newOutput, notes, newChangedAtMillis, definition);
   }
 
+  public Check withIds(String newId, String newServiceId) {
+    return new Check(
+        newId, name, newServiceId, type, status, output, notes, changedAtMillis, definition);
+  }
+
   public boolean isMaintenance() {
     return id.equals(NODE_MAINTENANCE_ID) || id.startsWith(SERVICE_MAINTENANCE_PREFIX);
   }

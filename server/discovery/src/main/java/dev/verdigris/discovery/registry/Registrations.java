@@ -18,6 +18,7 @@ import dev.verdigris.discovery.tables.ServiceRow;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +50,7 @@ final class Registrations implements AutoCloseable {
   private final Map<String, Registered> services = new HashMap<>();
 
   /// The new instances without a row, and whether the write in progress includes them.
-  private final Map<String, Boolean> unpublished = new HashMap<>();
+  private final Map<String, Boolean> unpublished = new LinkedHashMap<>();
 
   private final Map<String, CheckMonitor.Running> checks = new HashMap<>();
   private final Map<String, List<String>> checkIdsByService = new HashMap<>();

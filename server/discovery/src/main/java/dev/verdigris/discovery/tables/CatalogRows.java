@@ -85,6 +85,10 @@ public final class CatalogRows {
     return query(SELECT_SERVICES, row -> decoder.service(row, false), node);
   }
 
+  public List<String> serviceIds(String node) {
+    return names("SELECT id FROM discovery_services WHERE node = ?", node);
+  }
+
   public @Nullable CheckRow check(String node, String id) {
     return first(query(SELECT_CHECKS + " WHERE node = ? AND id = ?", this::check, node, id));
   }

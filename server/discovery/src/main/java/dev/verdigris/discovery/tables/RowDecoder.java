@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// value becomes a default, and an unknown status is critical. Not thread-safe.
 ///
 /// Instances of one service mostly have the same name, tags and metadata. The decoder shares equal
-/// values between them, which halves the memory of a large catalog.
+/// values between them. Names are interned, because a large catalog has more than a cache holds.
 public final class RowDecoder {
   /// The size of each cache. A full cache is cleared.
   private static final int SHARED_VALUES_MAX = 4096;
@@ -58,7 +58,7 @@ public final class RowDecoder {
     return new ServiceRow(
         new Service(
             text(row, 0),
-            shared(row, 1),
+            text(row, 1).intern(),
             share(lists, text(row, 2), RowDecoder::parseList),
             shared(row, 3),
             number(row, 4),
@@ -73,7 +73,7 @@ public final class RowDecoder {
     return new CheckRow(
         new Check(
             text(row, 0),
-            shared(row, 1),
+            text(row, 1).intern(),
             text(row, 2),
             shared(row, 3),
             Objects.requireNonNullElse(Status.parse(text(row, 4)), Status.CRITICAL),
@@ -120,7 +120,8 @@ public final class RowDecoder {
   private static Map<String, String> parseMap(String json) {
     var entries = new HashMap<String, String>();
     if (parse(json) instanceof Map<?, ?> map) {
-      map.forEach((key, value) -> entries.put(key.toString(), Objects.toString(value, "")));
+      map.forEach(
+          (key, value) -> entries.put(key.toString().intern(), Objects.toString(value, "")));
     }
     return SortedMaps.copyOf(entries);
   }

@@ -197,14 +197,17 @@ final class AdsStream extends ServerCall.Listener<byte[]> {
   private void send(ResourceType type, Subscription wanted) {
     var names = new TreeSet<>(type == ResourceType.ENDPOINTS ? wanted.pending : wanted.names);
     if (type == ResourceType.CLUSTER) {
-      if (wanted.wantsAll) {
-        names.addAll(resources.allClusters());
+      Set<String> all = wanted.wantsAll ? resources.allClusters() : Set.of();
+      if (all == null) {
+        return;
       }
+      names.addAll(all);
       // Envoy does not use a new cluster until its endpoints arrive, even if it already has them.
       names.stream().filter(name -> !sentClusters.contains(name)).forEach(this::onEndpointsChanged);
       sentClusters = names;
     }
-    List<ByteString> encoded = names.stream().map(name -> encode(type, name)).toList();
+    List<ByteString> encoded =
+        names.stream().map(name -> encode(type, name)).filter(each -> !each.isEmpty()).toList();
     wanted.pending.clear();
     wanted.isAllPending = false;
     lastNonce++;

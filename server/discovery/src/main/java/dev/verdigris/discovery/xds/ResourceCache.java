@@ -52,13 +52,16 @@ final class ResourceCache {
       this.watches = selector.topics().stream().map(each -> catalog.watch(each, onChange)).toList();
     }
 
+    /// Subscribers of an incomplete service keep the endpoints that they have.
     private void rebuild() {
+      var topic = new Topic.OfService(selector.service());
+      boolean wasComplete = catalog.isComplete(topic);
       List<EndpointGroup> groups =
           EndpointGroup.of(
               selector.select(catalog, config.onlyPassing()),
               node -> config.nearestFirst() ? tiers.of(node) : 0);
       ByteString next = XdsMessages.endpoints(name, groups);
-      if (!next.equals(encoded)) {
+      if (wasComplete && catalog.isComplete(topic) && !next.equals(encoded)) {
         encoded = next;
         subscribers.forEach(stream -> stream.onEndpointsChanged(name));
       }
@@ -158,13 +161,13 @@ final class ResourceCache {
     }
   }
 
-  /// Returns the encoded endpoints under a name that has a subscriber.
+  /// Returns the encoded endpoints under a name that has a subscriber; empty if they are unknown.
   ByteString endpoints(String name) {
     return Objects.requireNonNull(endpoints.get(name)).encoded;
   }
 
-  /// Returns the lowercase names of all services, and starts to track them.
-  Set<String> allClusters() {
+  /// Returns the lowercase names of all services, or null if some are unknown, and starts to track them.
+  @Nullable Set<String> allClusters() {
     if (servicesWatch == null) {
       servicesWatch =
           catalog.watch(
@@ -175,7 +178,7 @@ final class ResourceCache {
               });
       updateClusters();
     }
-    return allClusters.keySet();
+    return catalog.isComplete(Topic.Listing.SERVICES) ? allClusters.keySet() : null;
   }
 
   /// Ends all streams, which releases their watches.

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryCatalogTest {
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final MemoryCatalog catalog = LimitedCatalogs.create(Node.of("a", "10.0.0.1"));
 
   @BeforeEach
   void addInstances() {
@@ -184,5 +184,37 @@ class MemoryCatalogTest {
 
   private static Service large(String id) {
     return Service.of(id, "large", "", 80);
+  }
+
+  @Test
+  void addressKeepsItsNamesUntilTheirLastInstancesAreRemoved() {
+    InetAddress address = InetAddress.ofLiteral("10.0.0.9");
+    catalog.edit(
+        edit ->
+            edit.putService("a", Service.of("3", "api", "10.0.0.9", 81))
+                .putService("a", Service.of("4", "Web", "10.0.0.9", 82)));
+
+    catalog.edit(edit -> edit.removeService("a", "1"));
+    assertThat(catalog.serviceNamesAt(address)).containsExactly("Web", "api");
+    catalog.edit(edit -> edit.removeService("a", "4"));
+    assertThat(catalog.serviceNamesAt(address)).containsExactly("api");
+    catalog.edit(edit -> edit.removeService("a", "3"));
+    assertThat(catalog.serviceNamesAt(address)).isEmpty();
+  }
+
+  @Test
+  void newServicesLeaveMemoryForChangesToTheOthers() {
+    catalog.edit(edit -> edit.putNode(Node.of("b", "10.0.0.2")));
+    for (int i = 0; catalog.isComplete(Topic.Listing.ALL); i++) {
+      Service next = Service.of("i" + i, "s" + i, "", 80);
+      catalog.edit(edit -> edit.replaceInstance("b", next.id(), next, List.of()));
+    }
+
+    Service larger = Service.of("i0", "s0", "", 80, "x".repeat(LimitedCatalogs.BYTES_MAX / 20));
+    catalog.edit(edit -> edit.replaceInstance("b", larger.id(), larger, List.of()));
+
+    assertThat(catalog.service("s0").instances())
+        .extracting(Instance::service)
+        .containsExactly(larger);
   }
 }

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.dns;
 import static dev.verdigris.discovery.dns.DnsFixture.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.discovery.catalog.LimitedCatalogs;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
@@ -235,5 +236,13 @@ class CatalogZoneTest {
 
   private void configure(DnsConfig config) {
     dns.responder = new Responder(dns.catalog, List.of(), config, dns.stats);
+  }
+
+  @Test
+  void omittedServiceFailsWhileOthersResolve() {
+    LimitedCatalogs.overflow(dns.catalog, "web");
+
+    assertThat(dns.lookup("web.service.consul", "A")).isEqualTo("SERVFAIL");
+    assertThat(dns.lookup("twin.service.consul", "A")).isEqualTo("A 10.0.0.1");
   }
 }

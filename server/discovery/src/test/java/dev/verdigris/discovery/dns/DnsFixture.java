@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.dns;
 
+import dev.verdigris.discovery.catalog.LimitedCatalogs;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
@@ -31,7 +32,7 @@ final class DnsFixture {
   static final DnsConfig CONFIG =
       new DnsConfig(List.of(ANY_PORT), "consul", 0, false, true, 4_096, List.of(), List.of());
 
-  final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  final MemoryCatalog catalog = LimitedCatalogs.create(Node.of("a", "10.0.0.1"));
   final DnsStats stats = new DnsStats();
   Responder responder = new Responder(catalog, List.of(), CONFIG, stats);
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.TextFormat;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.LimitedCatalogs;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
@@ -43,7 +44,7 @@ class XdsServerTest {
   private static final Listener LDS = Listener.getDefaultInstance();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final MemoryCatalog catalog = LimitedCatalogs.create(Node.of("a", "10.0.0.1"));
   private final XdsStats stats = new XdsStats();
   private XdsServer server;
   private ManagedChannel channel;
@@ -387,5 +388,18 @@ class XdsServerTest {
             socket.getAddress(),
             socket.getPortValue(),
             endpoint.getLoadBalancingWeight().getValue());
+  }
+
+  @Test
+  void withholdsAnOmittedServiceAndTheListOfClustersUntilTheyAreComplete() throws Exception {
+    LimitedCatalogs.overflow(catalog, "web");
+    AdsClient client = connect().subscribe(CDS).subscribe(EDS, "web", "db");
+    assertThat(client.next(EDS))
+        .extracting(ClusterLoadAssignment::getClusterName)
+        .containsExactly("db");
+
+    catalog.reload(() -> {});
+
+    assertThat(client.next(CDS)).isEmpty();
   }
 }

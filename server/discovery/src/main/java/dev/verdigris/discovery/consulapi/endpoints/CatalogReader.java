@@ -20,6 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the parameters that many endpoints share, and builds their replies.
 final class CatalogReader {
@@ -131,6 +132,7 @@ final class CatalogReader {
     boolean isNearestFirst = isNearestFirst(request);
     return read(
         request,
+        topic,
         () -> catalog.index(topic),
         listener -> catalog.watch(topic, listener),
         !isNearestFirst,
@@ -183,9 +185,11 @@ final class CatalogReader {
   Reply read(Request request, Topic topic, boolean isCacheable, Supplier<Response> render) {
     return read(
         request,
+        topic,
         () -> catalog.index(topic),
         listener -> catalog.watch(topic, listener),
         isCacheable,
+        () -> false,
         render);
   }
 
@@ -195,11 +199,13 @@ final class CatalogReader {
       Function<Runnable, Catalog.Watch> watch,
       boolean isCacheable,
       Supplier<Response> render) {
-    return read(request, index, watch, isCacheable, () -> false, render);
+    return read(request, null, index, watch, isCacheable, () -> false, render);
   }
 
+  /// @param topic null if the data is not in the catalog
   private Reply read(
       Request request,
+      @Nullable Topic topic,
       LongSupplier index,
       Function<Runnable, Catalog.Watch> watch,
       boolean isCacheable,
@@ -215,13 +221,30 @@ final class CatalogReader {
     }
     long known = request.index();
     Duration timeout = request.timeout();
-    var read = new Reply.Read(index, isCacheable, isSmall, render);
+    BooleanSupplier isComplete = () -> topic == null || catalog.isComplete(topic);
+    var read =
+        new Reply.Read(
+            () -> ifComplete(index.getAsLong(), isComplete),
+            isCacheable,
+            isSmall,
+            () -> ifComplete(render.get(), isComplete));
     // An index that this node has not issued comes from Consul, another node or a clock that was
     // wrong. Waiting for it would hide changes, so the client gets a valid index at once.
     Reply reply =
         known <= 0 || known > catalog.lastIndex()
             ? read
-            : new Reply.Blocking(watch, () -> index.getAsLong() > known, timeout, read);
+            : new Reply.Blocking(
+                watch,
+                () -> index.getAsLong() > known || !isComplete.getAsBoolean(),
+                timeout,
+                read);
     return isConsistent ? new Reply.Delayed(sync::request, reply) : reply;
+  }
+
+  private static <T> T ifComplete(T result, BooleanSupplier isComplete) {
+    if (!isComplete.getAsBoolean()) {
+      throw new ApiException(503, Catalog.INCOMPLETE);
+    }
+    return result;
   }
 }

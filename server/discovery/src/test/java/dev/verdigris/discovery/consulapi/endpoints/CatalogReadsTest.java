@@ -3,6 +3,7 @@ package dev.verdigris.discovery.consulapi.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.discovery.catalog.LimitedCatalogs;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.consulapi.http.AccessPolicy;
 import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 /// The behavior that `testing/discovery` cannot compare with Consul, or cannot set up.
 @Timeout(120)
 class CatalogReadsTest {
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("b", "10.0.0.2"));
+  private final MemoryCatalog catalog = LimitedCatalogs.create(Node.of("b", "10.0.0.2"));
   private volatile Runnable sync = () -> {};
   private TestListener listener;
   private TestConnection client;
@@ -210,5 +211,29 @@ class CatalogReadsTest {
               "__meta_consul_service_port": "80", "__meta_consul_tagged_address_wan": "w",
               "__meta_consul_tags": ",x,y,"}}]
             """);
+  }
+
+  @Test
+  void returnsErrorsInsteadOfResultsThatLackAnOmittedService() throws IOException {
+    catalog.markReady();
+    assertThat(client.get("health/service/new").status()).isEqualTo(200);
+
+    LimitedCatalogs.overflow(catalog, "web");
+    LimitedCatalogs.overflow(catalog, "new");
+
+    for (String path :
+        List.of(
+            "health/service/web",
+            "health/service/new",
+            "health/service/new?index=" + catalog.lastIndex(),
+            "catalog/services",
+            "catalog/node/a",
+            "prometheus/targets")) {
+      Received response = client.get(path);
+      assertThat(response.status()).as(path).isEqualTo(503);
+      assertThat(response.body()).contains("VERDIGRIS_MEMORY_LIMIT_MIB");
+    }
+    assertThat(client.get("health/service/db").body()).contains("db-a");
+    assertThat(ids(client.get("agent/services"))).containsExactly("b");
   }
 }
