@@ -41,6 +41,7 @@
     <module>clients/java</module>
     <module>server/templates</module>
     <module>server/consul</module>
+    <module>server/bridge</module>
     <module>server/discovery</module>
     <module>server/agent</module>
     <module>cli</module>
@@ -216,6 +217,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-templates</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-bridge</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

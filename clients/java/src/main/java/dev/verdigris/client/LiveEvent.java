@@ -43,6 +43,12 @@ public sealed interface LiveEvent {
     public Change {
       values = LiveValues.of(values);
     }
+
+    /// Returns the other changes of a batch of whole transactions, if this is its first change in
+    /// a [Session]. They are also delivered as events.
+    public List<Change> restOfBatch() {
+      return LiveValues.of(values).rest;
+    }
   }
 
   /// The type of change to a row of the result.

@@ -33,6 +33,12 @@ public enum ProblemCode {
   /// The query of a DNS zone fails, so the zone is not served.
   DNS_ZONE_FAILING(false),
   REGIONS_INCOMPLETE(false),
+
+  /// The circuit breaker of a bridge between regions holds changes back.
+  BRIDGE_PAUSED(false),
+
+  /// This gateway cannot run a bridge, or cannot copy some of its rows.
+  BRIDGE_FAILING(false),
   /// This node has no peers, and a signer has another cluster ID, as after a missed rollback.
   CLUSTER_ID_MISMATCH(false),
   /// This node may still be missing data that its peers had when it started.

@@ -3,6 +3,7 @@ package dev.verdigris.config;
 import dev.verdigris.agent.limits.LimitsSection;
 import dev.verdigris.agent.verify.VerifySection;
 import dev.verdigris.backup.component.BackupSection;
+import dev.verdigris.bridge.BridgeSection;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.console.ConsoleSection;
 import dev.verdigris.consul.component.ConsulSection;
@@ -38,6 +39,7 @@ final class Components {
           new TemplatesSection(),
           new ConsulSection(),
           new DiscoverySection(),
+          new BridgeSection(),
           new ConsoleSection(),
           new PathsSection());
 

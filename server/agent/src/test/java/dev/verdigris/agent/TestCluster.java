@@ -83,7 +83,7 @@ final class TestCluster implements AutoCloseable {
 
   /// Returns a free port below the ephemeral range, because the port must stay free until its node
   /// starts and while the node is stopped.
-  private static int freePort(InetAddress host) throws SocketException {
+  static int freePort(InetAddress host) throws SocketException {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
       try (var socket = new DatagramSocket(port, host)) {

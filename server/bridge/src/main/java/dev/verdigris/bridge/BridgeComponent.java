@@ -1,0 +1,183 @@
+package dev.verdigris.bridge;
+
+import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.client.Statement;
+import dev.verdigris.component.Component;
+import dev.verdigris.component.Metric;
+import dev.verdigris.component.RegionTables;
+import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.runtime.NodeContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Runs the [Gateway] and its bridges if this node is a gateway, and reports on them.
+final class BridgeComponent implements Component<BridgeConfig> {
+  private final NodeContext node;
+  private volatile Gateway gateway;
+  private volatile List<Thread> threads = List.of();
+
+  BridgeComponent(NodeContext node, BridgeConfig config) {
+    this.node = node;
+    this.gateway = new Gateway(node, config);
+    node.problems().addSource(this::problems);
+  }
+
+  @Override
+  public void start() {
+    if (gateway.config.regional() != null) {
+      threads =
+          Stream.concat(gateway.bridges.stream(), Stream.of(gateway))
+              .map(Thread.ofVirtual().name("bridge")::start)
+              .toList();
+    }
+  }
+
+  @Override
+  public void reload(BridgeConfig config) {
+    stop();
+    gateway = new Gateway(node, config);
+    start();
+  }
+
+  @Override
+  public void stop() {
+    threads.forEach(Thread::interrupt);
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private List<NodeProblem> problems() {
+    Gateway.Status status = gateway.status;
+    if (!status.reason().isEmpty()) {
+      String message = "this gateway copies nothing: " + status.reason();
+      return List.of(new NodeProblem(ProblemCode.BRIDGE_FAILING, gateway.since, message));
+    }
+    return gateway.bridges.stream().flatMap(bridge -> bridge.problem().stream()).toList();
+  }
+
+  @Override
+  public Optional<String> removeNode(String name) throws IOException {
+    if (gateway.config.regional() == null) {
+      return Optional.empty();
+    }
+    String rest = " WHERE region NOT IN (SELECT region FROM bridge_gateways)";
+    List<Statement> statements =
+        List.of(
+            Statement.of("DELETE FROM bridge_gateways WHERE name = ? COLLATE NOCASE", name),
+            Statement.of("DELETE FROM bridge_breakers" + rest),
+            Statement.of("DELETE FROM " + RegionTables.REMOTE_SERVICES + rest));
+    boolean isGateway = global().transact(statements).getFirst() > 0;
+    return Optional.of("removed the gateway " + name).filter(_ -> isGateway);
+  }
+
+  private Cluster global() throws IOException {
+    return new Cluster(Objects.requireNonNull(gateway.config.global()));
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(new AdminRoute<BridgeRequest>(BridgeRequest::fromJson, this::handle));
+  }
+
+  private void handle(BridgeRequest request, Replies replies) throws IOException {
+    if (gateway.config.regional() == null) {
+      throw new IllegalStateException("this node is not a gateway; on a gateway, add --gateway");
+    } else if (request.action().equals("status")) {
+      replies.json(status());
+      return;
+    }
+    Bridge bridge =
+        gateway.bridges.stream()
+            .filter(each -> each.query.name().equals(request.name()))
+            .findFirst()
+            .orElseThrow(
+                () -> new IllegalArgumentException("there is no bridge " + request.name()));
+    Bridge.Status status = bridge.status;
+    if (gateway.view() == null || status.state().matches("starting|failing")) {
+      throw new IllegalStateException("the bridge is not running here; see `bridge status`");
+    } else if (request.action().equals("held")) {
+      for (Bridge.Change each : status.held()) {
+        String change = each.isUpdate() ? "update" : each.to().exists() ? "insert" : "delete";
+        replies.json(
+            Map.of("change", change, "row", (each.to().exists() ? each.to() : each.from()).json()));
+      }
+    } else if (status.held().isEmpty()) {
+      replies.log("the bridge holds nothing back");
+    } else if (request.action().equals("release")) {
+      bridge.breaker.release(global());
+      replies.log("released " + status.held().size() + " changes");
+    } else if (request.action().equals("discard")) {
+      List<Row> keys = Bridge.keys(status.held(), change -> !change.isUpdate());
+      bridge.breaker.discard(global(), keys, status.state());
+      replies.log("discarded " + keys.size() + " insertions and deletions");
+    } else {
+      throw new IllegalArgumentException("unknown action " + request.action());
+    }
+  }
+
+  private Map<String, Object> status() {
+    Gateway.Status status = gateway.status;
+    return Map.of(
+        "region", gateway.config.region(),
+        "state", status.state(),
+        "reason", status.reason(),
+        "regions",
+            status.regions().stream()
+                .map(row -> row.named("region", "status", "since", "rtt_ms"))
+                .toList(),
+        "bridges", gateway.bridges.stream().map(BridgeComponent::describe).toList());
+  }
+
+  private static Map<String, Object> describe(Bridge bridge) {
+    Bridge.Status status = bridge.status;
+    return Map.of(
+        "name", bridge.query.name(),
+        "direction", bridge.query.isUp() ? "up" : "down",
+        "table", bridge.query.table(),
+        "status", status.state(),
+        "reason", status.reason(),
+        "rows", status.rows(),
+        "held", status.held().size());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return List.of(
+        Metric.gauge(
+            "verdigris_bridge_active",
+            "1 while this node is a gateway that may write, otherwise 0.",
+            () -> gateway.view() == null ? 0 : 1),
+        Metric.counter(
+            "verdigris_bridge_written_rows_total",
+            "Rows that this gateway has inserted, updated or deleted.",
+            () -> gateway.rowsWritten.doubleValue()),
+        Metric.gauge(
+            "verdigris_bridge_held_rows",
+            "Changes that circuit breakers hold back, or that were discarded.",
+            () -> gateway.bridges.stream().mapToInt(each -> each.status.held().size()).sum()),
+        Metric.gauge(
+            "verdigris_bridge_regions",
+            "Regions that this gateway knows, including its own.",
+            () -> gateway.status.regions().size()),
+        Metric.gauge(
+            "verdigris_bridge_stale_seconds",
+            "The longest time for which a region's data has not been current.",
+            () ->
+                gateway.status.regions().stream()
+                    .filter(row -> !row.text(1).equals("current"))
+                    .mapToDouble(row -> (System.currentTimeMillis() - row.number(2)) / 1e3)
+                    .max()
+                    .orElse(0)));
+  }
+}

@@ -1,0 +1,76 @@
+package dev.verdigris.bridge;
+
+import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Select;
+import dev.verdigris.sql.Source;
+import dev.verdigris.sql.parser.Sql;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The `[bridge]` configuration section.
+///
+/// @param region empty if the section is absent
+/// @param regional the regional node; null, like `global`, unless this node is a gateway
+public record BridgeConfig(
+    String region, String name, @Nullable Api regional, @Nullable Api global, List<Query> queries) {
+  static final String EXPORT = "discovery-export";
+  static final String IMPORT = "discovery-import";
+
+  /// The HTTP API of one of the gateway's two nodes.
+  record Api(URI url, @Nullable String token, @Nullable Path caFile) {
+    @Override
+    public String toString() {
+      return url.toString();
+    }
+  }
+
+  /// What one bridge copies.
+  ///
+  /// @param isUp whether the region is the source, and the global cluster the target
+  record Query(
+      String name, boolean isUp, String sql, String table, List<String> health, Limits limits) {
+    /// Returns the tables that the query reads, as `REGION:TABLE` or, if global, as `:TABLE`.
+    List<String> reads(String region) {
+      Select select = Sql.parseSelect(sql);
+      return Stream.concat(
+              select.findAll(Source.Table.class).stream().map(Source.Table::name),
+              select.findAll(Expression.InTable.class).stream().map(Expression.InTable::table))
+          .map(each -> (isUp ? region : "") + ":" + each.folded())
+          .toList();
+    }
+
+    /// Returns the target table, in the form of [#reads].
+    String writes(String region) {
+      return (isUp ? "" : region) + ":" + Name.folded(table);
+    }
+
+    /// Returns whether the rows of this bridge can return to its source.
+    ///
+    /// @param sources the tables from which bridges fill each target table
+    boolean isInCycle(String region, Map<String, List<String>> sources) {
+      var upstream = new HashSet<>(reads(region));
+      for (int size = 0; size < upstream.size(); ) {
+        size = upstream.size();
+        List.copyOf(upstream)
+            .forEach(each -> upstream.addAll(sources.getOrDefault(each, List.of())));
+      }
+      return upstream.contains(writes(region));
+    }
+  }
+
+  /// The limits of one bridge. The percentages apply to changes of more than `minRows` in `window`.
+  record Limits(
+      long deletePercent,
+      long addPercent,
+      long minRows,
+      Duration window,
+      long rows,
+      long rowsPerSecond) {}
+}

@@ -1,0 +1,23 @@
+package dev.verdigris.bridge;
+
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.JsonFields;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The admin request `{"Bridge":{"action":ACTION,"name":NAME}}`.
+///
+/// @param action `status`, `held`, `release` or `discard`
+/// @param name the bridge, which `status` ignores
+public record BridgeRequest(String action, String name) implements AdminRequest {
+  static @Nullable BridgeRequest fromJson(Object json) {
+    return JsonFields.at(json, "Bridge") instanceof Map<?, ?> fields
+        ? new BridgeRequest(JsonFields.text(fields, "action"), JsonFields.text(fields, "name"))
+        : null;
+  }
+
+  @Override
+  public Object toJson() {
+    return Map.of("Bridge", Map.of("action", action, "name", name));
+  }
+}

@@ -1,0 +1,139 @@
+package dev.verdigris.bridge;
+
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.bridge.BridgeConfig.Api;
+import dev.verdigris.client.Statement;
+import dev.verdigris.client.StreamOptions;
+import dev.verdigris.client.Subscription;
+import dev.verdigris.client.VerdigrisClient;
+import dev.verdigris.component.SslContexts;
+import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.net.tls.TlsException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URL;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/// One of the two clusters, as this gateway's node in it shows it. Thread-safe. The methods throw
+/// unchecked exceptions with a message for the operator.
+final class Cluster {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int PROBE_MILLIS = 3_000;
+
+  /// @param nodes the live nodes, including this one
+  /// @param isBehind whether the node is missing versions that are likely to arrive soon
+  record Health(long nodes, boolean isBehind) {}
+
+  private final Api api;
+  private final SSLSocketFactory sockets;
+  private final VerdigrisClient client;
+
+  Cluster(Api api) throws IOException {
+    this.api = api;
+    Path authority = api.caFile();
+    SSLContext tls;
+    try {
+      tls = SslContexts.create(null, authority == null ? null : SslContexts.trustOnly(authority));
+    } catch (TlsException unusable) {
+      throw new IOException(unusable.getMessage(), unusable);
+    }
+    sockets = tls.getSocketFactory();
+    var plain = new VerdigrisClient(api.url(), api.token());
+    client = api.url().getScheme().equals("https") ? plain.withTls(tls) : plain;
+  }
+
+  /// @throws IOException if the node does not respond or has not caught up
+  Health probe() throws IOException {
+    URL url = api.url().resolve("/v1/health?failure_status=200").toURL();
+    var call = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+    if (call instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(sockets);
+    }
+    call.setConnectTimeout(PROBE_MILLIS);
+    call.setReadTimeout(PROBE_MILLIS);
+    if (api.token() != null) {
+      call.setRequestProperty("authorization", "Bearer " + api.token());
+    }
+    Object health;
+    try (InputStream body = call.getInputStream()) {
+      health = JsonFields.at(JsonTree.parse(body.readAllBytes()), "response");
+    } catch (IOException failure) {
+      throw new IOException("cannot use the node at " + api + ": " + failure.getMessage(), failure);
+    }
+    if (JsonFields.objects(JsonFields.at(health, "problems")).stream()
+        .anyMatch(problem -> "not_caught_up".equals(problem.get("code")))) {
+      throw new IOException("the node at " + api + " has not caught up");
+    }
+    boolean isBehind =
+        JsonFields.at(health, "behind_seconds") instanceof Double s && s > 0 && s < 30;
+    return new Health(JsonFields.number(health, "members") + 1, isBehind);
+  }
+
+  List<Row> query(Statement query) {
+    var rows = new ArrayList<Row>();
+    query(query, rows::add);
+    return rows;
+  }
+
+  void query(Statement query, Consumer<Row> rows) {
+    withTimeout(
+        () -> {
+          client.newSession().query(query, TIMEOUT, values -> rows.accept(Row.of(values)));
+          return true;
+        });
+  }
+
+  void execute(String sql, @Nullable Object... parameters) {
+    transact(List.of(Statement.of(sql, parameters)));
+  }
+
+  /// Returns the number of rows that each statement has changed.
+  List<Long> transact(List<Statement> statements) {
+    return withTimeout(() -> client.transact(statements, TIMEOUT)).rowsAffected();
+  }
+
+  /// The subscription fails instead of reconnecting, because a node that returns may be behind.
+  Subscription subscribe(Statement query) {
+    StreamOptions options =
+        StreamOptions.DEFAULT.interruptions(
+            reason -> {
+              throw new IllegalStateException(reason);
+            });
+    return withTimeout(() -> client.newSession().subscribe(query, options));
+  }
+
+  /// The client itself would wait much longer for a frozen node.
+  private <T> T withTimeout(Callable<T> call) {
+    var task = new FutureTask<>(call);
+    Thread.startVirtualThread(task);
+    try {
+      return task.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException failure) {
+      throw new IllegalStateException(
+          Objects.requireNonNull(failure.getCause()).getMessage(), failure);
+    } catch (InterruptedException | TimeoutException failure) {
+      if (failure instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new IllegalStateException("the node at " + api + " has not responded", failure);
+    } finally {
+      task.cancel(true);
+    }
+  }
+}
