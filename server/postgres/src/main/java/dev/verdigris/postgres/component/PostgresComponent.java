@@ -22,13 +22,13 @@ final class PostgresComponent implements Component<PostgresConfig> {
     this.config = config;
   }
 
-  /// Listens on the initial addresses with the latest rules, so that a restart as a new actor does
-  /// not briefly accept clients that a reload has locked out.
   @Override
   public StartPhase startPhase() {
     return StartPhase.SQL_LISTENERS;
   }
 
+  /// Listens on the initial addresses with the latest rules, so that a restart as a new actor does
+  /// not briefly accept clients that a reload has locked out.
   @Override
   public void start() throws IOException, TlsException {
     if (config.listeners().isEmpty()) {
