@@ -4,7 +4,7 @@ import dev.verdigris.sqlite.ResultCode;
 import org.jspecify.annotations.Nullable;
 
 /// Thrown when a schema cannot be applied. Nothing was changed. The message gives the location, the
-/// reason and the remedy. `docs/guides/schema.md` lists the codes.
+/// reason and the remedy. `docs/reference/schema.md` lists the codes.
 public final class SchemaException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

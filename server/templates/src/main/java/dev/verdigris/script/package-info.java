@@ -3,7 +3,7 @@
 /// and writes the output. Start with `Script.parse`, then `Interpreter`.
 ///
 /// A `Script` can be shared between threads, and each run is confined to one thread. Rhai's
-/// documentation defines the semantics, and `docs/guides/templates.md` lists the differences.
+/// documentation defines the semantics, and `docs/reference/templates.md` lists the differences.
 @NullMarked
 package dev.verdigris.script;
 

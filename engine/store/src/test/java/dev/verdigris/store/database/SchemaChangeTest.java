@@ -526,10 +526,10 @@ class SchemaChangeTest {
     }
   }
 
-  /// The schema guide must explain every error code.
+  /// The reference must explain every error code.
   @Test
   void everyErrorCodeIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("../..", "docs/guides/schema.md"));
+    String page = Files.readString(Path.of("../..", "docs/reference/schema.md"));
     assertThat(Code.values()).allSatisfy(code -> assertThat(page).contains("\n| `" + code + "` |"));
   }
 
