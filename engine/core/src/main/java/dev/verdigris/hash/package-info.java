@@ -1,5 +1,5 @@
-/// Non-cryptographic hash functions whose results must equal Corrosion's. They have no state, so
-/// any thread may call them.
+/// Non-cryptographic hash functions whose results must never change, because nodes store and
+/// compare them. They have no state, so any thread may call them.
 @NullMarked
 package dev.verdigris.hash;
 

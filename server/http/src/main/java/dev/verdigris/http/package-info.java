@@ -1,7 +1,7 @@
-/// The HTTP API: transactions, queries and live queries over HTTP/1.1 and cleartext HTTP/2 on one
-/// port. Start with `HttpServer.start`, which lists the routes, and then read `Dispatcher` and the
-/// handlers, such as `QueryHandler` and `SubscriptionHandler`. SQL is executed by the store, which
-/// also notifies gossip of commits.
+/// The HTTP API: transactions, queries and live queries over HTTP/1.1 and HTTP/2 on one port, with
+/// or without TLS. Start with `HttpServer.start`, which lists the routes, and then read
+/// `transport.Dispatcher` and the handlers, such as `QueryHandler` and `SubscriptionHandler`. SQL
+/// is executed by the store, which also notifies gossip of commits.
 ///
 /// Each request runs on a virtual thread, except for small transactions and queries, which the
 /// Netty event loops handle inline. An idle event stream has no thread. Sources:

@@ -1,6 +1,6 @@
 /// The read connections of a store: a thread pool for clients, one for the node itself, and
-/// connections that callers use on their own threads. Start with [ReadService], which is thread-
-/// safe. Each connection is used by one platform thread at a time.
+/// connections that callers use on their own threads. Start with [ReadService], which is
+/// thread-safe. Each connection is used by one platform thread at a time.
 @NullMarked
 package dev.verdigris.store.reader;
 
