@@ -127,13 +127,14 @@ final class ClusterTable {
                 + " ORDER BY tbl, kind, name");
     var restatements = new ArrayList<Runnable>();
     while (rows.step()) {
+      String table = rows.requireText(0);
+      String label = rows.requireText(1);
       for (SchemaElement.Kind kind : SchemaElement.Kind.values()) {
-        if (rows.requireText(1).startsWith(kind.name())) {
-          readRow(
-              rows,
-              kind,
-              tables.computeIfAbsent(rows.requireText(0), _ -> new ClusterNames.Rows()));
-          readRestatement(rows, kind, tables, restatements);
+        if (label.startsWith(kind.name())) {
+          String attribute = label.substring(kind.name().length());
+          ClusterNames.Rows own = tables.computeIfAbsent(table, _ -> new ClusterNames.Rows());
+          readRow(rows, table, kind, attribute, own);
+          readRestatement(rows, kind, attribute, tables, restatements);
         }
       }
     }
@@ -146,9 +147,9 @@ final class ClusterTable {
   private static void readRestatement(
       Statement row,
       SchemaElement.Kind kind,
+      String attribute,
       Map<String, ClusterNames.Rows> tables,
       List<Runnable> restatements) {
-    String attribute = row.requireText(1).substring(kind.name().length());
     boolean isDrop = attribute.startsWith(AFTER_DROP);
     if (!isDrop && !attribute.startsWith(AFTER_RENAME)) {
       return;
@@ -166,19 +167,23 @@ final class ClusterTable {
     }
   }
 
-  private static void readRow(Statement row, SchemaElement.Kind kind, ClusterNames.Rows table) {
+  private static void readRow(
+      Statement row,
+      String identity,
+      SchemaElement.Kind kind,
+      String attribute,
+      ClusterNames.Rows table) {
     var id = new SchemaElement.Id(kind, row.requireText(2));
     String definition = row.columnText(4);
     String past = row.columnText(5);
-    switch (row.requireText(1).substring(kind.name().length())) {
+    switch (attribute) {
       case "" ->
           table
               .elements()
               .put(
                   id,
                   new ClusterNames.Row(
-                      new SchemaElement(
-                          row.requireText(0), kind, id.name(), row.columnLong(3), definition),
+                      new SchemaElement(identity, kind, id.name(), row.columnLong(3), definition),
                       past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
       case RENAMED -> table.renames().compute(id, (_, _) -> definition);
       case RETIRED -> table.retired().add(id);
