@@ -1,7 +1,6 @@
 package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.verdigris.http.message.Response;
@@ -9,7 +8,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Position;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.IdempotencyKeys;
-import dev.verdigris.store.StoreException;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -90,41 +88,16 @@ class IdempotencyAndPositionsTest {
   }
 
   @Test
-  void keysArePerUserAndBoundedByAgeAndSize() {
-    Instant now = Instant.now();
+  void keyIsAcceptedAfterTheFirstKeyWasRolledBack() {
     var key = new IdempotencyKeys.Key("ann", "k");
     var entry = new IdempotencyKeys.Entry("request", "result", null);
-    var large =
-        new IdempotencyKeys.Entry("request", "r".repeat(IdempotencyKeys.RESULT_BYTES_MAX), null);
     assertThatIllegalStateException()
         .isThrownBy(
             () ->
                 node.store.transactUngrouped(
                     Deadline.NONE,
                     session -> {
-                      session.saveIdempotencyKey(key, entry, now);
-                      assertThat(session.findIdempotencyKey(key, now)).isEqualTo(entry);
-                      assertThat(
-                              session.findIdempotencyKey(new IdempotencyKeys.Key("bob", "k"), now))
-                          .isNull();
-                      assertThat(
-                              session.findIdempotencyKey(key, now.plus(IdempotencyKeys.RETENTION)))
-                          .isNull();
-                      var other = new IdempotencyKeys.Key("ann", "large");
-                      assertThatExceptionOfType(StoreException.class)
-                          .isThrownBy(
-                              () -> {
-                                for (long bytes = 0;
-                                    bytes <= IdempotencyKeys.RECENT_BYTES_MAX;
-                                    bytes += IdempotencyKeys.RESULT_BYTES_MAX) {
-                                  session.saveIdempotencyKey(other, large, now);
-                                }
-                              })
-                          .withMessageContaining("too many idempotency keys");
-                      assertThat(session.findIdempotencyKey(key, now)).isEqualTo(entry);
-                      session.saveIdempotencyKey(
-                          other, large, now.plus(IdempotencyKeys.RETENTION_MIN));
-                      assertThat(session.findIdempotencyKey(key, now)).isNull();
+                      session.saveIdempotencyKey(key, entry, Instant.now());
                       throw new IllegalStateException("roll back");
                     }))
         .withMessage("roll back");

@@ -67,7 +67,7 @@ class ArchitectureTest {
     var texts = repository.files().stream().filter(WordingRules::appliesTo).toList();
     assertThat(texts).contains("README.md", "cli/pom.xml");
     assertNoViolations(
-        texts.stream()
+        texts.parallelStream()
             .flatMap(
                 file ->
                     WordingRules.check(file, Repository.read(repository.root().resolve(file)))

@@ -3,9 +3,11 @@ package dev.verdigris.architecture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,8 +18,7 @@ import java.util.stream.Stream;
 record Repository(Path root, List<String> modules) {
   private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
 
-  private static final Pattern GENERATED =
-      Pattern.compile("(?:.*/)?(?:target|node_modules|\\.git)(?:/.*)?");
+  private static final Set<String> GENERATED = Set.of("target", "node_modules", ".git");
 
   static Repository find() {
     var here = Path.of("").toAbsolutePath();
@@ -48,11 +49,18 @@ record Repository(Path root, List<String> modules) {
 
   /// Returns all files except build output and Git's own, relative to the root.
   List<String> files() {
-    try (var tree = Files.walk(root)) {
-      return tree.map(file -> root.relativize(file).toString())
-          .filter(file -> !GENERATED.matcher(file).matches())
-          .sorted()
-          .toList();
+    return walk(root).map(file -> root.relativize(file).toString()).sorted().toList();
+  }
+
+  /// Does not enter build output, where the tests of other modules create and delete files.
+  private static Stream<Path> walk(Path path) {
+    if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      return Stream.of(path);
+    }
+    try (var entries = Files.list(path)) {
+      List<Path> kept =
+          entries.filter(entry -> !GENERATED.contains(entry.getFileName().toString())).toList();
+      return Stream.concat(Stream.of(path), kept.stream().flatMap(Repository::walk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

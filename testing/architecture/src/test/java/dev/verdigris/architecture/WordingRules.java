@@ -37,8 +37,9 @@ final class WordingRules {
           TERMS.stream().map(Term::regex).collect(Collectors.joining(")|(", "\\b(?:(", "))\\b")),
           Pattern.CASE_INSENSITIVE);
 
+  /// Starts with a lookahead that fails at once for most characters.
   private static final Pattern WORD_BOUNDARY_IN_IDENTIFIER =
-      Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_");
+      Pattern.compile("(?=[A-Z_])(?:_|(?<=[a-z])|(?<=[A-Z])(?=.[a-z]))");
 
   private WordingRules() {}
 

@@ -20,10 +20,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests the write-ahead log under a write load and with queries that never finish.
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own store, and mostly waits for it
 class WalTest {
   private static final long RESTART_BYTES = 2L << 20;
   private static final long THRESHOLD_BYTES = 3L << 20;

@@ -183,10 +183,11 @@ class ArbitraryInputTest {
   @ParameterizedTest
   @MethodSource("nests")
   void deepestAcceptedInputTranslatesOnDefaultStack(Nest nest) throws InterruptedException {
-    int times = Sql.DEPTH_MAX;
-    while (isMalformed(nest.deep(times))) {
-      times -= 10;
+    int times = 0;
+    for (int step = Integer.highestOneBit(Sql.DEPTH_MAX); step > 0; step /= 2) {
+      times += isMalformed(nest.deep(times + step)) ? 0 : step;
     }
+    assertThat(times).isPositive();
     String sql = nest.deep(times);
     var failure = new AtomicReference<@Nullable Throwable>();
     var thread = new Thread(null, () -> failure.set(failure(sql)), "stack", STACK_BYTES);
