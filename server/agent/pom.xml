@@ -15,7 +15,7 @@
   <description>The server: a node, its configuration and the list of components.</description>
 
   <properties>
-    <test.classes.at.a.time>4</test.classes.at.a.time>
+    <test.classes.at.a.time>6</test.classes.at.a.time>
   </properties>
 
   <dependencies>

@@ -16,9 +16,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Order(2)
 @Timeout(300)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class ClusterTest {
   private static final String SCHEMA =
       "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT, b TEXT);";

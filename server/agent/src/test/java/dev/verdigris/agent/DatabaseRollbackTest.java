@@ -11,13 +11,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests a node whose database file was replaced by an older copy, without a proper restore.
 @Timeout(120)
+@Tag("long")
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class DatabaseRollbackTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -45,12 +45,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests what real nodes report about themselves, and what they do before they have caught up.
 @Timeout(120)
+@Order(2)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class HealthProblemsTest {
   private static final String SCHEMA =
       """

@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// other`), and a query with the row that it must return on both nodes (`-- then`).
 @Order(1)
 @Timeout(300)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes
 class PublishedSchemasTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String TABLES =
@@ -46,18 +49,19 @@ class PublishedSchemasTest {
       ORDER BY rowid\
       """;
 
-  @TempDir private static Path directory;
+  @TempDir private Path directory;
 
-  private static Agent one;
-  private static Agent other;
+  private Agent one;
+  private Agent other;
 
-  @BeforeAll
-  static void start() throws Exception {
+  /// Each schema gets new nodes, because every dropped table makes later DDL slower.
+  @BeforeEach
+  void start() throws Exception {
     one = start("one", "[]");
     other = start("other", "['127.0.0.1:" + one.gossipAddress().getPort() + "']");
   }
 
-  private static Agent start(String name, String peers) throws Exception {
+  private Agent start(String name, String peers) throws Exception {
     return Agent.start(
         Config.parse(
             """
@@ -73,8 +77,8 @@ class PublishedSchemasTest {
             Map.of()));
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     other.close();
     one.close();
   }
@@ -90,19 +94,16 @@ class PublishedSchemasTest {
     }
   }
 
+  /// The second run reuses the names that the first one has dropped.
   @ParameterizedTest
   @MethodSource("schemas")
-  void publishedSchemaReplicatesOverHttp(Path schema) throws Exception {
-    runScript(
-        schema,
-        (agent, statements) ->
-            http(agent).transact(statements.stream().map(Statement::of).toList(), null));
+  void publishedSchemaReplicatesOverHttpAndPostgresql(Path schema) throws Exception {
+    runScript(schema, PublishedSchemasTest::sendOverHttp);
+    runScript(schema, PublishedSchemasTest::sendOverPostgresql);
   }
 
-  @ParameterizedTest
-  @MethodSource("schemas")
-  void publishedSchemaReplicatesOverPostgresql(Path schema) throws Exception {
-    runScript(schema, PublishedSchemasTest::sendOverPostgresql);
+  private static void sendOverHttp(Agent agent, List<String> statements) {
+    http(agent).transact(statements.stream().map(Statement::of).toList(), null);
   }
 
   private static void sendOverPostgresql(Agent agent, List<String> statements) throws SQLException {
@@ -125,7 +126,7 @@ class PublishedSchemasTest {
     }
   }
 
-  private static void runScript(Path schema, Protocol protocol) throws Exception {
+  private void runScript(Path schema, Protocol protocol) throws Exception {
     String[] parts = Files.readString(schema).split("\n-- (?=one|other|then)");
     protocol.send(one, statements(parts[0]));
     for (String part : Arrays.asList(parts).subList(1, parts.length - 1)) {
@@ -147,7 +148,7 @@ class PublishedSchemasTest {
         .toList();
   }
 
-  private static void awaitEqual() {
+  private void awaitEqual() {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
@@ -163,7 +164,7 @@ class PublishedSchemasTest {
                 table -> read(agent, "SELECT * FROM \"" + table + "\" ORDER BY 1, 2")));
   }
 
-  private static void dropAll(Protocol protocol) throws Exception {
+  private void dropAll(Protocol protocol) throws Exception {
     var tables = new ArrayList<String>(read(one, TABLES));
     Collections.reverse(tables);
     protocol.send(one, tables.stream().map(table -> "DROP TABLE \"" + table + '"').toList());

@@ -15,12 +15,17 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Position tokens and `replicas`, through the HTTP API of real nodes.
 @Timeout(180)
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class ReadYourWritesTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);";
   private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// 127.0.0.(i + 2), and its peers reach it through a proxy that can simulate a network partition.
 /// Even-numbered nodes compress their messages.
 final class TestCluster implements AutoCloseable {
+  /// A port is unbound while its node is stopped, so no other cluster may be given the same one.
+  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
+
   private final Path directory;
   private final boolean hasSchema;
   private final List<@Nullable Agent> agents = new ArrayList<>();
@@ -87,7 +92,9 @@ final class TestCluster implements AutoCloseable {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
       try (var socket = new DatagramSocket(port, host)) {
-        return socket.getLocalPort();
+        if (ASSIGNED_PORTS.add(port)) {
+          return socket.getLocalPort();
+        }
       } catch (BindException _) {
         // The port is in use; try another.
       }

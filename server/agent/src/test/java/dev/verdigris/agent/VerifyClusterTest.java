@@ -25,12 +25,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests the comparison of replicas on real nodes whose database files have been altered.
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT) // each test has its own nodes, and mostly waits for them
 class VerifyClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);";
@@ -126,6 +130,7 @@ class VerifyClusterTest {
   }
 
   @Test
+  @Tag("long")
   void undecidedValueIsReportedAcrossRestartsAndWithheldUntilItIsWritten() throws Exception {
     try (var cluster = new TestCluster(3, directory, SCHEMA)) {
       cluster.stop(2);
