@@ -105,6 +105,9 @@
     <!-- The JUnit tag of long randomized and process-level runs. The profile `long-tests` runs them. -->
     <excludedGroups>long</excludedGroups>
 
+    <!-- Whether to leave the recording of the distribution's AOT cache to its first use. -->
+    <dist.cache.skip>true</dist.cache.skip>
+
     <javac.cache>${maven.multiModuleProjectDirectory}/target/javac.aot</javac.cache>
   </properties>
 
@@ -528,6 +531,7 @@
           <configuration>
             <!-- Bytecode verification is off because it costs each JVM a second. -->
             <argLine>@{test.jvm.agent} ${test.jvm.args} ${test.jvm.compiler} -XX:+UseSerialGC
+                -XX:+UseTransparentHugePages -Xlog:pagesize=off
                 -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -560,9 +564,12 @@
               <arg>-J-XX:+UseSerialGC</arg>
               <!-- javac starts with 8 MiB, and would collect garbage at each step of the heap's growth. -->
               <arg>-J-Xms384m</arg>
+              <!-- Saves 5 % on Linux. Other systems do not have the option. -->
+              <arg>-J-XX:+UseTransparentHugePages</arg>
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
               <!-- See `build/record-javac`. -->
               <arg>-J-XX:AOTCache=${javac.cache}</arg>
-              <arg>-J-Xlog:aot*=off,cds*=off</arg>
+              <arg>-J-Xlog:aot*=off,cds*=off,pagesize=off</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -657,6 +664,7 @@
       <properties>
         <groups>long</groups>
         <excludedGroups/>
+        <dist.cache.skip>false</dist.cache.skip>
       </properties>
     </profile>
     <profile>
@@ -669,6 +677,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <dist.cache.skip>false</dist.cache.skip>
       </properties>
     </profile>
     <profile>
@@ -677,6 +686,7 @@
       <id>coverage</id>
       <properties>
         <excludedGroups/>
+        <dist.cache.skip>false</dist.cache.skip>
         <jacoco.destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</jacoco.destFile>
         <jacoco.dataFile>${jacoco.destFile}</jacoco.dataFile>
       </properties>
@@ -711,6 +721,7 @@
       <id>soak</id>
       <properties>
         <excludedGroups/>
+        <dist.cache.skip>false</dist.cache.skip>
         <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
       </properties>
       <build>

@@ -318,13 +318,15 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The first run records the AOT cache. Nodes that started during it would have no cache. -->
+            <!-- The first run records the AOT cache. Nodes that started during it would have no cache.
+                 Only the long tests start the distribution. -->
             <id>dist-cache</id>
             <phase>pre-integration-test</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${dist.cache.skip}</skip>
               <executable>${dist.directory}/bin/verdigris</executable>
               <arguments>
                 <argument>--version</argument>
