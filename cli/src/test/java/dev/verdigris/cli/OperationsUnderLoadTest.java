@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// clients write to all nodes.
 @Order(1)
 @Timeout(300)
+@Tag("long")
 class OperationsUnderLoadTest {
   private static final int NODES = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that joins a large cluster restarts from a snapshot. The application must not notice.
 @Timeout(180)
+@Tag("long")
 class EmbeddedSnapshotJoinTest {
   /// Enough rows of 1,000 bytes for the peer to offer a snapshot.
   private static final int BULK_ROWS = 34_000;

@@ -9,6 +9,7 @@ import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,6 +79,7 @@ class ClusterBehaviorTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
+  @Tag("long")
   void nodeOfflineForAnHourCatchesUp(long seed) {
     try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed)) {
       cluster.run(SETTLING_TIME);
@@ -182,6 +184,7 @@ class ClusterBehaviorTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
+  @Tag("long")
   void largeTransactionBecomesVisibleAtomically(long seed) {
     int rows = 10_000;
     try (var cluster = new SimCluster(SimConfig.withoutFaults(3), seed)) {
@@ -238,6 +241,7 @@ class ClusterBehaviorTest {
   /// it had cleared would get neither. There are enough writes that the new node syncs from both.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  @Tag("long")
   void newNodeReceivesRowsWrittenIdenticallyByTwoNodes(long seed) {
     int newNode = 4;
     int pairs = 300;
@@ -389,6 +393,7 @@ class ClusterBehaviorTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("long")
   void syncAloneReachesEveryNode(long seed) {
     try (var cluster = new SimCluster(SimConfig.withoutFaults(12), seed, WITHOUT_BROADCAST)) {
       cluster.run(SETTLING_TIME);

@@ -4,12 +4,14 @@ import static dev.verdigris.sim.DdlCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs clusters under random faults in which `item` gets its primary key while other nodes write
 /// to it. Each transaction makes the same change to `mirror`, which has had that key from the start,
 /// so the two tables must end with the same rows.
+@Tag("long")
 class DeclaredKeySimulationTest {
   private static final int ROUNDS = 4;
   private static final int INITIAL_ROWS = 12;

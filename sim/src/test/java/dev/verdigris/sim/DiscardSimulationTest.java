@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the record of discarded writes with the ground truth. Every value is unique, and every
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /// value is lost if it is not the final one and no transaction has replaced it.
 ///
 /// `-Dverdigris.sim.schema-seeds=N` runs more seeds, and the totals are printed.
+@Tag("long")
 class DiscardSimulationTest {
   private static final int NODES = 5;
   private static final int ROWS = 6;

@@ -40,6 +40,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("long")
   void sameSeedGivesSameStatistics() {
     FleetConfig config =
         FleetConfig.geo19(30)

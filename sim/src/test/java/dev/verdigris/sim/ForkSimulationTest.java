@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +42,7 @@ class ForkSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void forksAmongOtherFaultsLoseNoWrite(long seed) {
     SimConfig swarm = SimConfig.swarm(4 + (int) (seed % 4), seed);
     var faults = new TreeSet<>(swarm.faults());

@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -69,6 +70,7 @@ class ReaperSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void staleNodeResurrectsNoRowsAndLosesNoWrites(long seed) {
     try (var cluster =
         new SimCluster(SimConfig.withoutFaults(NODES), GC_ENABLED, seed, BugInjection.NONE)) {
@@ -80,6 +82,7 @@ class ReaperSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void collectingTombstonesByAgeAloneResurrectsRows() {
     try (var cluster =
         new SimCluster(SimConfig.withoutFaults(NODES), GC_DISABLED, 1, BY_AGE_ALONE)) {

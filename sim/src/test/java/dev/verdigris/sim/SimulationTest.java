@@ -37,6 +37,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void regressionSeedsConverge() throws Exception {
     run(regressionSeeds());
   }

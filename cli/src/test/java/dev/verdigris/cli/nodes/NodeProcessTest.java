@@ -12,11 +12,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class NodeProcessTest {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);";
 
   @Test
-  @Tag("long")
   void terminatedNodeExitsCleanlyAndKeepsRows()
       throws IOException, TlsException, InterruptedException {
     try (var cluster = LocalCluster.prepare(1, SCHEMA, false)) {

@@ -27,12 +27,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,9 @@ class JoinCommandTest {
       Map.of(
           "VERDIGRIS__DISCOVERY__CONSUL_API_ADDR", "127.0.0.1:0",
           "VERDIGRIS__DISCOVERY__DNS_ADDR", "127.0.0.1:0");
+
+  /// A port stays unbound until its node starts, so no two nodes may be given the same one.
+  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
 
   private final Map<String, Agent> agents = new HashMap<>();
 
@@ -65,6 +71,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void joinedNodesReplicateRenewAndExcludeARevokedNode() throws Exception {
     String token = setUp("a", "init", "--uses", "2").strip().replace("verdigris join ", "");
     start("a");
@@ -126,6 +133,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void joinWaitsForASignerHandsOutItsClusterAndCanBeRepeated() throws Exception {
     Path token =
         Files.writeString(
@@ -167,6 +175,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void certificateFromTheFutureIsReportedUntilASignerReplacesIt() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     start("a");
@@ -194,6 +203,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void rotationReachesTheOtherSignerAndAllNodes() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     start("a");
@@ -244,6 +254,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void hostThatMissedARollbackRejoinsOnlyWithoutItsDatabase() throws Exception {
     String token = setUp("a", "init", "--uses", "2").strip().replace("verdigris join ", "");
     start("a");
@@ -279,6 +290,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void revocationIsReportedWithItsCauseAndRemedy() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     start("a");
@@ -298,6 +310,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void doctorOmitsABootstrapPeerThatWasRevoked() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     start("a");
@@ -317,6 +330,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void nodeThatWaitsForItsOnlyBootstrapPeerCanRemoveItAlsoAfterARollback() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     start("a");
@@ -432,7 +446,9 @@ class JoinCommandTest {
       int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
       try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
           var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
-        return port;
+        if (ASSIGNED_PORTS.add(port)) {
+          return port;
+        }
       } catch (IOException _) {
         // The port is in use; try another.
       }

@@ -18,10 +18,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replays scenarios recorded from cr-sqlite and compares the results: the rows, which merges
 /// changed a row, and the contents of `crsql_changes`.
+@Tag("long")
 class CrsqliteVectorsTest {
   /// The scenarios in which Verdigris differs on purpose, by reason. These must differ and all
   /// others must match. With an external scenario set, any scenario in the same categories may

@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Imports Corrosion nodes from their own files while each is missing some of the others' versions,
 /// entirely or in part.
+@Tag("long")
 class LaggingImportTest {
   private static final List<String> SITES =
       List.of(

@@ -13,12 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fuzzes the server with protocol streams whose bytes are changed, truncated, duplicated or
 /// spliced.
 ///
 /// Run with `-Dverdigris.postgres.streams=1000000` to try more streams.
+@Tag("long")
 class ProtocolFuzzTest {
   private static final int STREAMS = Integer.getInteger("verdigris.postgres.streams", 300);
   private static final long SEED = Long.getLong("verdigris.postgres.seed", 1);

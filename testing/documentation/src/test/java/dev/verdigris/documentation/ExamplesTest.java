@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the scripts in `examples` and the README's example on real nodes.
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class ExamplesTest {
   private final List<Process> processes = new ArrayList<>();
 
@@ -40,7 +41,6 @@ class ExamplesTest {
 
   @ParameterizedTest
   @MethodSource("expectedOutputs")
-  @Tag("long")
   void examplePrintsItsExpectedOutput(Path expected) throws IOException, InterruptedException {
     Process example = start("examples/" + expected.resolveSibling("run"));
     List<String> output = example.inputReader().lines().toList();

@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replicas write at random and exchange changes partially, late, repeatedly, out of order and
 /// through third parties. They must converge on the rows and clocks that [ModelReplica] predicts.
+@Tag("long")
 class ConvergenceTest {
   private static final String FIRST_SCHEMA =
       "CREATE TABLE t(id TEXT PRIMARY KEY NOT NULL, a, b DEFAULT 'q')";

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.store.database.ReorderedCluster.Transaction;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `ADD PRIMARY KEY` on a table with a hidden key while other nodes write to it.
@@ -36,6 +37,7 @@ class DeclaredKeyTest {
   }
 
   @Test
+  @Tag("long")
   void concurrentWritesFollowTheirRowsInEveryOrder() {
     cluster.assertInEveryOrder(
         creation,
@@ -158,6 +160,7 @@ class DeclaredKeyTest {
   }
 
   @Test
+  @Tag("long")
   void foreignKeyReferencesTheDeclaredKeyInEveryOrder() {
     String child = "CREATE TABLE child(id int PRIMARY KEY, t int REFERENCES t)";
     assertThatThrownBy(() -> cluster.run(a, child)).hasMessageContaining("has no primary key");

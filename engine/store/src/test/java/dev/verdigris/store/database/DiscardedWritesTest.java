@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -136,6 +137,7 @@ class DiscardedWritesTest {
   /// A user trigger makes the capture write clocks immediately.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void overwritesAreNotListedInAnyOrder(boolean withTriggers) {
     var chain = new ArrayList<Transaction>();
     List<String> steps =

@@ -17,12 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Tests a disk that becomes full, read-only or faulty, and then recovers.
 @Isolated("the file size limit applies to the whole process")
+@Tag("long")
 class FailingDiskTest {
   private static final long LARGE = 300_000;
 
