@@ -1,6 +1,7 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.cli.admin.ActorCommand;
+import dev.verdigris.cli.admin.BridgeCommand;
 import dev.verdigris.cli.admin.ClusterCommand;
 import dev.verdigris.cli.admin.HealthCommand;
 import dev.verdigris.cli.admin.LogCommand;
@@ -69,6 +70,7 @@ final class Commands {
               Map.entry("health", HealthCommand.class),
               Map.entry("shutdown", ShutdownCommand.class),
               Map.entry("cluster", ClusterCommand.class),
+              Map.entry("bridge", BridgeCommand.class),
               Map.entry("join-token", JoinTokenCommand.class),
               Map.entry("node", NodeCommand.class),
               Map.entry("ca", CaCommand.class),

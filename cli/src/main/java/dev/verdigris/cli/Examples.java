@@ -28,7 +28,12 @@ final class Examples {
                   "verdigris devcluster --nodes 3",
                   "verdigris devcluster cluster.txt",
                   "verdigris devcluster cluster.txt --statedir state --schemadir schema",
-                  "verdigris devcluster --nodes 5 --latency 50ms --loss 1%")),
+                  "verdigris devcluster --nodes 5 --latency 50ms --loss 1%",
+                  "verdigris devcluster --regions 3")),
+          Map.entry(
+              "bridge",
+              List.of(
+                  "verdigris --gateway bridge status", "verdigris --gateway bridge release apps")),
           Map.entry(
               "load",
               List.of(

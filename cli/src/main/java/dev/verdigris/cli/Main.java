@@ -7,6 +7,7 @@ import dev.verdigris.cli.support.CliEnvironment;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Target;
+import dev.verdigris.config.Config;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,14 @@ public final class Main extends CommandGroup implements GlobalOptions {
       scope = ScopeType.INHERIT,
       description = "Configuration file (default: /etc/corrosion/config.toml).")
   private @Nullable Path config;
+
+  @Option(
+      names = "--gateway",
+      scope = ScopeType.INHERIT,
+      description =
+          "Use this host's node of the global cluster, whose configuration is gateway/config.toml"
+              + " next to the regional node's.")
+  private boolean gateway;
 
   @Option(
       names = "--api-addr",
@@ -135,7 +144,14 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   @Override
   public Target target() {
-    return new Target(CliEnvironment.current(), config, apiAddress, databasePath, adminPath);
+    Path regional = Objects.requireNonNullElse(config, Config.DEFAULT_FILE);
+    Path file = gateway ? regional.resolveSibling(GATEWAY_CONFIG) : config;
+    return new Target(CliEnvironment.current(), file, apiAddress, databasePath, adminPath);
+  }
+
+  @Override
+  public @Nullable Target regionalTarget() {
+    return gateway ? new Target(CliEnvironment.current(), config, null, null, null) : null;
   }
 
   @Override

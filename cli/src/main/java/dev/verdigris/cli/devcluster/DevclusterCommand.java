@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,14 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
   private @Nullable Integer nodes;
 
   @Option(
+      names = "--regions",
+      paramLabel = "N",
+      description =
+          "Run up to 6 regions with service discovery, each with a gateway and --nodes hosts"
+              + " (default: 1). --latency (default: 40ms) and --loss apply between the regions.")
+  private @Nullable Integer regions;
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       description =
@@ -73,7 +82,7 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
       paramLabel = "TIME",
       description =
           "One-way latency, such as 50ms, for links that do not specify one (default: 0ms).")
-  private String latency = "0ms";
+  private @Nullable String latency;
 
   @Option(
       names = "--loss",
@@ -111,7 +120,8 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
   @Override
   public Integer call() throws IOException, TlsException, InterruptedException {
     long effectiveSeed = seed == null ? ThreadLocalRandom.current().nextInt(SEED_BOUND) : seed;
-    Topology topology = topology(effectiveSeed);
+    RegionLayout layout = regions == null ? null : regionLayout(regions);
+    Topology topology = layout == null ? topology(effectiveSeed) : layout.topology(defaultLink());
     MemoryCheck.require(topology.nodes().size());
     Path state = optionOrVariable(stateDirectory, STATE_VARIABLE);
     Path schema = optionOrVariable(schemaDirectory, SCHEMA_VARIABLE);
@@ -119,7 +129,7 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
       throw new CommandFailedException("the schema directory " + schema + " does not exist");
     }
     PrintWriter out = out();
-    if (nodes != null) {
+    if (nodes != null && layout == null) {
       out.print("Generated with --seed " + effectiveSeed + ":\n");
       topology
           .joins()
@@ -136,7 +146,10 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
                 state == null ? null : ClusterDirectory.persistent(state), topology,
                 schema == null ? null : schema.toAbsolutePath(), effectiveSeed);
         var runner = new DevclusterRunner(cluster, topology, console)) {
-      if (discovery) {
+      if (layout != null) {
+        cluster.setExtraConfig(node -> layout.config(node, cluster.nodes()));
+      }
+      if (discovery || layout != null) {
         cluster.setDiscovery(LocalCluster.Discovery.DEFAULT_PORTS);
       }
       runUntilStopped(runner, schema != null);
@@ -147,6 +160,17 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
   private static @Nullable Path optionOrVariable(@Nullable Path option, String variable) {
     String value = System.getenv(variable);
     return option != null || value == null || value.isBlank() ? option : Path.of(value);
+  }
+
+  private RegionLayout regionLayout(int count) {
+    int hosts = Objects.requireNonNullElse(nodes, 1);
+    boolean fits =
+        count <= RegionLayout.NAMES.size() && count * (hosts + 1L) <= LocalCluster.NODES_MAX;
+    if (topologyFile != null || count < 1 || hosts < 1 || !fits) {
+      throw usageError(
+          "--regions takes 1 to 6 regions of at most 32 processes in total, and no topology file");
+    }
+    return new RegionLayout(count, hosts);
   }
 
   private Topology topology(long effectiveSeed) throws IOException {
@@ -169,7 +193,8 @@ public final class DevclusterCommand extends CliCommand implements Callable<Inte
 
   private Link defaultLink() {
     try {
-      return new Link(LinkSpecParser.delay(latency), LinkSpecParser.loss(loss));
+      String delay = Objects.requireNonNullElse(latency, regions == null ? "0ms" : "40ms");
+      return new Link(LinkSpecParser.delay(delay), LinkSpecParser.loss(loss));
     } catch (IllegalArgumentException invalid) {
       throw usageError(invalid.getMessage());
     }

@@ -108,7 +108,11 @@ public final class DevclusterRunner implements AutoCloseable {
           .append(node.files().directory())
           .append('\n');
     }
-    if (clusters.size() > 1) {
+    if (nodes.getLast().name().endsWith(RegionLayout.GATEWAY) && cluster.hasDiscovery()) {
+      text.append("The gateways connect the regions. Show their state with:\n    ")
+          .append(console.program() + " bridge status --config ")
+          .append(shellQuote(nodes.getLast().files().config()) + "\n");
+    } else if (clusters.size() > 1) {
       text.append("These groups are not linked, so they form separate clusters:\n");
       clusters.forEach(
           members ->

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of nodes on the loopback interface. The nodes trust a CA that is generated for each
@@ -56,6 +58,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Thread cleanUp = new Thread(this::close, "clean-up");
   private @Nullable LossyUdpProxy proxy;
   private Discovery discovery = Discovery.OFF;
+  private Function<NodeProcess, String> extraConfig = _ -> "";
   private boolean kept;
   private volatile boolean closed;
 
@@ -171,6 +174,11 @@ public final class LocalCluster implements AutoCloseable {
     discovery = mode;
   }
 
+  /// Sets the text that is appended to each node's configuration. Call this before starting them.
+  public void setExtraConfig(Function<NodeProcess, String> text) {
+    extraConfig = text;
+  }
+
   public boolean hasDiscovery() {
     return discovery != Discovery.OFF;
   }
@@ -282,6 +290,7 @@ public final class LocalCluster implements AutoCloseable {
             .toList();
     String discoveryName = hasDiscovery() ? node.name().replace(" ", "") : null;
     NodeConfigFile.write(node.files(), node.ports(), peers, settings, discoveryName);
+    Files.writeString(node.files().config(), extraConfig.apply(node), StandardOpenOption.APPEND);
   }
 
   /// Waits until all of `members` have discovered each other.

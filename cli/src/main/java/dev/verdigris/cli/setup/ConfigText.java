@@ -86,6 +86,11 @@ record ConfigText(
     return set(result, "discovery", "node_name", quote(node.name()));
   }
 
+  /// Returns the URL at which this host's clients reach the API.
+  String apiUrl() {
+    return "https://" + api.replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:");
+  }
+
   String withApi(String text) {
     return set(text, "api", "bind_addr", quote(api));
   }
@@ -173,7 +178,7 @@ record ConfigText(
   }
 
   /// Returns a TOML basic string.
-  private static String quote(Object value) {
+  static String quote(Object value) {
     var quoted = new StringBuilder("\"");
     for (char each : value.toString().toCharArray()) {
       if (each == '"' || each == '\\') {

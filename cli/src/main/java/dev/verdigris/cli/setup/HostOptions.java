@@ -52,6 +52,9 @@ final class HostOptions {
   @Option(names = "--no-start", description = "Write the files, but do not start the node.")
   boolean skipsStart;
 
+  /// Supplies the default name and address of a gateway process.
+  @Nullable RegionalNode regional;
+
   @Nullable String datacenter() {
     if (datacenter != null && !Names.isNodeName(datacenter)) {
       throw new CommandFailedException(
@@ -65,6 +68,11 @@ final class HostOptions {
   /// @param signers the hosts whose route selects the default address; empty on the first host
   /// @throws SocketException if none of them has a route
   Applicant applicant(List<Endpoint> signers) throws IOException {
+    if (regional != null) {
+      Applicant given = applicantLike(regional.gateway());
+      boolean isTaken = given.endpoint().equals(regional.node().endpoint());
+      return isTaken ? new Applicant(given.name(), regional.gateway().endpoint()) : given;
+    }
     return applicant(
         name == null ? HostName.local() : name, advertise == null ? detect(signers) : advertise);
   }

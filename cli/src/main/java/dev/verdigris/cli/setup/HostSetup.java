@@ -19,6 +19,7 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
 import dev.verdigris.pki.PkiConfig;
+import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -49,20 +50,31 @@ import picocli.CommandLine.Model.CommandSpec;
 /// The steps that `init` and `join` share: check the host, write the files and start the node.
 final class HostSetup {
   private static final int TOKEN_BYTES = 32;
-  private static final String SERVICE = "verdigris.service";
 
   private final CommandSpec spec;
   private final Target target;
   private final NodeLayout layout;
   private final boolean skipsStart;
   private final @Nullable String datacenter;
+  private final @Nullable RegionalNode regional;
+  private final String service;
 
-  HostSetup(CommandSpec spec, HostOptions options) {
+  HostSetup(CommandSpec spec, HostOptions options) throws PkiException, TlsException {
     this.spec = spec;
     this.target = GlobalOptions.of(spec).target();
-    this.layout = NodeLayout.of(target, options.dataDirectory);
+    Target inRegion = GlobalOptions.of(spec).regionalTarget();
+    this.regional = options.regional = inRegion == null ? null : RegionalNode.of(inRegion);
+    this.service = regional == null ? "verdigris" : "verdigris-gateway";
+    Path data = regional == null ? null : regional.config().db().path().resolveSibling("gateway");
+    this.layout =
+        NodeLayout.of(target, options.dataDirectory == null ? data : options.dataDirectory);
     this.skipsStart = options.skipsStart;
     this.datacenter = options.datacenter();
+  }
+
+  /// Returns the start of a command for this kind of node.
+  String program() {
+    return regional == null ? "verdigris" : "verdigris --gateway";
   }
 
   NodeLayout layout() {
@@ -104,6 +116,9 @@ final class HostSetup {
     if (!Files.isDirectory(layout.data())) {
       Files.createDirectories(layout.data());
       Files.setPosixFilePermissions(layout.data(), PosixFilePermissions.fromString("rwxr-x---"));
+      if (regional != null && isRoot()) { // the gateway process reads the regional node's token
+        Files.setOwner(layout.data(), Files.getOwner(regional.pki().directory()));
+      }
     }
     Files.createDirectories(
         layout.pki().directory(),
@@ -124,6 +139,9 @@ final class HostSetup {
     ApiAddress api = target.apiAddress();
     if (api != null && HttpUrls.port(api.node()) < 0) {
       throw new CommandFailedException("the API needs a port; use --api-addr HOST:PORT");
+    }
+    if (api == null && regional != null) {
+      return regional.api().getHost() + ":" + (regional.api().getPort() + 1);
     }
     return api == null ? "127.0.0.1:8080" : api.node().getRawAuthority();
   }
@@ -187,7 +205,8 @@ final class HostSetup {
     transferOwnership(layout.pki());
     publishAuthority(layout.pki());
     boolean isGenerated = isConfigGenerated();
-    String text = isGenerated ? configText() : config.render();
+    String bridge = regional == null ? "" : regional.bridgeSection(config);
+    String text = isGenerated ? configText() : config.render() + bridge;
     text = isGenerated && keepsIdentity ? text : config.withIdentity(text);
     text = target.apiAddress() == null ? text : config.withApi(text);
     text =
@@ -261,7 +280,9 @@ final class HostSetup {
   void start(boolean restarts, Runnable confirmation)
       throws IOException, InterruptedException, AgentException {
     String agent =
-        "verdigris agent" + (layout.isSystemWide() ? "" : " --config " + layout.config());
+        layout.isSystemWide()
+            ? program() + " agent"
+            : "verdigris agent --config " + layout.config();
     if (skipsStart) {
       report("Start the node with: " + agent);
     } else if (layout.isSystemWide()
@@ -271,11 +292,12 @@ final class HostSetup {
           || !systemctl(restarts ? "restart" : "start", Redirect.INHERIT)
           || !systemctl("is-active", Redirect.DISCARD)) {
         throw new CommandFailedException(
-            "the files are complete, but the service did not start; see `journalctl -u verdigris`,"
-                + " then run `systemctl enable --now verdigris`");
+            "the files are complete, but the service did not start; see `journalctl -u %s`,"
+                    .formatted(service)
+                + " then run `systemctl enable --now %s`".formatted(service));
       }
       confirmation.run();
-      report("The service is running. Check it with: verdigris status");
+      report("The service is running. Check it with: " + program() + " status");
     } else if (!restarts && members().isPresent()) {
       confirmation.run();
     } else if (isRoot() && !Files.getOwner(layout.data()).getName().equals("root")) {
@@ -317,9 +339,8 @@ final class HostSetup {
     }
   }
 
-  private static boolean systemctl(String verb, Redirect errors)
-      throws IOException, InterruptedException {
-    return new ProcessBuilder("systemctl", verb, SERVICE)
+  private boolean systemctl(String verb, Redirect errors) throws IOException, InterruptedException {
+    return new ProcessBuilder("systemctl", verb, service + ".service")
             .redirectOutput(Redirect.DISCARD)
             .redirectError(errors)
             .start()

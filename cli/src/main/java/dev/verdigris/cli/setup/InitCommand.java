@@ -61,8 +61,8 @@ public final class InitCommand implements Callable<Integer> {
     JoinToken created = Enrollment.init(setup.layout().pki(), first, limits);
     setup.writeConfig(config, first.endpoint(), List.of(), false);
     setup.report(
-        "The web console is at https://"
-            + config.api().replaceFirst("^(0\\.0\\.0\\.0|\\[::]):", "127.0.0.1:")
+        "The web console is at "
+            + config.apiUrl()
             + ConsoleConfig.PATH
             + " once the node runs. Sign in with that token.");
     setup.report(
@@ -76,7 +76,7 @@ public final class InitCommand implements Callable<Integer> {
             + token.describe()
             + " To add a host, run this command on it:");
     PrintWriter out = spec.commandLine().getOut();
-    out.print("verdigris join " + created.text() + "\n");
+    out.print(setup.program() + " join " + created.text() + "\n");
     out.flush();
     setup.start(true, () -> {});
     return ExitCode.OK;

@@ -123,7 +123,7 @@ public final class JoinCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private static int gossipPort(Optional<Config> config) {
+  static int gossipPort(Optional<Config> config) {
     return config
         .map(Config::gossip)
         .map(

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.config.Config;
 import dev.verdigris.pki.PkiFiles;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Where a new node keeps its files. All paths are absolute.
 ///
-/// @param isSystemWide whether `config` is the default file, which the systemd service reads
+/// @param isSystemWide whether `config` is a default file, which a systemd service reads
 /// @param adminSocket null for the default
 record NodeLayout(
     Path config, boolean isSystemWide, Path data, Path database, @Nullable Path adminSocket) {
@@ -19,6 +20,9 @@ record NodeLayout(
     Path config =
         absolute(Objects.requireNonNullElse(target.configFile(), target.context().defaultConfig()));
     boolean isSystemWide = config.equals(Config.DEFAULT_FILE);
+    boolean isService =
+        isSystemWide
+            || config.equals(Config.DEFAULT_FILE.resolveSibling(GlobalOptions.GATEWAY_CONFIG));
     Path data =
         absolute(
             Objects.requireNonNullElse(
@@ -29,7 +33,7 @@ record NodeLayout(
             : target.adminPath();
     return new NodeLayout(
         config,
-        isSystemWide,
+        isService,
         data,
         absolute(Objects.requireNonNullElse(target.databasePath(), data.resolve("state.db"))),
         socket == null ? null : absolute(socket));

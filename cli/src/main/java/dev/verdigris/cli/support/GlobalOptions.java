@@ -1,9 +1,13 @@
 package dev.verdigris.cli.support;
 
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The options that apply to every subcommand. The root command implements this interface.
 public interface GlobalOptions {
+  /// The configuration of a gateway process, relative to the directory of its regional node's.
+  String GATEWAY_CONFIG = "gateway/config.toml";
+
   /// Returns the global options of the command line that `spec` belongs to.
   static GlobalOptions of(CommandSpec spec) {
     return (GlobalOptions) spec.root().userObject();
@@ -11,6 +15,9 @@ public interface GlobalOptions {
 
   /// Returns the node that the options and the environment select.
   Target target();
+
+  /// Returns the host's regional node if [#target] is its gateway process, and otherwise null.
+  @Nullable Target regionalTarget();
 
   /// Returns whether the output must have the format that scripts written for Corrosion expect.
   boolean isCorrosionCompat();

@@ -104,6 +104,27 @@ class DevclusterCommandTest {
 
   @Test
   @Tag("long")
+  void regionsAreConnectedWithLatency() throws IOException, InterruptedException {
+    try (var run = new CommandProcess(Map.of(), "devcluster", "--regions", "2")) {
+      run.await("web.service.consul SRV");
+      String sql = "SELECT region FROM bridge_regions WHERE status = 'current' AND rtt_ms >= 80";
+      assertThat(
+              Polling.until(
+                  () -> {
+                    var reader = new Cli();
+                    reader.execute("query", "--api-addr", run.api("us-1"), sql);
+                    return reader.out().equals("eu\n");
+                  },
+                  POLL_INTERVAL,
+                  TIMEOUT))
+          .isTrue();
+      assertThat(cli.execute(run.find("(bridge status .*)").split(" ", -1))).as(cli.err()).isZero();
+      run.stop();
+    }
+  }
+
+  @Test
+  @Tag("long")
   void deletesTemporaryStateDirectoryOnExit() throws IOException, InterruptedException {
     try (var run = new CommandProcess(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
       run.await("Try:");

@@ -133,6 +133,48 @@ class JoinCommandTest {
   }
 
   @Test
+  void gatewayTakesItsDefaultsFromTheRegionalNode() throws IOException {
+    assertThat(failure("a", "--gateway", "init")).contains("a/config.toml");
+    run(
+        "a",
+        "init",
+        "--no-start",
+        "--name=a",
+        "--datacenter=eu",
+        "--advertise=127.0.0.1:1",
+        "--api-addr=0.0.0.0:3");
+
+    assertThat(run("a", "--gateway", "init", "--no-start", "--advertise=127.0.0.1:1"))
+        .startsWith("verdigris --gateway join ");
+
+    assertThat(directory.resolve("a/gateway/config.toml"))
+        .content()
+        .contains("region = \"eu\"", "\nname = \"a\"", "bind_addr = \"127.0.0.1:2\"")
+        .contains("https://127.0.0.1:3", "https://127.0.0.1:4", "a/data/gateway/state.db");
+  }
+
+  @Test
+  @Tag("long")
+  void oneMoreCommandPerGatewayConnectsTwoRegions() throws Exception {
+    String[] command = {"--gateway", "init"};
+    for (String region : List.of("eu", "us")) {
+      setUp(region, "init", "--datacenter", region);
+      start(region);
+      command = setUp(region, command).strip().replace("verdigris ", "").split(" ", -1);
+      start(region + "/gateway");
+    }
+
+    run("eu", "service", "register", "--name", "web", "--port", "80");
+
+    String imported = "SELECT region, service FROM discovery_remote_services";
+    await().until(() -> run("us", "query", imported).contains("eu|web"));
+    assertThat(run("us", "--gateway", "bridge", "status")).containsPattern("eu\\W+current");
+    assertThat(run("eu", "--gateway", "bridge", "release", "discovery-export")).contains("nothing");
+    assertThat(failure("eu", "--gateway", "bridge", "held", "x")).contains("there is no bridge x");
+    assertThat(failure("eu", "bridge", "status")).contains("add --gateway");
+  }
+
+  @Test
   @Tag("long")
   void joinWaitsForASignerHandsOutItsClusterAndCanBeRepeated() throws Exception {
     Path token =

@@ -9,6 +9,7 @@ import dev.verdigris.bridge.BridgeConfig.Query;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
+import dev.verdigris.component.HttpUrls;
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.component.config.InvalidValueException;
 import dev.verdigris.component.config.Key;
@@ -17,10 +18,13 @@ import dev.verdigris.component.config.Type;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.schema.SchemaText;
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Select;
 import dev.verdigris.sql.parser.Sql;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,16 +90,24 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
   }
 
   private static URI url(Setting setting) throws InvalidValueException {
-    String text = Types.TEXT.read(setting);
-    if (!text.matches("https?://([a-zA-Z\\d.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}/?")) {
-      throw new InvalidValueException(setting, "a URL such as \"https://127.0.0.1:8080\"");
+    try {
+      var url = new URI(Types.TEXT.read(setting));
+      if (HttpUrls.isValid(url) && url.getPort() > 0 && url.getPort() <= 0xffff) {
+        return url;
+      }
+    } catch (URISyntaxException _) {
+      // Reported below.
     }
-    return URI.create(text);
+    throw new InvalidValueException(setting, "a URL such as \"https://127.0.0.1:8080\"");
   }
 
   private static String select(Setting setting) throws InvalidValueException {
     try {
-      return Sql.parseSelect(Types.TEXT.read(setting)).sql();
+      Select select = Sql.parseSelect(Types.TEXT.read(setting));
+      if (select.contains(Expression.Parameter.class::isInstance)) {
+        throw new InvalidValueException(setting, "a SELECT without parameters");
+      }
+      return select.sql();
     } catch (MalformedSqlException invalid) {
       throw new InvalidValueException(setting, "one SELECT (" + invalid.getMessage() + ")");
     }
