@@ -96,7 +96,7 @@ record ConfigText(
   }
 
   /// Replaces or adds a key in a section, or removes it if `value` is null.
-  private static String set(String text, String section, String name, @Nullable String value) {
+  static String set(String text, String section, String name, @Nullable String value) {
     Matcher header = header(section).matcher(text);
     int start = header.find() ? header.end() : text.length();
     Matcher next = header("[^]\"']+]?").matcher(text);

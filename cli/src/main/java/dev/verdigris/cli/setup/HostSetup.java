@@ -205,8 +205,8 @@ final class HostSetup {
     transferOwnership(layout.pki());
     publishAuthority(layout.pki());
     boolean isGenerated = isConfigGenerated();
-    String bridge = regional == null ? "" : regional.bridgeSection(config);
-    String text = isGenerated ? configText() : config.render() + bridge;
+    String fresh = regional == null ? config.render() : regional.gatewayConfig(config);
+    String text = isGenerated ? configText() : fresh;
     text = isGenerated && keepsIdentity ? text : config.withIdentity(text);
     text = target.apiAddress() == null ? text : config.withApi(text);
     text =

@@ -34,7 +34,13 @@ record RegionalNode(Config config, PkiFiles pki, Applicant node, URI api) {
         node.name(), new Endpoint(node.endpoint().host(), node.endpoint().port() + 1));
   }
 
-  String bridgeSection(ConfigText gateway) {
+  /// Returns the text of a new gateway file, which leaves discovery's ports to the regional node.
+  String gatewayConfig(ConfigText gateway) {
+    String text = ConfigText.set(gateway.render(), "discovery", "dns_addr", "[]");
+    return ConfigText.set(text, "discovery", "consul_api_addr", "[]") + bridgeSection(gateway);
+  }
+
+  private String bridgeSection(ConfigText gateway) {
     return """
 
     [bridge]

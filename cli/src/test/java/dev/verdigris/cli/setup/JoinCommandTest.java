@@ -150,6 +150,7 @@ class JoinCommandTest {
     assertThat(directory.resolve("a/gateway/config.toml"))
         .content()
         .contains("region = \"eu\"", "\nname = \"a\"", "bind_addr = \"127.0.0.1:2\"")
+        .contains("\ndns_addr = []\n", "\nconsul_api_addr = []\n")
         .contains("https://127.0.0.1:3", "https://127.0.0.1:4", "a/data/gateway/state.db");
   }
 
