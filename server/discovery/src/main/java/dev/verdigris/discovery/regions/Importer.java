@@ -13,30 +13,33 @@ import org.jspecify.annotations.Nullable;
 /// Keeps [Catalog#regions] equal to the imported rows. Not thread-safe.
 final class Importer {
   private final Catalog local;
+  private final long bytesMax;
   private final Map<String, RemoteRegion> regions = new HashMap<>();
 
   /// The changed services on which a local lookup may depend.
   private final Set<String> failingOver = new HashSet<>();
 
-  Importer(Catalog local) {
+  /// @param bytesMax the memory for all regions. Each gets an equal part, so none displaces another
+  Importer(Catalog local, long bytesMax) {
+    this.bytesMax = bytesMax;
     this.local = local;
   }
 
   /// @param touched the services whose rows may have changed, by region; null for all
   /// @return the regions of which rows were skipped
-  List<String> load(RegionRows rows, @Nullable Map<String, Set<String>> touched, int instancesMax) {
+  List<String> load(RegionRows rows, @Nullable Map<String, Set<String>> touched) {
     List<String> ranked = rows.rankedRegions(local.localNode().datacenter());
+    boolean needsAll = !regions.keySet().equals(Set.copyOf(ranked));
     for (String name : List.copyOf(regions.keySet())) {
       if (!ranked.contains(name)) {
         Objects.requireNonNull(regions.remove(name)).clear();
       }
     }
     for (String name : ranked) {
-      boolean isNew = !regions.containsKey(name);
-      if (touched == null || isNew) {
-        region(name).loadAll(rows, instancesMax);
+      if (touched == null || needsAll) {
+        region(name).loadAll(rows, bytesMax / ranked.size());
       } else if (touched.containsKey(name)) {
-        region(name).load(rows, touched.get(name), instancesMax);
+        region(name).load(rows, touched.get(name), bytesMax / ranked.size());
       }
     }
     List<Catalog> catalogs = ranked.stream().map(name -> region(name).catalog()).toList();
@@ -46,6 +49,10 @@ final class Importer {
     local.setRegions(catalogs, failingOver);
     failingOver.clear();
     return ranked.stream().filter(name -> !region(name).isComplete()).toList();
+  }
+
+  long bytes() {
+    return regions.values().stream().mapToLong(RemoteRegion::bytes).sum();
   }
 
   private RemoteRegion region(String name) {

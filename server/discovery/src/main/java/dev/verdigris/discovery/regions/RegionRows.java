@@ -27,7 +27,7 @@ record RegionRows(CatalogRows rows) {
 
   /// Returns the first services of a region by name. Overlong names are cut to one more character
   /// than is valid.
-  List<String> remoteServices(String region, int limit) {
+  List<String> remoteServices(String region, long limit) {
     return rows.names(
         "SELECT substr(service, 1, ?) FROM discovery_remote_services WHERE region = ?"
             + " ORDER BY service LIMIT ?",

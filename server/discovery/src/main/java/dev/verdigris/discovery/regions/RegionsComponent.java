@@ -10,6 +10,9 @@ import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.jsontree.JsonTree;
 import dev.verdigris.live.EventStream;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -41,6 +44,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private final Catalog catalog;
   private final String actor;
   private final Importer importer;
+  private final MemoryAccount memory = MemoryPlan.PROCESS.open(MemoryUse.CATALOG);
   private final Worker worker = new Worker("discovery-regions");
   private final Runnable wake = worker.coalescing(this::refresh);
   private final Map<String, EventStream> updates = new HashMap<>();
@@ -50,12 +54,12 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private Catalog.@Nullable Watch watch;
   private @Nullable Future<?> timer;
 
-  RegionsComponent(NodeContext node, Catalog catalog, RegionsConfig config) {
+  RegionsComponent(NodeContext node, Catalog catalog, RegionsConfig config, long importedBytesMax) {
     this.node = node;
     this.catalog = catalog;
     this.config = config;
     this.actor = node.actor().toString();
-    this.importer = new Importer(catalog);
+    this.importer = new Importer(catalog, importedBytesMax);
   }
 
   /// Imports before the other front ends start, so that they never deny a stored region.
@@ -77,6 +81,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
   @Override
   public void stop() {
     worker.close(this::reset);
+    memory.close();
   }
 
   @Override
@@ -96,7 +101,8 @@ final class RegionsComponent implements Component<RegionsConfig> {
       boolean hasRegions = !take(RegionTables.REGIONS).isEmpty();
       boolean hasGateways = !take(RegionTables.GATEWAYS).isEmpty() || isFirst;
       if (hasGateways || hasRegions || !remote.isEmpty()) {
-        report(read(rows -> importer.load(rows, isFirst ? null : remote, config.importedMax())));
+        report(read(rows -> importer.load(rows, isFirst ? null : remote)));
+        memory.set(importer.bytes());
       }
       if (hasGateways) {
         setGateway(read(rows -> rows.isGateway(actor)));
@@ -145,8 +151,8 @@ final class RegionsComponent implements Component<RegionsConfig> {
           "services of the regions "
               + incomplete
               + " are skipped, because their rows are invalid or exceed"
-              + " discovery.max_imported_instances = "
-              + config.importedMax());
+              + " their share of the memory; export fewer services there, or raise "
+              + MemoryPlan.SETTING);
     }
   }
 

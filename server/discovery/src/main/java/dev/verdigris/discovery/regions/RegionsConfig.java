@@ -6,8 +6,7 @@ import java.util.List;
 ///
 /// @param services the lowercase names of the exported services; a final `*` matches any suffix
 /// @param exportedMax the most instances that are exported per service
-/// @param importedMax the most instances, and the most services, that are imported per region
-public record RegionsConfig(List<String> services, int exportedMax, int importedMax) {
+public record RegionsConfig(List<String> services, int exportedMax) {
   boolean exports(String service) {
     for (String each : services) {
       if (each.endsWith("*")

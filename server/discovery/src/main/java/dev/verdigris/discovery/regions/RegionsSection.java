@@ -8,6 +8,8 @@ import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.util.List;
 import java.util.Locale;
 
@@ -20,10 +22,6 @@ public final class RegionsSection implements FrontEndType<RegionsConfig> {
   private static final Key<Long> EXPORTED_MAX =
       Key.of("discovery.export_instances", Types.number(1, ExportedInstance.PER_SERVICE_MAX))
           .orElse(5L)
-          .reloadable();
-  private static final Key<Long> IMPORTED_MAX =
-      Key.of("discovery.max_imported_instances", Types.number(1, 1_000_000))
-          .orElse(10_000L)
           .reloadable();
 
   private static String pattern(Setting setting) throws InvalidValueException {
@@ -41,19 +39,19 @@ public final class RegionsSection implements FrontEndType<RegionsConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(SERVICES, EXPORTED_MAX, IMPORTED_MAX);
+    return List.of(SERVICES, EXPORTED_MAX);
   }
 
   @Override
   public RegionsConfig read(Values values) {
-    return new RegionsConfig(
-        values.get(SERVICES),
-        values.get(EXPORTED_MAX).intValue(),
-        values.get(IMPORTED_MAX).intValue());
+    return new RegionsConfig(values.get(SERVICES), values.get(EXPORTED_MAX).intValue());
   }
 
   @Override
   public Component<RegionsConfig> create(DiscoveryContext context, RegionsConfig config) {
-    return new RegionsComponent(context.server().node(), context.catalog(), config);
+    // Whatever other regions export, most of the catalog's memory remains for the own one.
+    long importedBytesMax = MemoryPlan.PROCESS.limitBytes(MemoryUse.CATALOG) / 3;
+    return new RegionsComponent(
+        context.server().node(), context.catalog(), config, importedBytesMax);
   }
 }

@@ -16,16 +16,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// The catalog of another region, loaded from rows that are not trusted. Not thread-safe.
 final class RemoteRegion {
+  /// The estimated size of an instance with its own node, without its strings.
+  static final int INSTANCE_BYTES = 1500;
+
+  private static final int BYTES_PER_CHAR = 4;
+
   private final String name;
   private final MemoryCatalog catalog;
 
   /// Receives a service as it was before a change, and as it is afterwards.
   private final Consumer<ServiceView> onChange;
 
+  private final Map<String, Long> bytesByService = new HashMap<>();
+  private long bytes;
   private boolean isComplete;
 
   RemoteRegion(String name, Consumer<ServiceView> onChange) {
@@ -39,24 +47,29 @@ final class RemoteRegion {
     return catalog;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   /// Returns whether all rows were valid and within the limit.
   boolean isComplete() {
     return isComplete;
   }
 
   /// Reads the rows of some services again. While rows are skipped, it reads all of them, so that
-  /// every host skips the same ones.
-  void load(RegionRows rows, Collection<String> services, int instancesMax) {
-    if (!isComplete || !read(rows, services, instancesMax)) {
-      loadAll(rows, instancesMax);
+  /// the result does not depend on the order of arrival.
+  void load(RegionRows rows, Collection<String> services, long bytesMax) {
+    if (!isComplete || !read(rows, services, bytesMax)) {
+      loadAll(rows, bytesMax);
     }
   }
 
-  void loadAll(RegionRows rows, int instancesMax) {
-    List<String> stored = rows.remoteServices(name, instancesMax + 1);
+  void loadAll(RegionRows rows, long bytesMax) {
+    long servicesMax = bytesMax / INSTANCE_BYTES;
+    List<String> stored = rows.remoteServices(name, servicesMax + 1);
     var services = new LinkedHashSet<>(stored);
-    catalog.services().forEach(each -> services.add(each.name()));
-    isComplete = read(rows, services, instancesMax) && stored.size() <= instancesMax;
+    services.addAll(bytesByService.keySet());
+    isComplete = read(rows, services, bytesMax) && stored.size() <= servicesMax;
   }
 
   /// Removes all instances, which ends the blocking queries on this region.
@@ -66,21 +79,25 @@ final class RemoteRegion {
     replace(empty);
   }
 
-  private boolean read(RegionRows rows, Collection<String> services, int instancesMax) {
+  private boolean read(RegionRows rows, Collection<String> services, long bytesMax) {
     List<String> valid = services.stream().filter(RemoteRegion::isServiceName).toList();
     boolean hasAll = valid.size() == services.size();
-    int free = instancesMax - catalog.instanceCount();
     for (String each : valid) {
-      free += catalog.service(each).instances().size();
+      bytes -= Objects.requireNonNullElse(bytesByService.remove(each), 0L);
     }
     var next = new HashMap<String, List<ExportedInstance>>();
     for (String each : valid) {
-      var instances = ExportedInstance.decode(each, rows.remoteInstances(name, each));
-      if (instances == null || instances.size() > free) {
+      String json = rows.remoteInstances(name, each);
+      var instances = ExportedInstance.decode(each, json);
+      long size = instances == null ? 0 : (long) instances.size() * INSTANCE_BYTES;
+      size += size == 0 ? 0 : (long) json.length() * BYTES_PER_CHAR;
+      if (instances == null || bytes + size > bytesMax) {
         hasAll = false;
         instances = List.of();
+      } else if (size > 0) {
+        bytesByService.put(each, size);
+        bytes += size;
       }
-      free -= instances.size();
       next.put(each, instances);
     }
     replace(next);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ExporterTest {
-  private static final RegionsConfig CONFIG = new RegionsConfig(List.of("web", "db*"), 5, 100);
+  private static final RegionsConfig CONFIG = new RegionsConfig(List.of("web", "db*"), 5);
   private static final List<String> IDS = IntStream.range(0, 100).mapToObj(i -> "w" + i).toList();
 
   private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));

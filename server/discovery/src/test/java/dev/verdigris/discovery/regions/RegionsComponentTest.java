@@ -57,7 +57,9 @@ class RegionsComponentTest {
     node = supervisor.current();
     execute("INSERT INTO bridge_regions VALUES ('eu', 'current', 0, 80), ('dc1', 'current', 0, 0)");
     put("eu", "web", "10.5.0.1");
-    component = new RegionsComponent(node, catalog, new RegionsConfig(List.of("*"), 5, 4));
+    component =
+        new RegionsComponent(
+            node, catalog, new RegionsConfig(List.of("*"), 5), 5 * RemoteRegion.INSTANCE_BYTES);
     component.start();
   }
 
@@ -178,9 +180,13 @@ class RegionsComponentTest {
     assertThat(addresses("db")).hasSize(4);
     assertThat(addresses("web")).isEmpty();
 
-    component.reload(new RegionsConfig(List.of("*"), 5, 5));
+    put("eu", "db", "10.5.0.1", "10.5.0.2");
+    expect(this::isIncomplete, false);
     assertThat(addresses("web")).hasSize(1);
-    assertThat(isIncomplete()).isFalse();
+
+    execute("INSERT INTO bridge_regions (region) VALUES ('us')"); // It gets half of the memory.
+    expect(this::isIncomplete, true);
+    assertThat(addresses("web")).isEmpty();
   }
 
   @Test
@@ -195,6 +201,10 @@ class RegionsComponentTest {
 
     execute("DELETE FROM discovery_exports");
     expect(this::exports, List.of(":0", "web:1"));
+
+    component.reload(new RegionsConfig(List.of("db"), 5));
+    assertThat(exports()).containsExactly(":0");
+    component.reload(new RegionsConfig(List.of("web"), 5));
 
     catalog.edit(edit -> edit.putCheck("a", Check.of("c", "w", Status.CRITICAL)));
     expect(this::exports, List.of(":0", "web:0"));
