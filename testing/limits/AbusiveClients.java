@@ -35,11 +35,12 @@ import java.util.stream.Stream;
 /// Each must get a clear error, while another user and replication continue and the node's peak
 /// resident memory stays below the cap. Exits with 1 otherwise. Needs Linux.
 ///
-/// The arguments are the command that starts Verdigris. The nodes have a memory limit of 512
-/// MiB. For the kernel to enforce the cap too, start the command with `systemd-run --user --scope
+/// The arguments are the command that starts Verdigris. `VERDIGRIS_MEMORY_LIMIT_MIB` sets another
+/// cap. For the kernel to enforce the cap too, start the command with `systemd-run --user --scope
 /// -p MemoryMax=512M`.
 public final class AbusiveClients {
-  private static final int CAP_MIB = 512;
+  private static final int CAP_MIB =
+      Integer.parseInt(System.getenv().getOrDefault("VERDIGRIS_MEMORY_LIMIT_MIB", "512"));
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String ENDLESS =
       "WITH RECURSIVE c(x) AS (SELECT %d UNION ALL SELECT x + 1 FROM c) SELECT count(*) FROM c";

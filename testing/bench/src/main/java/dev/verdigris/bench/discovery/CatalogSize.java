@@ -211,13 +211,13 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
     return String.format(Locale.ROOT, "%,d instances: %s", instances(), figure);
   }
 
-  private static List<Service> services(int instances) {
+  static List<Service> services(int instances) {
     return IntStream.range(0, instances / INSTANCES_PER_SERVICE)
         .mapToObj(i -> new Service("app-" + i, i * INSTANCES_PER_SERVICE, INSTANCES_PER_SERVICE))
         .toList();
   }
 
-  private static void load(Cluster cluster, int instances) {
+  static void load(Cluster cluster, int instances) {
     int batch = HOSTS_PER_TRANSACTION * INSTANCES_PER_HOST;
     var writer =
         new VerdigrisClient(
@@ -234,7 +234,7 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
   }
 
   /// Returns the last agent, once it serves this many instances.
-  private static Agent awaitCatalog(Cluster cluster, int instances) throws InterruptedException {
+  static Agent awaitCatalog(Cluster cluster, int instances) throws InterruptedException {
     Agent reader = cluster.agents().getLast();
     reader.await(
         "receive " + instances + " instances",

@@ -72,10 +72,9 @@ record Cluster(List<Agent> agents) {
     return new Cluster(List.copyOf(agents));
   }
 
-  /// Starts three Consul servers with the Raft timing that Consul recommends for production.
-  static Cluster startConsul(ProductSandbox sandbox, Path program)
+  /// Starts Consul agents. The first three are servers, with the Raft timing that Consul recommends.
+  static Cluster startConsul(ProductSandbox sandbox, Path program, int size)
       throws IOException, InterruptedException {
-    int size = 3;
     List<Ports> ports = Ports.free(2 * size);
     var agents = new ArrayList<Agent>();
     for (int i = 0; i < size; i++) {
@@ -86,8 +85,8 @@ record Cluster(List<Agent> agents) {
           config,
           """
           {
-            "node_name": "consul%1$d", "data_dir": "%2$s/consul%1$d",
-            "server": true, "bootstrap_expect": 3, "performance": {"raft_multiplier": 1},
+            "node_name": "consul%1$d", "data_dir": "%2$s/consul%1$d-%7$d",
+            %8$s "performance": {"raft_multiplier": 1},
             "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1",
             "retry_join": [%3$s], "retry_interval": "1s",
             "disable_update_check": true, "disable_anonymous_signature": true,
@@ -101,7 +100,8 @@ record Cluster(List<Agent> agents) {
                   agent.http(),
                   agent.dns(),
                   agent.own(),
-                  gossipPort(ports, i)));
+                  gossipPort(ports, i),
+                  i < 3 ? "\"server\": true, \"bootstrap_expect\": 3," : ""));
       agents.add(agent);
     }
     return start(agents);

@@ -74,7 +74,8 @@ public final class DiscoveryBench {
 
   private String baseline(Workload workload) {
     return switch (workload) {
-      case DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS -> consulVersion;
+      case DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS, IDLE -> consulVersion;
+      case CGROUP -> "none";
       case WATCHERS -> "without watchers";
       case LARGE_SERVICE -> "a service of 5";
       case CATALOG_SIZE, CATALOG_REGISTER -> "1,000 instances";
@@ -91,6 +92,8 @@ public final class DiscoveryBench {
       case WATCHERS -> IdleWatchers.measure(settings, verdigris());
       case FAILOVER -> Failover.compare(settings, verdigris(), consul());
       case CHECKS -> CheckCost.compare(settings, verdigris(), consul());
+      case IDLE -> footprint().idle(startConsul(5));
+      case CGROUP -> footprint().confined();
       case LARGE_SERVICE -> catalogSize().statusChanges();
       case CATALOG_SIZE -> catalogSize().lookups();
       case CATALOG_REGISTER -> catalogSize().register();
@@ -133,12 +136,21 @@ public final class DiscoveryBench {
 
   private Cluster consul() throws IOException, InterruptedException {
     if (consul == null) {
-      Path program = settings.consul() == null ? Cluster.installConsul(sandbox) : settings.consul();
-      consulVersion =
-          sandbox.run(new ProcessBuilder(program.toString(), "version")).split("\n", 2)[0];
-      consul = Cluster.startConsul(sandbox, program);
+      consul = startConsul(3);
     }
     return consul;
+  }
+
+  private Cluster startConsul(int size) throws IOException, InterruptedException {
+    Path program = settings.consul() == null ? Cluster.installConsul(sandbox) : settings.consul();
+    consulVersion =
+        sandbox.run(new ProcessBuilder(program.toString(), "version")).split("\n", 2)[0];
+    return Cluster.startConsul(sandbox, program, size);
+  }
+
+  private Footprint footprint() throws InterruptedException {
+    catalogSize(); // stops the shared clusters
+    return new Footprint(settings, sandbox);
   }
 
   /// Stops the two clusters, because the remaining workloads start their own.

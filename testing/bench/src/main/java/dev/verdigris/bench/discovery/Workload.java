@@ -9,6 +9,8 @@ public enum Workload {
   WATCHERS("watchers"),
   FAILOVER("failover"),
   CHECKS("checks"),
+  IDLE("idle"),
+  CGROUP("cgroup"),
   LARGE_SERVICE("large-service"),
   CATALOG_SIZE("catalog-size"),
   CATALOG_REGISTER("catalog-register"),

@@ -1,0 +1,151 @@
+package dev.verdigris.bench.discovery;
+
+import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.cli.nodes.JavaCommand;
+import dev.verdigris.client.ClientException;
+import dev.verdigris.client.Statement;
+import dev.verdigris.client.VerdigrisClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Measures what an agent costs its host: when it is idle, and at worst in a small cgroup.
+record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
+  private static final Duration WARM_UP = Duration.ofMinutes(2);
+  private static final Duration WINDOW = Duration.ofSeconds(20);
+  private static final long LIMIT_MIB = 192;
+
+  /// Compares a node in a cluster of five with the last of five Consul agents, which is a client.
+  List<Row> idle(Cluster consul) throws IOException, InterruptedException {
+    Cluster verdigris = Cluster.startVerdigris(sandbox, "idle", 5);
+    Agent node = verdigris.agents().getLast();
+    Agent client = consul.agents().getLast();
+    Thread.sleep(settings.scaled(WARM_UP));
+    var cpu = new Turns<Double>(new ArrayList<>(), new ArrayList<>());
+    Duration window = settings.scaled(WINDOW);
+    for (int round = 0; round < settings.rounds(); round++) {
+      double nodeBefore = node.cpuSeconds();
+      double clientBefore = client.cpuSeconds();
+      Thread.sleep(window);
+      cpu.subject().add(node.cpuSeconds() - nodeBefore);
+      cpu.baseline().add(client.cpuSeconds() - clientBefore);
+    }
+    var memory = new Turns<>(List.of(node.memoryMebibytes()), List.of(client.memoryMebibytes()));
+    verdigris.kill();
+    consul.kill();
+    return List.of(
+        memory.row("Idle agent, resident MiB", each -> each, Row.Target.valueAtMost(85)),
+        cpu.row(
+            "  % of a core", each -> each * 1e5 / window.toMillis(), Row.Target.ratioAtMost(1)));
+  }
+
+  /// Runs a node with a catalog, checks and abusive clients in a cgroup or, if none can be created,
+  /// with the same limit as its setting. Fails if the node exits, or DNS misses or errs in an answer.
+  List<Row> confined() throws IOException, InterruptedException {
+    Cluster cluster = Cluster.startVerdigris(sandbox, "confined", 2, 1);
+    int instances = 10_000;
+    CatalogSize.load(cluster, instances);
+    Path cgroup = createCgroup();
+    Agent node = confine(cluster.agents().getLast(), cgroup);
+    try {
+      node.process().start();
+      CatalogSize.awaitCatalog(new Cluster(List.of(node)), instances);
+      var checked = new Service("checked", instances, 200);
+      String check = "\"TCP\":\"127.0.0.1:" + node.own() + "\",\"Interval\":\"10s\"";
+      for (int i = 0; i < checked.instances(); i++) {
+        node.register(checked.definition(i, check));
+      }
+      Thread abuser = Thread.ofVirtual().start(() -> abuse(node));
+      var lookups = new Lookups(node, CatalogSize.services(instances));
+      var rates = new ArrayList<Double>();
+      do {
+        rates.add(lookups.dns(settings.window()).perSecond());
+      } while (abuser.isAlive());
+      node.awaitListed(checked);
+      String how = cgroup == null ? "Limit of 192 MiB, no cgroup" : "Cgroup of 192 MiB";
+      // A cgroup's kernel reclaims file pages, so there only survival counts.
+      Row.Target target = cgroup == null ? Row.Target.valueAtMost(LIMIT_MIB) : null;
+      return List.of(
+          new Row(how + ": DNS queries per second", rates, List.of(), null),
+          new Row("  peak resident MiB", List.of(node.peakMebibytes()), List.of(), target));
+    } finally {
+      node.process().crash();
+      cluster.agents().getFirst().process().crash();
+      if (cgroup != null) {
+        Files.delete(cgroup);
+      }
+    }
+  }
+
+  private Agent confine(Agent unstarted, @Nullable Path cgroup) {
+    String script =
+        cgroup == null
+            ? "VERDIGRIS_MEMORY_LIMIT_MIB=" + LIMIT_MIB + " exec \"$@\""
+            : "echo $$ >\"$0/cgroup.procs\" && exec \"$@\"";
+    String config = sandbox.directory().resolve("confined1/config.toml").toString();
+    String launcher = System.getProperty(JavaCommand.LAUNCHER);
+    var command =
+        List.of("sh", "-c", script, String.valueOf(cgroup), launcher, "agent", "-c", config);
+    return new Agent(
+        sandbox.server("in-cgroup.log", "TERM", command),
+        unstarted.http(),
+        unstarted.dns(),
+        unstarted.own(),
+        unstarted.metrics());
+  }
+
+  /// Returns a limited child of this process's memory cgroup, or null if that is not permitted.
+  private static @Nullable Path createCgroup() throws IOException {
+    for (String line : Files.readAllLines(Path.of("/proc/self/cgroup"))) {
+      String[] fields = line.split(":", 3);
+      Path own = Path.of("/sys/fs/cgroup", fields[1], fields[2]);
+      Path child = own.resolve("verdigris-bench-" + ProcessHandle.current().pid());
+      String file = fields[1].isEmpty() ? "memory.max" : "memory.limit_in_bytes";
+      if (Files.exists(own.resolve(file)) && child.toFile().mkdir()) {
+        if (Files.exists(child.resolve(file))) {
+          Files.writeString(child.resolve(file), Long.toString(LIMIT_MIB << 20));
+          return child;
+        }
+        Files.delete(child);
+      }
+    }
+    return null;
+  }
+
+  /// Sends each statement as a query, a transaction and a subscription. All need too much memory or time.
+  private static void abuse(Agent node) {
+    var client = new VerdigrisClient(URI.create("http://127.0.0.1:" + node.own()), null);
+    Duration timeout = Duration.ofSeconds(2);
+    for (String sql :
+        List.of(
+            select("zeroblob(8000000 + %d) || name", "discovery_nodes"),
+            select("group_concat(printf('%%.999c', 'x'), '%d')", "discovery_services"),
+            select("'" + "x".repeat(500_000) + "%d'", "discovery_nodes"),
+            select("count(*) + %d", "generate_series(1, 9e18)"))) {
+      for (Runnable request :
+          List.<Runnable>of(
+              () -> client.query(Statement.of(sql), timeout, _ -> {}),
+              () -> client.transact(List.of(Statement.of(sql)), timeout),
+              () -> client.subscribe(Statement.of(sql)).close())) {
+        try {
+          request.run();
+        } catch (ClientException expected) {
+          System.err.println("abusive client: " + expected.getMessage());
+        }
+      }
+    }
+  }
+
+  private static String select(String column, String table) {
+    return IntStream.range(0, 60)
+        .mapToObj(column::formatted)
+        .collect(Collectors.joining(", ", "SELECT ", " FROM " + table));
+  }
+}
