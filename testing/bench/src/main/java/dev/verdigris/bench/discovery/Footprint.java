@@ -22,6 +22,9 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
   private static final Duration WINDOW = Duration.ofSeconds(20);
   private static final long LIMIT_MIB = 192;
 
+  /// The environment variable with the directory of a cgroup that is delegated to the benchmark.
+  private static final String CGROUP_PARENT = "VERDIGRIS_BENCH_CGROUP";
+
   /// Compares a node in a cluster of five with the last of five Consul agents, which is a client.
   List<Row> idle(Cluster consul) throws IOException, InterruptedException {
     Cluster verdigris = Cluster.startVerdigris(sandbox, "idle", 5);
@@ -46,7 +49,7 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
             "  % of a core", each -> each * 1e5 / window.toMillis(), Row.Target.ratioAtMost(1)));
   }
 
-  /// Runs a node with a catalog, checks and abusive clients in a cgroup or, if none can be created,
+  /// Runs a node with a catalog, checks and abusive clients in a cgroup or, if none is delegated,
   /// with the same limit as its setting. Fails if the node exits, or DNS misses or errs in an answer.
   List<Row> confined() throws IOException, InterruptedException {
     Cluster cluster = Cluster.startVerdigris(sandbox, "confined", 2, 1);
@@ -101,22 +104,22 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
         unstarted.metrics());
   }
 
-  /// Returns a limited child of this process's memory cgroup, or null if that is not permitted.
+  /// Returns a limited child of the cgroup in [#CGROUP_PARENT], or null if that is not set.
   private static @Nullable Path createCgroup() throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/self/cgroup"))) {
-      String[] fields = line.split(":", 3);
-      Path own = Path.of("/sys/fs/cgroup", fields[1], fields[2]);
-      Path child = own.resolve("verdigris-bench-" + ProcessHandle.current().pid());
-      String file = fields[1].isEmpty() ? "memory.max" : "memory.limit_in_bytes";
-      if (Files.exists(own.resolve(file)) && child.toFile().mkdir()) {
-        if (Files.exists(child.resolve(file))) {
-          Files.writeString(child.resolve(file), Long.toString(LIMIT_MIB << 20));
-          return child;
-        }
-        Files.delete(child);
+    String parent = System.getenv(CGROUP_PARENT);
+    if (parent == null) {
+      return null;
+    }
+    Path child = Path.of(parent, "verdigris-bench-" + ProcessHandle.current().pid());
+    Files.createDirectory(child);
+    for (String file : List.of("memory.max", "memory.limit_in_bytes")) {
+      if (Files.exists(child.resolve(file))) {
+        Files.writeString(child.resolve(file), Long.toString(LIMIT_MIB << 20));
+        return child;
       }
     }
-    return null;
+    Files.delete(child);
+    throw new IOException(CGROUP_PARENT + " must be a cgroup with the memory controller");
   }
 
   /// Sends each statement as a query, a transaction and a subscription. All need too much memory or time.
