@@ -37,13 +37,15 @@ class Cluster:
     def running(self) -> list[Host]:
         return [host for host in self.hosts if host.is_running]
 
-    def new_host(self, name: str, launcher: Path | None = None) -> Host:
+    def new_host(
+        self, name: str, launcher: Path | None = None, directory: Path | None = None
+    ) -> Host:
         """Adds a host with schema files only. It may have the name of an earlier one."""
         number = len(self.hosts) + 1
         host = Host(
             name,
             f"{self._network}.{number}",
-            self.directory / f"{number}-{name}",
+            directory or self.directory / f"{number}-{name}",
             launcher or launchers.current(),
         )
         self.hosts.append(host)

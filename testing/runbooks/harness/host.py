@@ -203,6 +203,11 @@ class Host:
             self._process.wait()
             self._process = None
 
+    def resident_bytes(self) -> int:
+        assert self._process
+        pages = Path(f"/proc/{self._process.pid}/statm").read_text().split()[1]
+        return int(pages) * os.sysconf("SC_PAGE_SIZE")
+
     def log_tail(self) -> str:
         text = self.log.read_text(errors="replace") if self.log.exists() else ""
         return "\n".join(text.splitlines()[-30:])
@@ -260,9 +265,12 @@ class Host:
         """Registers an instance at this host's address."""
         self.consul("PUT", "/v1/agent/service/register", {"Name": service, "Port": 80}).ok()
 
-    def lookup(self, service: str) -> list[str]:
+    def lookup(self, service: str, datacenter: str = "") -> list[str]:
         """Returns the sorted addresses that this host's DNS server has for a service."""
-        query = dns.message.make_query(f"{service}.service.consul", "A")
+        return self.resolve(".".join(filter(None, [service, "service", datacenter, "consul"])))
+
+    def resolve(self, name: str, kind: str = "A") -> list[str]:
+        query = dns.message.make_query(name, kind)
         response = dns.query.udp(query, self.ip, port=DNS_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
         return sorted(str(record) for records in response.answer for record in records)
 

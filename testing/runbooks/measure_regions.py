@@ -1,0 +1,144 @@
+"""Measures three regions and one flat cluster of the same nine hosts, under the same load."""
+
+import io
+import random
+import statistics
+import time
+from collections import deque
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import redirect_stdout
+from functools import partial
+
+from harness.host import Host
+from harness.regions import DELAYS, REGIONS, Fleet, register, set_health, temporary_fleet
+from harness.waiting import await_equal
+
+HOSTS_PER_REGION = 3  # The last one is not a gateway.
+SERVICES = 10
+INSTANCES = 100  # per service and region
+CHANGES_PER_SECOND = 100
+FAILING_AT_ONCE = 30
+IDLE_SECONDS = 5
+LOAD_SECONDS = 15
+FAILOVERS = 20
+MIB = 1 << 20
+
+
+def populate(fleet: Fleet) -> list[tuple[Host, str]]:
+    """Registers the instances, and returns them with their hosts."""
+
+    def of_region(region: str) -> list[tuple[Host, str]]:
+        instances = []
+        for service in range(SERVICES):
+            for i in range(INSTANCES):
+                host = fleet.hosts[f"{region}-{1 + i % HOSTS_PER_REGION}"]
+                address = f"127.{REGIONS.index(region)}.{100 + service}.{1 + i}"
+                register(host, f"app{service}", f"app{service}-{i}", address)
+                instances.append((host, f"app{service}-{i}"))
+        last = fleet.hosts[f"{region}-{HOSTS_PER_REGION}"]
+        register(last, "web", "web", last.ip)
+        return instances
+
+    with ThreadPoolExecutor() as executor:
+        return [each for instances in executor.map(of_region, REGIONS) for each in instances]
+
+
+def flap(instances: list[tuple[Host, str]]) -> None:
+    """Fails instances in a fixed random order, and lets each recover soon afterwards."""
+    chosen = iter(random.Random(1).sample(instances, len(instances)))
+    failing: deque[tuple[Host, str]] = deque()
+    start = time.monotonic()
+    for change in range(CHANGES_PER_SECOND * LOAD_SECONDS):
+        time.sleep(max(0, start + change / CHANGES_PER_SECOND - time.monotonic()))
+        if len(failing) == FAILING_AT_ONCE:
+            set_health(*failing.popleft(), True)
+        else:
+            failing.append(next(chosen))
+            set_health(*failing[-1], False)
+
+
+def failover_times(fleet: Fleet) -> dict[str, object]:
+    """Fails the last instance in `eu`, and times the changes of DNS from before that request."""
+    owner = fleet.hosts["eu-3"]
+    lookups = {
+        "failover on another host in eu": (partial(fleet.hosts["eu-2"].lookup, "web"), 0.0),
+        **{
+            f"removal in {each}, less the network delay": (
+                partial(fleet.hosts[f"{each}-3"].lookup, "web", "eu"),
+                DELAYS[frozenset({"eu", each})],
+            )
+            for each in ("us", "asia")
+        },
+    }
+    millis: dict[str, list[float]] = {name: [] for name in lookups}
+    with ThreadPoolExecutor(1) as executor:
+        for _ in range(FAILOVERS):
+            pending = dict(lookups)
+            start = time.monotonic()
+            request = executor.submit(set_health, owner, "web", False)
+            while pending:
+                time.sleep(0.001)
+                for name, (lookup, delay) in list(pending.items()):
+                    if lookup() == ([] if delay else [fleet.hosts["us-3"].ip]):
+                        millis[name].append((time.monotonic() - start - delay) * 1000)
+                        del pending[name]
+            request.result()
+            set_health(owner, "web", True)
+            for lookup, _delay in lookups.values():
+                await_equal(lookup, [owner.ip])
+    return {
+        f"{name}, median / max of {FAILOVERS}": f"{statistics.median(ms):.0f} / {max(ms):.0f} ms"
+        for name, ms in millis.items()
+    }
+
+
+def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
+    names = [f"{region}-{i + 1}" for region in REGIONS for i in range(HOSTS_PER_REGION)]
+    ordinary = [fleet.add_host(name) for name in names][HOSTS_PER_REGION - 1 :: HOSTS_PER_REGION]
+    if is_flat:
+        fleet.start_flat_cluster()
+    else:
+        fleet.start_regions()
+    instances = populate(fleet)
+    if not is_flat:
+        fleet.start_gateways(*(name for name in names if fleet.hosts[name] not in ordinary))
+    for host in ordinary:
+        for region, owner in zip(REGIONS, ordinary, strict=True):
+            await_equal(partial(host.lookup, "web", region), [owner.ip])
+
+    results: dict[str, object] = {}
+    for name, work in (
+        (f"{CHANGES_PER_SECOND} status changes/s", partial(flap, instances)),
+        ("idle", partial(time.sleep, IDLE_SECONDS)),
+    ):
+        time.sleep(1)  # Earlier traffic drains.
+        before, start = fleet.wan.bytes_between_regions, time.monotonic()
+        work()
+        rate = (fleet.wan.bytes_between_regions - before) / (time.monotonic() - start)
+        results[f"traffic between regions, {name}"] = f"{rate / 1000:.1f} kB/s"
+    if not is_flat:
+        results |= failover_times(fleet)
+
+    groups = {"ordinary host": ordinary, "gateway process": list(fleet.gateways.values())}
+    groups = {name: hosts for name, hosts in groups.items() if hosts}
+    for name, hosts in groups.items():
+        resident = statistics.mean(host.resident_bytes() for host in hosts)
+        results[f"resident memory per {name}"] = f"{resident / MIB:.0f} MiB"
+    fleet.cluster.stop()  # This checkpoints the write-ahead logs.
+    for name, hosts in groups.items():
+        size = statistics.mean(host.database.stat().st_size for host in hosts)
+        results[f"database per {name}"] = f"{size / MIB:.2f} MiB"
+    return results
+
+
+def main() -> None:
+    for title, is_flat in ("Three regions", False), ("One flat cluster", True):
+        with redirect_stdout(io.StringIO()), temporary_fleet() as fleet:  # without the nodes' logs
+            results = measure(fleet, is_flat)
+        print(
+            title, *(f"  {name}: {value}" for name, value in results.items()), sep="\n", flush=True
+        )
+
+
+if __name__ == "__main__":
+    main()
