@@ -223,6 +223,40 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The third-party notices. The build fails if a dependency has none of the licenses below. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <!-- Later versions need Maven 3.9. -->
+        <version>2.7.1</version>
+        <executions>
+          <execution>
+            <id>dist-notices</id>
+            <phase>package</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${dist.directory}</outputDirectory>
+              <fileTemplate>${project.basedir}/../build/packaging/third-party.ftl</fileTemplate>
+              <force>true</force>
+              <excludedGroups>dev\.verdigris</excludedGroups>
+              <excludedScopes>test,provided</excludedScopes>
+              <failOnMissing>true</failOnMissing>
+              <failOnBlacklist>true</failOnBlacklist>
+              <includedLicenses>Apache-2.0|BSD-2-Clause|BSD-3-Clause|CC0-1.0|EPL-2.0|MIT|MIT-0</includedLicenses>
+              <!-- The SPDX identifier, followed by the names that POMs use for it. -->
+              <licenseMerges>
+                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
+                <licenseMerge>BSD-3-Clause|The BSD License|Go License</licenseMerge>
+                <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
+                <licenseMerge>MIT|MIT License|MIT license|The MIT License|Bouncy Castle Licence</licenseMerge>
+              </licenseMerges>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- One jar, because the JVM searches every jar for each service that a node loads at start-up. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -337,4 +371,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Used by `build/release`: writes the bill of materials to target/bom.json. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
