@@ -150,21 +150,10 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
 
   private static Lookups.Sample flip(Cluster cluster, Service service, int slots, Duration window)
       throws IOException {
-    try (var connections = new Connections(cluster.agents().getFirst().http(), slots)) {
-      var isPassing = new boolean[slots];
-      double cpu = cluster.cpuSeconds();
-      ClosedLoop loop =
-          ClosedLoop.run(
-              window,
-              slots,
-              slot -> {
-                isPassing[slot] = !isPassing[slot];
-                connections.get(slot).send(service.statusRequest(slot, isPassing[slot]));
-              },
-              slot -> connections.get(slot).receive());
-      return new Lookups.Sample(
-          loop.perSecond(), (cluster.cpuSeconds() - cpu) * 1e6 / loop.requests());
-    }
+    double cpu = cluster.cpuSeconds();
+    ClosedLoop loop = service.flipChecks(cluster.agents().getFirst(), slots, window);
+    return new Lookups.Sample(
+        loop.perSecond(), (cluster.cpuSeconds() - cpu) * 1e6 / loop.requests());
   }
 
   private static void registerAll(Cluster cluster, List<Service> services) throws IOException {

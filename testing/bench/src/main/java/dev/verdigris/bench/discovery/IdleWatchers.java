@@ -19,7 +19,6 @@ final class IdleWatchers {
 
   private final Agent agent;
   private final List<byte[]> watchRequests = new ArrayList<>();
-  private final boolean[] isCritical = new boolean[WRITTEN.instances()];
 
   private IdleWatchers(Agent agent) {
     this.agent = agent;
@@ -59,8 +58,7 @@ final class IdleWatchers {
   }
 
   private Sample run(Duration duration, int count) throws IOException, InterruptedException {
-    try (var watchers = new Connections(agent.http(), 0);
-        var writers = new Connections(agent.http(), WRITTEN.instances())) {
+    try (var watchers = new Connections(agent.http(), 0)) {
       for (int i = 0; i < count; i++) {
         watchers.open().send(watchRequests.get(i % watchRequests.size()));
       }
@@ -69,15 +67,7 @@ final class IdleWatchers {
           () -> agent.metric("verdigris_consul_api_watchers") == count);
       double before = agent.metric(WAKE_UPS);
       double cpu = agent.cpuSeconds();
-      ClosedLoop loop =
-          ClosedLoop.run(
-              duration,
-              WRITTEN.instances(),
-              slot -> {
-                isCritical[slot] = !isCritical[slot];
-                writers.get(slot).send(WRITTEN.statusRequest(slot, !isCritical[slot]));
-              },
-              slot -> writers.get(slot).receive());
+      ClosedLoop loop = WRITTEN.flipChecks(agent, WRITTEN.instances(), duration);
       double cpuMicros = (agent.cpuSeconds() - cpu) * 1e6 / loop.requests();
       double wakeUps = agent.metric(WAKE_UPS) - before;
       for (int i = 0; i < count; i++) {

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.discovery;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -46,6 +48,18 @@ record Service(String name, int first, int instances) {
   byte[] statusRequest(int instance, boolean isPassing) {
     String path = "/v1/agent/check/" + (isPassing ? "pass" : "fail") + "/service:" + id(instance);
     return HttpConnection.request("PUT", path, "");
+  }
+
+  /// Alternates the status of the first `count` instances, with one connection each.
+  ClosedLoop flipChecks(Agent owner, int count, Duration duration) throws IOException {
+    try (var connections = new Connections(owner.http(), count)) {
+      var sent = new int[count];
+      return ClosedLoop.run(
+          duration,
+          count,
+          slot -> connections.get(slot).send(statusRequest(slot, sent[slot]++ % 2 == 1)),
+          slot -> connections.get(slot).receive());
+    }
   }
 
   /// Returns whether a response of the health endpoint lists exactly this service's instances.
