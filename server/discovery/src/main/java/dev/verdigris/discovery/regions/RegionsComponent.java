@@ -107,7 +107,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
       if (hasGateways) {
         setGateway(read(rows -> rows.isGateway(actor)));
       }
-      if (watch != null && catalog.isReady()) {
+      if (watch != null && catalog.isReady() && catalog.isComplete(Topic.Listing.ALL)) {
         export(exported.getOrDefault(actor, Set.of()), hasGateways);
       } else if (catalog.regions().isEmpty()) {
         closeReader(); // Most clusters have no regions, and should not pay for a connection.

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.LimitedCatalogs;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Check;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One real node, whose rows the tests write in place of the bridge.
 class RegionsComponentTest {
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final MemoryCatalog catalog = LimitedCatalogs.create(Node.of("a", "10.0.0.1"));
   private NodeSupervisor supervisor;
   private NodeContext node;
   private RegionsComponent component;
@@ -211,5 +212,18 @@ class RegionsComponentTest {
 
     catalog.edit(edit -> edit.removeService("a", "w"));
     expect(this::exports, List.of(":0"));
+  }
+
+  @Test
+  void gatewayKeepsTheExportOfAServiceThatItsCatalogOmits() {
+    Service web = Service.of("w", "web", "", 80);
+    catalog.edit(edit -> edit.putNode(Node.of("b", "10.0.0.2")).putService("b", web));
+    execute("INSERT INTO bridge_gateways (id, node) VALUES ('g', ?)", node.actor().toString());
+    catalog.markReady();
+    expect(this::exports, List.of(":0", "web:1"));
+
+    LimitedCatalogs.overflow(catalog, "web");
+    component.reload(new RegionsConfig(List.of("*"), 5));
+    assertThat(exports()).containsExactly(":0", "web:1");
   }
 }
