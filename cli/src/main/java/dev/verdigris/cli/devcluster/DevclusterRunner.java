@@ -138,8 +138,8 @@ public final class DevclusterRunner implements AutoCloseable {
                 files.database().getFileName(),
                 SampleStatement.writeAndRead(
                     console.program(),
-                    first.getFirst(),
-                    first.getLast(),
+                    first.getFirst().client(),
+                    first.getLast().client(),
                     hasSchema,
                     !topology.isDirect()),
                 console.program(),

@@ -1,16 +1,16 @@
 package dev.verdigris.cli.devcluster;
 
-import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
+import dev.verdigris.client.VerdigrisClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Builds an example command that writes a row to one of the cluster's tables and reads it back.
 final class SampleStatement {
-  /// Finds a table that accepts arbitrary values and builds an `INSERT` for it. The statement
-  /// contains only double quotes, so it can be single-quoted in a shell.
+  /// Finds a user's table that accepts arbitrary values and builds an `INSERT` for it. The
+  /// statement contains only double quotes, so it can be single-quoted in a shell.
   private static final String SAMPLE =
       """
       SELECT t.name, 'INSERT INTO "' || t.name || '" ('
@@ -19,7 +19,8 @@ final class SampleStatement {
           || ') ON CONFLICT DO NOTHING'
       FROM sqlite_schema t JOIN pragma_table_info(t.name) c
       WHERE t.type = 'table' AND t.name NOT LIKE 'sqlite%' AND t.name NOT LIKE 'verdigris%'
-          AND substr(t.name, 1, 2) <> '__' AND t.sql NOT LIKE '%CHECK%'
+          AND t.name NOT GLOB 'discovery_*' AND t.name NOT GLOB 'bridge_*'
+          AND t.name NOT GLOB '*__vg_*' AND t.name NOT GLOB '__*' AND t.sql NOT LIKE '%CHECK%'
           AND t.sql NOT LIKE '%REFERENCES%' AND t.sql NOT LIKE '%''%'
       GROUP BY t.name ORDER BY t.name LIMIT 1\
       """;
@@ -33,8 +34,8 @@ final class SampleStatement {
   /// @param needsDelay whether replication may take longer than the second command takes to start
   static String writeAndRead(
       String program,
-      NodeProcess writer,
-      NodeProcess reader,
+      VerdigrisClient writer,
+      VerdigrisClient reader,
       boolean hasSchema,
       boolean needsDelay) {
     String write =
@@ -45,7 +46,7 @@ final class SampleStatement {
       List<@Nullable Object> sample = sample(writer);
       if (sample.isEmpty()) {
         return "%s query --api-addr %s \"SELECT sql FROM sqlite_schema\""
-            .formatted(program, reader.api().getAuthority());
+            .formatted(program, reader.node().getAuthority());
       }
       write = "'" + sample.getLast() + "'";
       read = "'SELECT * FROM \"" + sample.getFirst() + "\"'";
@@ -53,18 +54,18 @@ final class SampleStatement {
     return "%1$s exec --api-addr %2$s %3$s && %6$s%1$s query --api-addr %4$s %5$s"
         .formatted(
             program,
-            writer.api().getAuthority(),
+            writer.node().getAuthority(),
             write,
-            reader.api().getAuthority(),
+            reader.node().getAuthority(),
             read,
             needsDelay ? "sleep 2 && " : "");
   }
 
   /// @return the table name and the statement; empty if no table is simple enough
-  private static List<@Nullable Object> sample(NodeProcess node) {
+  private static List<@Nullable Object> sample(VerdigrisClient node) {
     var found = new ArrayList<@Nullable Object>();
     try {
-      node.client().query(Statement.of(SAMPLE), null, found::addAll);
+      node.query(Statement.of(SAMPLE), null, found::addAll);
     } catch (ClientException _) {
       // The node logs the cause. Continue without a sample table.
     }
