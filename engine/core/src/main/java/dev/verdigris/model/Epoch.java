@@ -19,6 +19,10 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   public static final long LEGACY_ID = 0;
 
   private static final int RANDOM_BITS = 30;
+
+  /// The lowest ID that [#nextId] returns. [Position#from] uses the smaller ones.
+  public static final long ID_MIN = 1L << RANDOM_BITS;
+
   private static final long RANDOM_MASK = (1L << RANDOM_BITS) - 1;
 
   public Epoch {

@@ -84,6 +84,12 @@ public record Position(ActorId actor, long epoch, long version) implements Compa
     return Base64.getUrlEncoder().encodeToString(origin) + "." + version;
   }
 
+  /// Returns a position that includes only the versions from `first` to this one, whatever their
+  /// epoch. It has `first` in place of an epoch ID. Returns this position if that is ambiguous.
+  public Position from(long first) {
+    return first < Epoch.ID_MIN ? new Position(actor, first, version) : this;
+  }
+
   /// Returns the highest possible position of the same actor and epoch.
   public Position endOfEpoch() {
     return new Position(actor, epoch, Epoch.VALUE_MAX);

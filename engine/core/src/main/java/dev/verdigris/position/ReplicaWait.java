@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One client's wait until peers have stored a position. It asks the nearest peers first, and twice
@@ -63,7 +64,8 @@ final class ReplicaWait {
     }
     for (Peer peer : peers.stream().sorted(NEAREST_FIRST).limit(fanout).toList()) {
       if (asked.add(peer.actor())) {
-        sender.requestAck(peer.address(), goal.position());
+        (ticks > REPEAT_TICKS ? positions() : List.of(goal.position()))
+            .forEach(position -> sender.requestAck(peer.address(), position));
       }
     }
     fanout = Math.min(2 * fanout, Integer.MAX_VALUE);
@@ -82,8 +84,9 @@ final class ReplicaWait {
         : confirmed.size() >= goal.replicas();
   }
 
-  Position position() {
-    return goal.position();
+  /// Returns the positions of which a peer must confirm one.
+  List<Position> positions() {
+    return Stream.of(goal.position(), goal.fallback()).distinct().toList();
   }
 
   long id() {

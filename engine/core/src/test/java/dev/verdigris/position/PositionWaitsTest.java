@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /// Drives the waits of one node. Every message passes through the codec.
 class PositionWaitsTest {
-  private static final long EPOCH = 100;
+  private static final long EPOCH = Epoch.ID_MIN + 100;
   private static final Identity SELF = identity(0);
   private static final ActorId WRITER = identity(1).actor();
 
@@ -98,6 +98,32 @@ class PositionWaitsTest {
 
     store(WRITER, 1, RangeSet.EMPTY);
     assertThat(sent()).containsExactly(new ProgressBody.Ack(List.of(position)));
+  }
+
+  @Test
+  void rangeAfterAGapIsAcknowledgedWithoutTheEarlierVersions() {
+    Position range = new Position(WRITER, EPOCH, 5).from(4);
+    receive(1, new ProgressBody.AckRequest(List.of(range)));
+    store(WRITER, 5, RangeSet.of(3, 4));
+    assertThat(sent()).isEmpty();
+
+    store(WRITER, 5, RangeSet.of(3, 3));
+    assertThat(sent()).containsExactly(new ProgressBody.Ack(List.of(range)));
+  }
+
+  @Test
+  void peerThatIgnoresARangeIsAskedForTheWholePosition() {
+    var whole = new Position(WRITER, EPOCH, 5);
+    waits.begin(1, new WaitGoal.Replicated(whole.from(4), whole, 1), effects::add);
+    tick();
+    assertThat(sent()).containsOnly(new ProgressBody.AckRequest(List.of(whole.from(4))));
+
+    for (int i = 1; i < ReplicaWait.REPEAT_TICKS; i++) {
+      tick();
+    }
+    assertThat(sent()).endsWith(new ProgressBody.AckRequest(List.of(whole.from(4), whole)));
+    receive(1, new ProgressBody.Ack(List.of(whole)));
+    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 1));
   }
 
   @Test

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param renewedEpoch the epoch that begins with this version, if the process has replaced the one
 ///     that it started with
 /// @param epochId the epoch of this version
+/// @param reliesOnStoredRows false only if the transaction is known to have written each of its rows
+///     completely, whatever it found. Only one that waits for replicas is examined
 public record Commit(
     ActorVersions actorVersions,
     DbVersion version,
@@ -25,7 +27,8 @@ public record Commit(
     Timestamp timestamp,
     Changeset.@Nullable Full changes,
     EpochState.@Nullable Current renewedEpoch,
-    long epochId) {
+    long epochId,
+    boolean reliesOnStoredRows) {
   /// Creates a commit that begins no epoch.
   public Commit(
       ActorVersions actorVersions,
@@ -33,6 +36,6 @@ public record Commit(
       Seq lastSeq,
       Timestamp timestamp,
       Changeset.@Nullable Full changes) {
-    this(actorVersions, version, lastSeq, timestamp, changes, null, Epoch.LEGACY_ID);
+    this(actorVersions, version, lastSeq, timestamp, changes, null, Epoch.LEGACY_ID, true);
   }
 }

@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -145,28 +146,24 @@ public final class Positions implements AutoCloseable {
     }
   }
 
-  /// Blocks until other nodes have committed the writes at `position`.
+  /// Blocks until other nodes have committed the writes at `positions`.
   ///
+  /// @param includesStored whether they also need everything else that this node has stored. A
+  ///     transaction that [relies on stored rows][Commit#reliesOnStoredRows] or changed nothing
+  ///     does, because any actor may have written the rows that it found
   /// @param replicas their number, or [#ALL_LIVE]
   /// @throws WaitFailedException if that has not happened by the deadline. The writes remain
   ///     committed, and continue to replicate
-  public void awaitReplicated(Position position, int replicas, Deadline deadline) {
-    awaitReplicated(List.of(position), replicas, deadline);
-  }
-
-  /// Like [#awaitReplicated(Position, int, Deadline)], for each of the positions. Without any, it
-  /// waits for all that this node has applied: a transaction that changed nothing has no position,
-  /// but relies on the rows that it found, and any actor may have written those.
-  public void awaitReplicated(List<Position> positions, int replicas, Deadline deadline) {
+  public void awaitReplicated(
+      List<Position> positions, boolean includesStored, int replicas, Deadline deadline) {
     if (replicas == 0) {
       return;
     }
     String committed = "the write is committed on this node and continues to replicate, but ";
     acquirePermit(committed);
     try {
-      List<WaitGoal> goals =
-          (positions.isEmpty() ? heads() : positions)
-              .stream().<WaitGoal>map(each -> new WaitGoal.Replicated(each, replicas)).toList();
+      List<WaitGoal> goals = includesStored ? storedVersions(replicas) : new ArrayList<>();
+      positions.forEach(each -> goals.add(new WaitGoal.Replicated(each, replicas)));
       Effect.WaitEnded result = await(goals, deadline);
       if (!result.isSatisfied()) {
         throw failure(
@@ -186,22 +183,25 @@ public final class Positions implements AutoCloseable {
     }
   }
 
-  /// Returns the last stored position of each epoch.
-  private List<Position> heads() {
+  /// Returns a goal for each range of versions that this node has stored. Peers can get all of
+  /// those from this node, whereas a version in one of its gaps may be lost for good.
+  private List<WaitGoal> storedVersions(int replicas) {
     SortedMap<ActorId, ActorVersions> versions = store.storedVersionVector();
     EpochState state = store.loadEpochs();
     var epochs = new ArrayList<>(state.stored());
     if (state.current() instanceof EpochState.Current(long id, long first)) {
       epochs.add(new Epoch(store.actor(), id, first, Epoch.VALUE_MAX));
     }
-    var heads = new ArrayList<Position>();
+    var goals = new ArrayList<WaitGoal>();
     for (Epoch epoch : epochs) {
-      long head = versions.getOrDefault(epoch.actor(), ActorVersions.EMPTY).head().value();
-      if (head >= epoch.first()) {
-        heads.add(new Position(epoch.actor(), epoch.id(), Math.min(head, epoch.last())));
+      RangeSet all = versions.getOrDefault(epoch.actor(), ActorVersions.EMPTY).completeVersions();
+      for (var range : all.intersect(RangeSet.of(epoch.first(), epoch.last())).ranges()) {
+        var last = new Position(epoch.actor(), epoch.id(), range.last());
+        Position needed = range.first() == epoch.first() ? last : last.from(range.first());
+        goals.add(new WaitGoal.Replicated(needed, last, replicas));
       }
     }
-    return heads;
+    return goals;
   }
 
   /// Syncs with a few reachable peers now, and blocks until their changes are applied.

@@ -3,6 +3,13 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.database.Replica;
+import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -13,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
@@ -100,6 +108,35 @@ class ReadYourWritesTest {
       assertThat(select(cluster.agent(2), 1, "", PATIENT).body()).contains(row(1));
       assertThat(post(cluster.agent(1), patient + "&after=" + token, "[]").body())
           .startsWith("{\"results\":[],");
+    }
+  }
+
+  /// Node 0 has row 2 from a destroyed node, whose first version no node has.
+  @Test
+  void partlyUnchangedTransactionWaitsForFoundRowsButNotForLostVersions() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      cluster.stop(0);
+      var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
+      var destroyed = new ActorId(7, 7);
+      try (var lost = Replica.open(ReplicaConfig.file(directory.resolve("x"), destroyed), clock);
+          var own =
+              Replica.open(ReplicaConfig.file(directory.resolve("0/db.sqlite"), null), clock)) {
+        lost.applySchema(List.of(SCHEMA));
+        lost.transact(session -> session.execute("INSERT INTO t VALUES (1)"));
+        // So large that it arrives long after a small write.
+        lost.transact(
+            session ->
+                session.execute("INSERT INTO t SELECT value FROM generate_series(2, 20000)"));
+        var changes = new ArrayList<Changeset>();
+        lost.readVersion(new DbVersion(2), changes::add);
+        own.apply(changes, List.of(new Epoch(destroyed, Epoch.ID_MIN, 1, 2)));
+      }
+      cluster.start(0);
+
+      String body = "[\"INSERT INTO t VALUES (0), (2) ON CONFLICT DO NOTHING\"]";
+      assertThat(post(cluster.agent(0), "transactions?replicas=1&" + PATIENT, body).statusCode())
+          .isEqualTo(200);
+      assertThat(select(cluster.agent(1), 2, "", PATIENT).body()).contains(row(2));
     }
   }
 

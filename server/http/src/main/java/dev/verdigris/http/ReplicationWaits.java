@@ -90,9 +90,14 @@ final class ReplicationWaits {
   }
 
   /// See [Positions#awaitReplicated].
-  void awaitReplicas(List<Position> written, int replicas, Route.Permit permit, Deadline deadline) {
+  void awaitReplicas(
+      List<Position> written,
+      boolean includesStored,
+      int replicas,
+      Route.Permit permit,
+      Deadline deadline) {
     permit.close();
-    positions.awaitReplicated(written, replicas, deadline);
+    positions.awaitReplicated(written, includesStored, replicas, deadline);
   }
 
   /// Ends all waits, which would otherwise delay the shutdown.

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Handles `POST /v1/transactions`: runs all statements of the request in one atomic transaction.
@@ -110,17 +111,20 @@ final class TransactionHandler implements Route.InlineHandler {
     Deadline waitDeadline = waits.deadline(exchange);
     waits.awaitAfter(exchange, permit, waitDeadline);
     List<SqlStatement> statements = statements(exchange, memory, context);
+    var commit = new AtomicReference<@Nullable Commit>();
     Response response =
         statements.isEmpty()
             ? TransactionResponses.committed(List.of(), 0, null, List.of(), actor, context.format())
-            : transact(exchange, context, statements, memory);
+            : transact(exchange, context, statements, memory, commit);
     String token = response.position();
     if (context.replicas() != 0) {
+      Commit made = commit.get(); // also null for a replay
       try {
         waits.awaitReplicas(
             statements.isEmpty()
                 ? ReplicationWaits.after(exchange.head())
                 : Position.parseAll(Objects.toString(token, "")),
+            made == null || made.reliesOnStoredRows(),
             context.replicas(),
             permit,
             hasTimeout ? waitDeadline : waits.deadline(exchange));
@@ -142,12 +146,19 @@ final class TransactionHandler implements Route.InlineHandler {
       Exchange exchange,
       RequestContext context,
       List<SqlStatement> statements,
-      RequestMemory.Reservation memory) {
+      RequestMemory.Reservation memory,
+      AtomicReference<@Nullable Commit> commit) {
     IdempotentRequest once = IdempotentRequest.of(exchange, statements, context.format());
     try (TrackedStatement tracked = track(exchange, statements)) {
       var work = work(once, exchange.principal(), statements, tracked, memory, context);
       return toResponse(
-          exchange, context, () -> store.transact(context.deadline().tracking(tracked), work));
+          exchange,
+          context,
+          () -> {
+            LocalResult<Result> result = store.transact(context.deadline().tracking(tracked), work);
+            commit.set(result.commit());
+            return result;
+          });
     }
   }
 

@@ -64,14 +64,18 @@ public final class ClientStatements {
   }
 
   /// Denies a statement that writes the rows of a table that exists only on this node.
-  public void checkReplicated(String sql) {
-    String table = usageOf(sql).target();
+  ///
+  /// @return see [TableUsage#onlyInserts]
+  public boolean checkReplicated(String sql) {
+    TableUsage usage = usageOf(sql);
+    String table = usage.target();
     if (table != null && !authorizer.isReplicated(table)) {
       throw authorizer.deny(
           LocalSession.NOT_REPLICATED
               + table
               + " exists only on this node; replicate the table, or write it without replicas");
     }
+    return usage.onlyInserts();
   }
 
   private TableUsage usageOf(String sql) {

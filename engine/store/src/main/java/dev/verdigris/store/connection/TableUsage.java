@@ -36,6 +36,10 @@ final class TableUsage {
           "dbstat|sqlite_(?!(temp_)?(master|schema)$).*"
               + "|pragma_(integrity|quick|foreign_key)_check");
 
+  /// Conflict clauses that keep the stored row, in a statement or in the definition of a table.
+  private static final Pattern KEEPS_ROW =
+      Pattern.compile("NOTHING|IGNORE", Pattern.CASE_INSENSITIVE);
+
   private final Set<String> reported = new LinkedHashSet<>();
   private final Set<String> reportedWrites = new LinkedHashSet<>();
   private final Set<String> triggers = new LinkedHashSet<>();
@@ -44,6 +48,8 @@ final class TableUsage {
 
   /// Describes what requires access to all tables, if anything does.
   private @Nullable String unrestrictedRead;
+
+  private boolean mayKeepRows;
 
   /// Records one authorized action.
   ///
@@ -58,6 +64,7 @@ final class TableUsage {
     if (name == null) {
       return;
     }
+    mayKeepRows |= action == Action.UPDATE || action == Action.DELETE;
     switch (action) {
       case READ -> reported.add(name);
       case INSERT, UPDATE, DELETE -> reportedWrites.add(name);
@@ -68,6 +75,7 @@ final class TableUsage {
 
   /// Looks up the recorded names, and adds the tables that the authorizer does not report.
   void resolve(Connection connection, String sql) {
+    mayKeepRows |= KEEPS_ROW.matcher(sql).find();
     addUnreported(sql);
     triggers.forEach(name -> addUnreportedOfTrigger(connection, name));
     reportedWrites.forEach(name -> resolveName(connection, name, writes));
@@ -102,6 +110,11 @@ final class TableUsage {
   @Nullable String target() {
     boolean isDdl = reportedWrites.stream().anyMatch(name -> name.startsWith("sqlite_"));
     return isDdl || writes.isEmpty() ? null : writes.iterator().next();
+  }
+
+  /// Returns whether the statement inserts whole rows, and neither reads nor keeps stored ones.
+  boolean onlyInserts() {
+    return !mayKeepRows && reads.isEmpty() && triggers.isEmpty() && target() != null;
   }
 
   /// Returns why `policy` forbids the statement, or null if it allows it.
@@ -152,6 +165,7 @@ final class TableUsage {
                 + " JOIN sqlite_schema s ON s.name = l.name AND s.type <> 'trigger'")) {
       if (row.bindText(1, name).step()) {
         String table = row.requireText(0);
+        mayKeepRows |= KEEPS_ROW.matcher(row.requireText(2)).find();
         switch (row.requireText(1)) {
           case "view" -> addUnreported(row.requireText(2));
           case "shadow" -> tables.add(table.substring(0, table.lastIndexOf('_')));

@@ -67,8 +67,13 @@ public final class LocalWrites {
       boolean succeeded = false;
       try {
         DbVersion version = pending.get(transactions.actor()).head().next();
-        T value = runAsClient(work, version);
-        var result = new LocalResult<T>(value, transactions.recordVersion(pending, version));
+        var session =
+            new WriteSession(
+                connection, authorizer, new PrivilegedOperations(engine, authorizer), version);
+        T value = runAsClient(work, session, version);
+        var result =
+            new LocalResult<T>(
+                value, transactions.recordVersion(pending, version, session.reliesOnStoredRows()));
         succeeded = true;
         members++;
         return result;
@@ -125,7 +130,7 @@ public final class LocalWrites {
   }
 
   private <T extends @Nullable Object, X extends Exception> T runAsClient(
-      LocalWork<T, X> work, DbVersion version) throws X {
+      LocalWork<T, X> work, WriteSession session, DbVersion version) throws X {
     engine.sql().enforceForeignKeys(true);
     engine.sql().enforceChecks(true);
     engine.beginCapture(version);
@@ -133,10 +138,7 @@ public final class LocalWrites {
     authorizer.enable();
     Connections.limitRowSize(connection, true);
     try {
-      T value =
-          work.run(
-              new WriteSession(
-                  connection, authorizer, new PrivilegedOperations(engine, authorizer), version));
+      T value = work.run(session);
       authorizer.disable();
       if (authorizer.hasSchemaChange() && connection.inTransaction()) {
         ClientDdl.reassignFreedNames(engine, authorizer);

@@ -158,7 +158,7 @@ public final class SchemaManager {
           // Cached statements were compiled for the old tables.
           transactions.connection().clearStatementCache();
           PendingVersionVector pending = versionVector.beginTransaction();
-          Commit commit = transactions.recordVersion(pending, version);
+          Commit commit = transactions.recordVersion(pending, version, true);
           Engine.ApplyResult merged =
               transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
           transactions.recordMergedRows(merged);

@@ -70,7 +70,7 @@ public final class TombstoneCollector {
       } finally {
         engine.endCapture();
       }
-      Commit commit = transactions.recordVersion(pending, version);
+      Commit commit = transactions.recordVersion(pending, version, true);
       transactions.commit();
       transactions.versionVector().publish(pending);
       committed = true;

@@ -183,7 +183,8 @@ public final class TransactionManager {
   /// version to `pending`.
   ///
   /// @return null if no replicated row was touched, in which case the version is not used
-  @Nullable Commit recordVersion(PendingVersionVector pending, DbVersion version) {
+  @Nullable Commit recordVersion(
+      PendingVersionVector pending, DbVersion version, boolean reliesOnStoredRows) {
     if (!connection.inTransaction() || engine.mustRollBack()) {
       throw new TransactionRolledBackException();
     }
@@ -212,7 +213,8 @@ public final class TransactionManager {
         timestamp,
         includesChanges.getAsBoolean() ? engine.readFresh(version, timestamp) : null,
         renewedEpoch,
-        engine.localEpoch().current().id());
+        engine.localEpoch().current().id(),
+        reliesOnStoredRows);
   }
 
   /// Records that the current transaction changes the schema.

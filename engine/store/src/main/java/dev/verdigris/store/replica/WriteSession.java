@@ -28,6 +28,7 @@ public final class WriteSession implements LocalSession {
   private final DbVersion version;
   private @Nullable TablePolicy policy;
   private boolean requiresReplicatedTables;
+  private boolean reliesOnStoredRows;
 
   WriteSession(
       Connection connection,
@@ -69,6 +70,7 @@ public final class WriteSession implements LocalSession {
     beginStatement();
     authorizer.statements(connection).check(sql, policy);
     if (!LocalSession.changesRows(sql) && tryRunInternally(sql)) {
+      reliesOnStoredRows = true;
       return privileged.noOpStatement();
     }
     checkReplicated(sql);
@@ -84,9 +86,13 @@ public final class WriteSession implements LocalSession {
   }
 
   private void checkReplicated(String sql) {
-    if (requiresReplicatedTables) {
-      authorizer.statements(connection).checkReplicated(sql);
-    }
+    reliesOnStoredRows |=
+        !requiresReplicatedTables || !authorizer.statements(connection).checkReplicated(sql);
+  }
+
+  /// See [dev.verdigris.store.Commit#reliesOnStoredRows].
+  boolean reliesOnStoredRows() {
+    return reliesOnStoredRows;
   }
 
   /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.

@@ -70,7 +70,10 @@ final class SessionPositions {
       store.notifyCommits();
       try {
         positions.awaitReplicated(
-            written, variables.replicas(), deadline(variables.statementTimeout()));
+            written,
+            commit == null || commit.reliesOnStoredRows(),
+            variables.replicas(),
+            deadline(variables.statementTimeout()));
       } catch (WaitFailedException failure) {
         interruption.clearCancel();
         throw new PgException(COMPLETION_UNKNOWN, failure.message())
