@@ -60,6 +60,10 @@ final class ReachabilityTracker {
   private final Set<String> connected = new HashSet<>();
   private SortedSet<String> bootstrapTargets = new TreeSet<>();
   private List<String> unresolvedNames = List.of();
+
+  /// Whether a target has connected since the last announcement, which it may then have missed.
+  private boolean hasNewConnection;
+
   private @Nullable Moment isolatedSince;
   private @Nullable Moment isolationReportedAt;
 
@@ -85,7 +89,7 @@ final class ReachabilityTracker {
   void onConnected(NodeAddress address, Moment now, Consumer<? super Effect> out) {
     String target = address.toString();
     if (bootstrapTargets.contains(target)) {
-      connected.add(target);
+      hasNewConnection |= connected.add(target);
     }
     Failure failure = failures.remove(target);
     if (failure != null && failure.reportedAt != null) {
@@ -109,6 +113,7 @@ final class ReachabilityTracker {
     bootstrapTargets =
         targets.stream().map(NodeAddress::toString).collect(Collectors.toCollection(TreeSet::new));
     connected.retainAll(bootstrapTargets);
+    hasNewConnection = false;
     unresolved.forEach(
         (name, reason) -> {
           Failure failure = recordFailure(name, null, reason, now);
@@ -128,10 +133,12 @@ final class ReachabilityTracker {
     if (isolatedSince == null) {
       isolatedSince = now;
       connected.clear(); // Nodes that were connected earlier may have left since.
+      hasNewConnection = false;
     }
     Duration since = now.since(isolatedSince);
     boolean isReportDue =
         since.compareTo(ISOLATION_REPORT_DELAY) >= 0
+            && !hasNewConnection
             && (isolationReportedAt == null
                 || now.since(isolationReportedAt).compareTo(REPEAT_INTERVAL) >= 0);
     if (isReportDue && !(unresolvedNames.isEmpty() && bootstrapTargets.isEmpty())) {

@@ -99,6 +99,11 @@ class ReachabilityTrackerTest {
 
     advance(Duration.ofSeconds(6));
     tracker.checkIsolation(true, now, this::recordEvent);
+    assertThat(events).as("BOB has not yet had an announcement to reject").isEmpty();
+
+    tracker.onBootstrapResolved(
+        List.of(ANN, BOB), new TreeMap<>(Map.of("db.test", "unknown")), now, this::recordEvent);
+    tracker.checkIsolation(true, now, this::recordEvent);
     assertThat(events)
         .containsExactly(
             new Event.Isolated(
