@@ -87,7 +87,7 @@ final class ConflictReport {
       case SqlValue.Int(var number) -> number;
       case SqlValue.Real(var number) -> number;
       case SqlValue.Text(var utf8) -> new String(utf8, StandardCharsets.UTF_8);
-      case SqlValue.Blob(var bytes) -> HexFormat.of().formatHex(bytes);
+      case SqlValue.Blob(var bytes) -> "x'" + HexFormat.of().formatHex(bytes) + "'";
     };
   }
 }

@@ -150,7 +150,7 @@ class OperationsTest {
 
   @Test
   void listsAndBlamesDiscardedWrites() throws Exception {
-    write("INSERT INTO person VALUES (1, 'ada')");
+    write("INSERT INTO person VALUES (1, x'0ada')");
     receive("person", 1, "ida", 0);
 
     assertThat((List<?>) send("\"Conflicts\"").getFirst())
@@ -158,13 +158,13 @@ class OperationsTest {
         .asInstanceOf(InstanceOfAssertFactories.MAP)
         .containsEntry("kind", "discarded")
         .containsKey("id")
-        .containsEntry("value", "ada")
+        .containsEntry("value", "x'0ada'")
         .containsEntry("actor", agent.actor().toUuidString())
         .containsEntry("winner_value", "ida")
         .containsEntry("winner_actor", OTHER.toUuidString());
     assertThat(sendForObject("{\"Blame\":{\"table\":\"person\",\"key\":[\"1\"]}}").get("notes"))
         .asString()
-        .contains("Discarded (id ", "): a = 'ada'", "(overwrite with 'ida')");
+        .contains("Discarded (id ", "): a = x'0ada'", "(overwrite with 'ida')");
     assertThat(agent.store().discardedWriteCount()).isEqualTo(1);
   }
 
