@@ -241,6 +241,24 @@ class DefinitionsTest {
   }
 
   @Test
+  void foldsTheNamesOfAnUnloggedTable() throws SQLException {
+    db.run("CREATE UNLOGGED TABLE IF NOT EXISTS T (Id int PRIMARY KEY)");
+    assertThat(db.run("SELECT column_name FROM information_schema.columns WHERE table_name = 't'"))
+        .containsExactly("id");
+  }
+
+  @Test
+  void rewrittenFunctionsWithoutArgumentsAreUndefined() throws SQLException {
+    String names =
+        "array_agg array_length array_upper array_lower array_append date_trunc timezone";
+    try (var sqlite = JdbcSession.open(node, "sqlite")) {
+      for (String name : names.split(" ", -1)) {
+        assertThat(sqlite.state("SELECT " + name + "()")).as(name).isIn("42883", "0A000");
+      }
+    }
+  }
+
+  @Test
   void truncateEmptiesReferencingTablesOnlyOnRequest() throws SQLException {
     db.run(
         "CREATE TABLE a (id int PRIMARY KEY, boss int REFERENCES a ON DELETE RESTRICT)",

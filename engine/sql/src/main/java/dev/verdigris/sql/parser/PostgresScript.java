@@ -64,10 +64,11 @@ public final class PostgresScript {
   /// Returns whether the next statement alters a table, or creates an index or a table that lists
   /// its columns.
   private boolean definesNames() {
-    if (!is("CREATE", "TABLE")) {
+    int table = is("CREATE", "UNLOGGED") ? 2 : 1;
+    if (!is(0, "CREATE") || !is(table, "TABLE")) {
       return is("ALTER", "TABLE") || is("CREATE", "INDEX") || is("CREATE", "UNIQUE");
     }
-    int name = is(2, "IF", "NOT", "EXISTS") ? 5 : 2;
+    int name = table + (is(table + 1, "IF", "NOT", "EXISTS") ? 4 : 1);
     return is(name + 1, "(") || is(name + 1, ".") && is(name + 3, "(");
   }
 

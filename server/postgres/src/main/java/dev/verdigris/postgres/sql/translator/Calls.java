@@ -21,7 +21,7 @@ final class Calls {
   /// @param name the lowercase function name
   /// @param call the call, with its arguments already translated
   Expression call(String name, Expression.Call call) {
-    Expression special = specialForm(name, call);
+    Expression special = call.arguments().isEmpty() ? null : specialForm(name, call);
     if (special != null) {
       translator.markChanged();
       return special;
@@ -86,7 +86,7 @@ final class Calls {
     };
   }
 
-  /// Translates calls that need more than a rename. Returns null for all others.
+  /// Translates calls that need more than a rename. Returns null for all others. The call has arguments.
   private @Nullable Expression specialForm(String name, Expression.Call call) {
     List<Expression> arguments = call.arguments();
     int count = arguments.size();
@@ -138,9 +138,7 @@ final class Calls {
             renamed(call, pattern ? "pg_regexp_part" : "substr", arguments), Types.TEXT);
       }
       case "format" ->
-          count > 0
-                  && arguments.getFirst() instanceof Literal literal
-                  && isPostgresFormat(literal.text())
+          arguments.getFirst() instanceof Literal literal && isPostgresFormat(literal.text())
               ? types.record(renamed(call, "pg_format", arguments), Types.TEXT)
               : null;
       case "date_trunc" ->
