@@ -33,7 +33,7 @@ public record CausalContext(Timestamp floor, List<Entry> entries) {
     }
   }
 
-  /// Shortens an actor ID. A collision can only hide a conflict between the two actors.
+  /// Shortens an actor ID. A collision affects only which of their writes are listed as discarded.
   public static int tagOf(ActorId actor) {
     return Long.hashCode(actor.high() ^ actor.low());
   }

@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
       PostgresCommand.class,
       TortureCommand.class,
       ReadYourWritesCommand.class,
+      DiscardsCommand.class,
       ChaosCommand.class
     })
 public final class Main implements Runnable {

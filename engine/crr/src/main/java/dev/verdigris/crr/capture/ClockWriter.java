@@ -100,7 +100,7 @@ final class ClockWriter {
     ReplicatedTable table = tables.byId(id);
     TableStatements cached = statementsByTable.get(id);
     if (cached == null || cached.table != table) {
-      cached = new TableStatements(table, new TriggerSql(table));
+      cached = new TableStatements(table, new TriggerSql(table, sql.recordsDiscards()));
       statementsByTable.put(id, cached);
     }
     return cached;

@@ -50,7 +50,7 @@ public final class ReplacedWrites {
     last = new Version(-1, 0);
     context = new CausalContext.Builder();
     lastTable = -1;
-    isKnown = true;
+    isKnown = sql.recordsDiscards();
     isEmpty = false;
   }
 
@@ -106,13 +106,13 @@ public final class ReplacedWrites {
   /// of the sentinel, so their contexts include it.
   void addClock(long site, long version, PackedCells cells) {
     boolean hasCells = false;
-    for (int column = 0; column < cells.columns(); column++) {
+    for (int column = 0; isKnown && column < cells.columns(); column++) {
       if (cells.isPresent(column)) {
         hasCells = true;
         add(cells.site(column), cells.version(column));
       }
     }
-    if (!hasCells) {
+    if (isKnown && !hasCells) {
       add(site, version);
     }
   }

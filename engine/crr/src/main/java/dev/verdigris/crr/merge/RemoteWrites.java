@@ -226,7 +226,7 @@ public final class RemoteWrites {
           site,
           version.number().value(),
           slice,
-          discards,
+          sql.recordsDiscards() ? discards : null,
           (table, row) -> {
             logRow(table, row, entries);
             if (table.isPresent()) {

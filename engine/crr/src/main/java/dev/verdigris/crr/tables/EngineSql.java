@@ -18,12 +18,22 @@ public final class EngineSql extends PreparedStatements {
   private boolean enforcesForeignKeys = true;
   private boolean enforcesChecks = true;
   private boolean firesTriggers = true;
+  private boolean recordsDiscards = true;
   private final SortedMap<String, String> skippedTriggers = new TreeMap<>();
 
   private final TriggerRollbacks triggerRollbacks = new TriggerRollbacks();
 
   public EngineSql(Connection connection) {
     super(connection);
+  }
+
+  /// Returns whether transactions carry a causal context, and merges record what they discard.
+  public boolean recordsDiscards() {
+    return recordsDiscards;
+  }
+
+  public void disableDiscardRecording() {
+    recordsDiscards = false;
   }
 
   public TriggerRollbacks triggerRollbacks() {

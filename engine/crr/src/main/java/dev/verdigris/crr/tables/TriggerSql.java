@@ -41,8 +41,15 @@ public final class TriggerSql {
 
   private final ReplicatedTable table;
   private final TableSql tableSql;
+  private final boolean reportsReplaced;
 
   public TriggerSql(ReplicatedTable table) {
+    this(table, true);
+  }
+
+  /// @param reportsReplaced see [EngineSql#recordsDiscards]
+  public TriggerSql(ReplicatedTable table, boolean reportsReplaced) {
+    this.reportsReplaced = reportsReplaced;
     this.table = table;
     this.tableSql = new TableSql(table);
   }
@@ -90,7 +97,9 @@ public final class TriggerSql {
   /// Returns an expression for the local site that also reports the clock which is replaced. Stored
   /// triggers cannot use it, because older releases lack the function.
   private String replacingSite() {
-    return "vg_replace(%s, %s, %s, %s)".formatted(table.id(), SITE, VER, CELLS);
+    return reportsReplaced
+        ? "vg_replace(%s, %s, %s, %s)".formatted(table.id(), SITE, VER, CELLS)
+        : "0";
   }
 
   private String clockOfInserted(String key, String version, String site) {

@@ -248,6 +248,12 @@ public final class Replica implements AutoCloseable {
     core.tombstones().saveState(state);
   }
 
+  /// Stops recording discarded writes, so that a benchmark can measure the cost of that. Call it
+  /// before the first write.
+  public void disableDiscardRecording() {
+    sql().disableDiscardRecording();
+  }
+
   ReplicaCore core() {
     return core;
   }
