@@ -405,14 +405,14 @@
       within: 20
 
 - name: live result leaves a frozen node
-  except: [java] # Its heartbeat interval is fixed, so it needs 20 seconds.
-  connect: {nodes: [$proxy, $a], heartbeat: 1}
+  connect: {nodes: [$proxy, $a]}
   steps:
     - live: SELECT id FROM $table WHERE $unique
     - proxy: {freeze: true}
     - write: INSERT INTO $table (id) VALUES (1)
     - await: [{id: 1}]
       expect: {node: $a}
+      within: 18
 
 - name: empty node is skipped by every call
   steps:
@@ -457,6 +457,19 @@
     - positions: {add: $written}
     - transact: [UPDATE $table SET n = 2]
       expect: {error: position_timeout, committed: false}
+
+- name: live result leaves a node that does not get the client's writes
+  steps:
+    - transact: ["INSERT INTO $table (id) VALUES (1)"]
+      save: {written: position}
+    - connect: {nodes: [$cut_off, $a]}
+    - live: SELECT id FROM $table WHERE $unique
+      expect: {rows: [], node: $cut_off}
+    - positions: {add: $written}
+    - await: [{id: 1}]
+      includes: [disconnected, reset]
+      expect: {node: $a}
+      within: 20
 
 # Live results
 
@@ -575,7 +588,7 @@
     - await: [{name: a}]
       expect: {node: $a}
 
-# These cases are last, because they disturb node c.
+# These cases are last, because they disturb the cluster.
 
 - name: query leaves a frozen process
   connect: {nodes: [$c, $b], ca_file: $ca}
@@ -603,3 +616,14 @@
       expect: {node: $b}
     - await: [{id: 2}, {id: 3}, {id: 4}]
       expect: {events: [insert]}
+
+- name: live result leaves a node that has lost all its peers
+  connect: {nodes: [$a, $cut_off]}
+  steps:
+    - write: INSERT INTO $table (id) VALUES (1)
+    - live: SELECT id FROM $table WHERE $unique
+      expect: {rows: [{id: 1}], node: $a}
+    - kill: b
+    - kill: c
+    - await: []
+      expect: {node: $cut_off}

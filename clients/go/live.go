@@ -3,6 +3,7 @@ package verdigris
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -175,6 +176,7 @@ func (s *subscription) run(ctx context.Context) error {
 // follow emits the events of one connection. It returns nil if the loop was left.
 func (s *subscription) follow(stream *response) *Error {
 	defer stream.close()
+	go s.client.leaveForBetter(stream)
 	s.update(func() { s.node = stream.node })
 	if s.queryID != "" && !s.emit(Event{Kind: Resumed}) {
 		return nil
@@ -252,11 +254,15 @@ func (s *subscription) publish(done batch) {
 
 // reconnect prefers the same node once, because only it can resume the stream, and then all in turn.
 func (s *subscription) reconnect(ctx context.Context, failure *Error) (*response, error) {
-	candidates := slices.Concat([]string{failure.Node}, without(s.client.nodes.current(), failure.Node))
+	candidates := s.client.nodes.preferring(failure.Node)
 	for ctx.Err() == nil && s.emit(Event{Kind: Disconnected, Cause: failure}) && sleep(ctx, rand.N(s.backoff)) {
 		s.backoff = min(2*s.backoff, backoffMax)
+		next := candidates
+		if move := (moved{}); errors.As(failure, &move) {
+			next = []string{move.to}
+		}
 		var stream *response
-		if stream, failure = s.open(ctx, candidates); failure == nil {
+		if stream, failure = s.open(ctx, next); failure == nil {
 			return stream, nil
 		}
 		if !isTransient(failure) {

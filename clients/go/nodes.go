@@ -2,6 +2,7 @@ package verdigris
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,7 @@ type nodeState int
 
 const (
 	ready nodeState = iota
-	// degraded means that the node has a critical problem, or has given up catching up.
+	// degraded means that the node has a critical problem, is isolated, or has given up catching up.
 	degraded
 	catchingUp
 	// lagging means that the node has not applied the client's writes.
@@ -51,6 +52,8 @@ type nodeRecord struct {
 	responded time.Time
 	// probing is closed when the current probe ends. It is nil if there is none.
 	probing chan struct{}
+	// review returns the result of the current [Client.review]. It is nil if there is none.
+	review func() string
 	// applied holds the writes that the node is known to have.
 	applied Positions
 }
@@ -67,6 +70,10 @@ func (n *nodes) current() []string {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	return n.order
+}
+
+func (n *nodes) preferring(node string) []string {
+	return slices.Concat([]string{node}, without(n.current(), node))
 }
 
 func (n *nodes) get(node string) *nodeRecord {
@@ -188,6 +195,41 @@ func (c *Client) watch(ctx context.Context, node string, abort context.CancelCau
 	return stop
 }
 
+// moved is why a live result has left its node.
+type moved struct{ to string }
+
+func (m moved) Error() string { return "moving to " + m.to }
+
+// leaveForBetter ends the stream of a live result with [moved] once another node suits it better.
+func (c *Client) leaveForBetter(stream *response) {
+	for len(c.config.Nodes) > 1 && sleep(stream.ctx, probeInterval) {
+		if better := c.review(stream.node); better != stream.node {
+			stream.cancel(moved{better})
+		}
+	}
+}
+
+// review returns the best node for a live result that is on node. Concurrent calls share the result.
+func (c *Client) review(node string) string {
+	record := c.nodes.get(node)
+	c.nodes.mutex.Lock()
+	if record.review == nil {
+		record.review = sync.OnceValue(func() string {
+			ctx := context.Background()
+			// A frozen node may be the only one that has the client's writes.
+			request := call{afterWrites: c.status(ctx, node).state != frozen, timeout: positionWait}
+			best, _ := c.choose(ctx, c.nodes.preferring(node), request)
+			c.nodes.mutex.Lock()
+			defer c.nodes.mutex.Unlock()
+			record.review = nil
+			return cmp.Or(best, node)
+		})
+	}
+	review := record.review
+	c.nodes.mutex.Unlock()
+	return review()
+}
+
 var errFrozen = fmt.Errorf("no response to a probe for %v", probeTimeouts[0]+probeTimeouts[1])
 
 // status returns the result of a recent probe.
@@ -242,7 +284,7 @@ func (c *Client) probe(node string) (status nodeStatus) {
 			status = nodeStatus{unreachable, failure}
 		case code == http.StatusServiceUnavailable && isBehind:
 			return nodeStatus{state: catchingUp}
-		case code == http.StatusServiceUnavailable || isBehind:
+		case code == http.StatusServiceUnavailable || isBehind || bytes.Contains(body, []byte(`"isolated"`)):
 			return nodeStatus{state: degraded}
 		case code >= http.StatusInternalServerError:
 			status = nodeStatus{unreachable, responseError(node, code, body)}

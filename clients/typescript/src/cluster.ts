@@ -1,5 +1,5 @@
 import { asVerdigrisError, isResponseLost, VerdigrisError } from "./errors.js";
-import { type Call, Exchange, sleep } from "./exchange.js";
+import { type Call, Exchange, PROBE_INTERVAL_MS, sleep } from "./exchange.js";
 import { Nodes, sortBy } from "./nodes.js";
 import type { Positions } from "./positions.js";
 import { Queue } from "./queue.js";
@@ -138,6 +138,30 @@ export class Cluster {
             }
             throw error;
         }
+    }
+
+    /** Returns another node once it suits an open live result better, or nothing if that ends. */
+    async awaitBetter(
+        exchange: Exchange,
+        signal: AbortSignal,
+    ): Promise<string | undefined> {
+        const { node } = exchange;
+        while (this.nodes.order.length > 1 && exchange.isOpen) {
+            await sleep(PROBE_INTERVAL_MS, signal);
+            // A browser's probe also fails if it waits behind other live results.
+            const isDoubtful =
+                !this.#transport.canProbeMeanwhile(node) &&
+                (await this.nodes.isFrozen(node)) &&
+                !exchange.isOverdue;
+            const after = this.#positions?.toString() ?? "";
+            const best = isDoubtful
+                ? node
+                : await this.nodes.review(node, after);
+            if (best !== node && exchange.isOpen) {
+                return best;
+            }
+        }
+        return undefined;
     }
 
     #after(call: Call): string {

@@ -59,6 +59,7 @@ export class Exchange {
     readonly #abort = (): void => this.#controller.abort();
     #response: HttpResponse | undefined;
     #ended = false;
+    #receivedAt = performance.now();
 
     constructor(
         node: string,
@@ -76,6 +77,15 @@ export class Exchange {
 
     get status(): number {
         return this.#response?.status ?? 0;
+    }
+
+    get isOpen(): boolean {
+        return !this.#ended && !this.#controller.signal.aborted;
+    }
+
+    /** Whether the node has been silent for half of the limit, and so has missed a heartbeat. */
+    get isOverdue(): boolean {
+        return performance.now() - this.#receivedAt > this.#silenceMs / 2;
     }
 
     /** Sends the request. If this succeeds, the caller must read the body or call `close`. */
@@ -146,6 +156,7 @@ export class Exchange {
         const bytes =
             this.#response && (await this.#guard(this.#response.read()));
         this.#ended = bytes === undefined;
+        this.#receivedAt = performance.now();
         return bytes && this.#decoder.decode(bytes, { stream: true });
     }
 

@@ -59,6 +59,8 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
     #batch: Batch<R> = { changes: [], lastChange: undefined };
     /** Where to resume at `#node`. */
     #cursor: { query: string; change: number } | undefined;
+    /** The node for which the last connection was closed. */
+    #better: string | undefined;
     #backoffMs = BACKOFF_MS_MIN;
     #streamErrors = 0;
 
@@ -146,6 +148,15 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
         exchange: Exchange,
     ): AsyncGenerator<LiveEvent<R>, VerdigrisError> {
         this.#node = exchange.node;
+        this.#cluster.awaitBetter(exchange, this.#closing.signal).then(
+            (better) => {
+                if (better) {
+                    this.#better = better;
+                    exchange.close();
+                }
+            },
+            () => {}, // The live result was closed.
+        );
         this.#batch = { changes: [], lastChange: this.#cursor?.change };
         if (this.#cursor) {
             yield { type: "resumed" };
@@ -163,6 +174,10 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
             );
         } catch (thrown) {
             const error = asVerdigrisError(thrown);
+            if (this.#better) {
+                const reason = `moving to ${this.#better}`;
+                return new ConnectionFailedError(exchange.node, reason);
+            }
             if (error.status === 200) {
                 this.#cursor = undefined;
                 if (
@@ -259,8 +274,10 @@ export class LiveResult<R = Row> implements AsyncIterable<LiveEvent<R>> {
             yield { type: "disconnected", error };
             await sleep(Math.random() * this.#backoffMs, this.#closing.signal);
             this.#backoffMs = Math.min(2 * this.#backoffMs, BACKOFF_MS_MAX);
+            const next = this.#better ? [this.#better] : candidates;
+            this.#better = undefined;
             try {
-                return await this.#open(candidates);
+                return await this.#open(next);
             } catch (thrown) {
                 error = asVerdigrisError(thrown);
                 if (!isTransient(error)) {

@@ -22,7 +22,7 @@ const POSITION_SECONDS = 2;
 /** How well a node suits a request, from best to worst. */
 enum State {
     Ready,
-    /** It has a critical problem, or has given up catching up. */
+    /** It has a critical problem, is isolated, or has given up catching up. */
     Degraded,
     CatchingUp,
     /** It has not applied the client's writes. */
@@ -44,6 +44,7 @@ class NodeRecord {
     expires = 0;
     responded = Number.NEGATIVE_INFINITY;
     probe: Promise<Status> | undefined;
+    review: Promise<string> | undefined;
     /** The writes that the node is known to have. */
     readonly applied = new Positions();
 }
@@ -121,6 +122,30 @@ export class Nodes {
                 throw status.error;
             }
         }
+    }
+
+    /** Returns the best node for a live result that is on `node`. Concurrent calls share it. */
+    async review(node: string, after: string): Promise<string> {
+        const record = this.#get(node);
+        const call = {
+            path: "",
+            timeout: POSITION_SECONDS,
+            silenceMs: GRACE_MS,
+            signal: undefined,
+        };
+        record.review ??= this.isFrozen(node)
+            .then((isFrozen) =>
+                this.select(
+                    sortBy(this.#order, (other) => Number(other !== node)),
+                    call,
+                    isFrozen ? "" : after, // It may be the only node that has the writes.
+                ),
+            )
+            .catch(() => node)
+            .finally(() => {
+                record.review = undefined;
+            });
+        return await record.review;
     }
 
     /** Notes that a node has responded, and has applied these writes. */
@@ -233,15 +258,15 @@ export class Nodes {
                 if (exchange.status >= 500 && exchange.status !== 503) {
                     await exchange.checkStatus();
                 }
-                const isBehind = (await exchange.text()).includes(
-                    '"not_caught_up"',
-                );
+                const body = await exchange.text();
+                const isBehind = body.includes('"not_caught_up"');
                 if (exchange.status === 503) {
                     return {
                         state: isBehind ? State.CatchingUp : State.Degraded,
                     };
                 }
-                return { state: isBehind ? State.Degraded : State.Ready };
+                const isStale = isBehind || body.includes('"isolated"');
+                return { state: isStale ? State.Degraded : State.Ready };
             } catch (error) {
                 failure =
                     error instanceof VerdigrisError

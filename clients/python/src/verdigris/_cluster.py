@@ -6,8 +6,8 @@ import random
 import ssl
 import time
 from collections import Counter, defaultdict
-from collections.abc import AsyncGenerator, AsyncIterator, Sequence
-from contextlib import asynccontextmanager
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager, suppress
 
 import httpx
 
@@ -19,7 +19,7 @@ from ._errors import (
     may_have_run,
 )
 from ._http import Call, Transport, check_status, normalize, translating_errors
-from ._nodes import Nodes
+from ._nodes import PROBE_INTERVAL_SECONDS, Nodes
 from ._positions import Positions
 from ._values import TransactionResult, decode_transaction
 
@@ -153,6 +153,17 @@ class Cluster:
                 if chunk is None:
                     return
                 yield chunk
+
+    async def leave_for_better(
+        self, node: str, response: httpx.Response, on_leave: Callable[[str], None]
+    ) -> None:
+        """Closes the response of a live result once another node suits it better."""
+        with suppress(RuntimeError):  # The client is closed.
+            while len(self.nodes.order) > 1 and not response.is_closed:
+                await asyncio.sleep(PROBE_INTERVAL_SECONDS)
+                if (better := await self.nodes.review(node, self._after())) != node:
+                    on_leave(better)
+                    await response.aclose()
 
     async def aclose(self) -> None:
         await self.nodes.aclose()

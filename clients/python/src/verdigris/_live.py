@@ -136,6 +136,8 @@ class AsyncLiveResult:
         self._cluster = cluster
         self._rows = _Rows()
         self._node = ""
+        self._better: list[str] = []
+        """The node for which the last connection was closed, if any."""
         self._query = ""
         self._backoff = _BACKOFF_SECONDS_MIN
         self._stream_errors = 0
@@ -170,16 +172,23 @@ class AsyncLiveResult:
     async def _run(self) -> AsyncGenerator[LiveEvent, None]:
         self._node, response = await self._cluster.read(self._subscribe)
         while True:
-            async with aclosing(response), aclosing(self._follow(response)) as events:
-                async for event in events:
-                    yield event
+            watcher = asyncio.create_task(
+                self._cluster.leave_for_better(self._node, response, self._better.append)
+            )
+            try:
+                async with aclosing(response), aclosing(self._follow(response)) as events:
+                    async for event in events:
+                        yield event
+            finally:
+                watcher.cancel()
             # Only the same node can resume the stream. After that, each node gets a turn.
             candidates = sorted(self._cluster.nodes.order, key=lambda node: node != self._node)
             while True:
                 await asyncio.sleep(random.uniform(0, self._backoff))
                 self._backoff = min(2 * self._backoff, _BACKOFF_SECONDS_MAX)
+                chosen, self._better = self._better, []
                 try:
-                    response = await self._reconnect(candidates)
+                    response = await self._reconnect(chosen or candidates)
                     break
                 except VerdigrisError as error:
                     if not _is_transient(error):
@@ -213,6 +222,8 @@ class AsyncLiveResult:
                 self._stream_errors += 1
                 if error.code == "duplicate_column" or self._stream_errors >= _STREAM_ERRORS_MAX:
                     raise
+            if self._better:
+                error = connection_failed(self._node, f"moving to {self._better[0]}")
             yield Disconnected(error)
 
     async def _reconnect(self, candidates: list[str]) -> httpx.Response:

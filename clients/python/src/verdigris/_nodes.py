@@ -13,7 +13,7 @@ from ._errors import PositionTimeoutError, VerdigrisError, connection_failed, is
 from ._http import GRACE_SECONDS, Call, Transport, check_status, read_all
 from ._positions import Positions
 
-_PROBE_INTERVAL_SECONDS = 1
+PROBE_INTERVAL_SECONDS = 1
 """How long a probe's result is valid, and how long a request waits before its node is probed."""
 _PROBE_SECONDS = (1, 4)
 """The time limit of each attempt. The first may fail because this process was not scheduled."""
@@ -26,7 +26,7 @@ class _State(IntEnum):
 
     READY = auto()
     DEGRADED = auto()
-    """It has a critical problem, or has given up catching up."""
+    """It has a critical problem, is isolated, or has given up catching up."""
     CATCHING_UP = auto()
     LAGGING = auto()
     """It has not applied the client's writes."""
@@ -49,6 +49,7 @@ class _Node:
     expires: float = 0
     responded: float = -math.inf
     probe: asyncio.Task[_Status] | None = None
+    review: asyncio.Task[str] | None = None
     applied: Positions = field(default_factory=Positions)
     """The writes that the node is known to have."""
 
@@ -110,7 +111,7 @@ class Nodes:
 
         async def watch() -> None:
             while True:
-                await asyncio.sleep(_PROBE_INTERVAL_SECONDS)
+                await asyncio.sleep(PROBE_INTERVAL_SECONDS)
                 if await self.is_frozen(node):
                     return limit.reschedule(0)
 
@@ -124,9 +125,27 @@ class Nodes:
         except TimeoutError:
             raise _frozen(node) from None
 
+    async def review(self, node: str, after: str) -> str:
+        """Returns the best node for a live result that is on `node`. Concurrent calls share it."""
+
+        async def choose() -> str:
+            candidates = sorted(self.order, key=lambda other: other != node)
+            call = Call("", {}, None, GRACE_SECONDS, _POSITION_SECONDS)
+            try:  # A frozen node may be the only one that has the writes.
+                return await self.select(
+                    candidates, call, "" if await self.is_frozen(node) else after
+                )
+            except VerdigrisError:
+                return node
+
+        known = self._nodes[node]
+        if known.review is None or known.review.done():
+            known.review = asyncio.create_task(choose())
+        return await asyncio.shield(known.review)
+
     async def aclose(self) -> None:
-        probes = [node.probe for node in self._nodes.values() if node.probe and node.probe.cancel()]
-        await asyncio.gather(*probes, return_exceptions=True)
+        tasks = [task for node in self._nodes.values() for task in (node.review, node.probe)]
+        await asyncio.gather(*(t for t in tasks if t and t.cancel()), return_exceptions=True)
 
     async def _assess(self, node: str, call: Call, after: str) -> _Status:
         status = await self._status(node)
@@ -168,7 +187,7 @@ class Nodes:
             if status.state is not _State.FROZEN or is_silent or known.status.error:
                 known.status = status
             if known.status.state is not _State.UNREACHABLE:
-                known.expires = time.monotonic() + _PROBE_INTERVAL_SECONDS
+                known.expires = time.monotonic() + PROBE_INTERVAL_SECONDS
             return known.status
 
         if known.probe is None or known.probe.done():
@@ -181,12 +200,14 @@ class Nodes:
             try:
                 async with asyncio.timeout(seconds):
                     response = await self._transport.send(node, call)
-                    is_behind = b'"not_caught_up"' in await read_all(node, response)
+                    body = await read_all(node, response)
+                is_behind = b'"not_caught_up"' in body
                 if response.status_code == 503:
                     return _Status(_State.CATCHING_UP if is_behind else _State.DEGRADED)
                 if response.status_code >= 500:
                     check_status(node, response)
-                return _Status(_State.DEGRADED if is_behind else _State.READY)
+                is_stale = is_behind or b'"isolated"' in body
+                return _Status(_State.DEGRADED if is_stale else _State.READY)
             except TimeoutError:
                 failure = _Status(_State.FROZEN, _frozen(node))
             except VerdigrisError as error:

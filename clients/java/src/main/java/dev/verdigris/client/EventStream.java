@@ -35,6 +35,7 @@ final class EventStream implements AutoCloseable {
   private final Duration heartbeat;
   private volatile @Nullable Connection connection;
   private volatile boolean closed;
+  private volatile Runnable onClose = () -> {};
   private @Nullable Response response;
   private @Nullable JsonParser events;
 
@@ -152,9 +153,18 @@ final class EventStream implements AutoCloseable {
     }
   }
 
+  /// Sets an idempotent action that runs when the stream is closed, or now if it already is.
+  void onClose(Runnable action) {
+    onClose = action;
+    if (closed) {
+      action.run();
+    }
+  }
+
   @Override
   public void close() {
     closed = true;
+    onClose.run();
     closeConnection();
     synchronized (this) {
       SharedStreams.Query key = query;

@@ -18,6 +18,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +48,7 @@ final class Nodes {
   /// How well a node suits a request, from best to worst.
   private enum State {
     READY,
-    /// It has a critical problem, or has given up catching up.
+    /// It has a critical problem, is isolated, or has given up catching up.
     DEGRADED,
     CATCHING_UP,
     /// It has not applied the client's writes.
@@ -59,9 +62,12 @@ final class Nodes {
   /// @param error why the node cannot serve the request
   private record Status(URI node, State state, @Nullable ClientException error) {}
 
+  private record Review(URI node, String after) {}
+
   private final @Nullable String bearerToken;
   private final @Nullable SSLSocketFactory tls;
   private final Map<URI, Node> nodes = new ConcurrentHashMap<>();
+  private final Map<Review, CompletableFuture<URI>> reviews = new ConcurrentHashMap<>();
   private volatile List<URI> order;
 
   Nodes(List<URI> addresses, @Nullable String bearerToken, @Nullable SSLSocketFactory tls) {
@@ -72,6 +78,10 @@ final class Nodes {
 
   List<URI> order() {
     return order;
+  }
+
+  List<URI> preferring(@Nullable URI first) {
+    return order.stream().sorted(Comparator.comparing(node -> !node.equals(first))).toList();
   }
 
   /// Returns the first ready node that has the writes in `after`, or else the best one.
@@ -133,19 +143,47 @@ final class Nodes {
   ///
   /// @return the action that stops watching
   Runnable watch(URI node, Runnable abort) {
+    return poll(node(node)::status, status -> status.state == State.FROZEN, status -> abort.run());
+  }
+
+  /// Like [#watch], but passes `move` another node once that suits an open stream better.
+  Runnable watchStream(URI node, WritePositions after, Consumer<URI> move) {
+    return poll(() -> review(node, after.toString()), best -> !best.equals(node), move);
+  }
+
+  /// Returns the best node for a stream that is on `node`. Concurrent calls share the result.
+  private CompletableFuture<URI> review(URI node, String after) {
+    var key = new Review(node, after);
+    CompletableFuture<URI> review = reviews.computeIfAbsent(key, this::startReview);
+    return review.whenComplete((best, error) -> reviews.remove(key, review));
+  }
+
+  private CompletableFuture<URI> startReview(Review review) {
+    Function<Status, URI> choose =
+        status -> {
+          // A frozen node may be the only one that has the writes.
+          String after = status.state == State.FROZEN ? "" : review.after;
+          return select(preferring(review.node), false, after, POSITION_SECONDS);
+        };
+    return node(review.node).status().thenApplyAsync(choose, PROBES);
+  }
+
+  /// Runs `action` once, for the first result that is a reason to leave. Failures are no reason.
+  private <T> Runnable poll(
+      Supplier<CompletableFuture<T>> source, Predicate<T> isReason, Consumer<T> action) {
     if (order.size() == 1) {
       return () -> {};
     }
     var isStopped = new AtomicBoolean();
-    Consumer<Status> check =
-        status -> {
-          if (status.state == State.FROZEN && !isStopped.getAndSet(true)) {
-            PROBES.execute(abort);
+    Consumer<T> check =
+        result -> {
+          if (isReason.test(result) && !isStopped.getAndSet(true)) {
+            PROBES.execute(() -> action.accept(result));
           }
         };
     Future<?> timer =
         TIMER.scheduleWithFixedDelay(
-            () -> node(node).status().thenAccept(check),
+            () -> source.get().thenAccept(check),
             PROBE_INTERVAL_NANOS,
             PROBE_INTERVAL_NANOS,
             TimeUnit.NANOSECONDS);
@@ -189,7 +227,8 @@ final class Nodes {
     Status failure;
     try {
       String body = fetch(node, "/v1/health/ready", null, PROBE_MILLIS.get(attempt));
-      return new Status(node, isBehind(body) ? State.DEGRADED : State.READY, null);
+      boolean isStale = isBehind(body) || body.contains("\"isolated\"");
+      return new Status(node, isStale ? State.DEGRADED : State.READY, null);
     } catch (IOException cause) {
       State state = cause instanceof SocketTimeoutException ? State.FROZEN : State.UNREACHABLE;
       failure = new Status(node, state, ClientException.noResponse(node, cause));

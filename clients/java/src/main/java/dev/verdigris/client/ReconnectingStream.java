@@ -3,7 +3,6 @@ package dev.verdigris.client;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -13,7 +12,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// An event stream that reconnects after a failure. It retries the same node first and then fails
-/// over to the next one. In a [Session], it skips the nodes that are not ready.
+/// over to the next one. In a [Session], it skips the nodes that are not ready, and leaves a node
+/// for a better one.
 ///
 /// Only one thread may read it, but any thread may call [#close].
 final class ReconnectingStream implements AutoCloseable {
@@ -38,6 +38,10 @@ final class ReconnectingStream implements AutoCloseable {
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private final CountDownLatch closing = new CountDownLatch(1);
   private volatile @Nullable EventStream stream;
+
+  /// The node for which the last stream was closed.
+  private volatile @Nullable URI better;
+
   private int nodeIndex;
   private int attempts;
   private boolean isOpen;
@@ -53,7 +57,7 @@ final class ReconnectingStream implements AutoCloseable {
     this(nodes, bearerToken, tls, options, null, new WritePositions());
   }
 
-  /// @param after the writes that the first node must have
+  /// @param after the writes that the first node must have, and later ones should
   ReconnectingStream(
       List<URI> nodes,
       @Nullable String bearerToken,
@@ -81,7 +85,7 @@ final class ReconnectingStream implements AutoCloseable {
       URI first = options.from() == null ? null : options.from().node();
       session
           .streams()
-          .run(() -> preferring(first, known), OPEN_SECONDS, after, node -> open(node, opener));
+          .run(() -> known.preferring(first), OPEN_SECONDS, after, node -> open(node, opener));
       return;
     }
     for (int attempt = 1; ; attempt++) {
@@ -97,12 +101,6 @@ final class ReconnectingStream implements AutoCloseable {
       }
       nodeIndex = (nodeIndex + 1) % nodes.size();
     }
-  }
-
-  private static List<URI> preferring(@Nullable URI first, Nodes known) {
-    return known.order().stream()
-        .sorted(Comparator.comparing(node -> !node.equals(first)))
-        .toList();
   }
 
   private URI open(URI node, Opener opener) {
@@ -131,7 +129,10 @@ final class ReconnectingStream implements AutoCloseable {
       }
       try {
         if (session != null) {
-          List<URI> candidates = preferring(nodes.get(nodeIndex), session.nodes());
+          URI chosen = better;
+          better = null;
+          List<URI> candidates =
+              chosen == null ? session.nodes().preferring(nodes.get(nodeIndex)) : List.of(chosen);
           nodeIndex = nodes.indexOf(session.nodes().select(candidates, false, "", 0));
         }
         openCurrentNode(opener);
@@ -157,6 +158,9 @@ final class ReconnectingStream implements AutoCloseable {
         throw new IOException("the stream is closed");
       }
       opener.open(next);
+      if (session != null) {
+        next.onClose(session.nodes().watchStream(next.node(), after, node -> leave(next, node)));
+      }
       opened = true;
       isOpen = true;
       openedNanos = System.nanoTime();
@@ -172,6 +176,11 @@ final class ReconnectingStream implements AutoCloseable {
     }
   }
 
+  private void leave(EventStream open, URI node) {
+    better = node;
+    open.close();
+  }
+
   /// Waits for the next event.
   ///
   /// @return the event, or null if the stream failed, in which case the next [#awaitOpen]
@@ -184,7 +193,7 @@ final class ReconnectingStream implements AutoCloseable {
       }
       return event;
     } catch (IOException failure) {
-      handleFailure(failure.toString());
+      handleFailure(better == null ? failure.toString() : "moving to " + better);
       return null;
     }
   }

@@ -225,9 +225,17 @@ public final class Session {
   /// @throws IllegalArgumentException if a parameter has no value
   public Subscription subscribe(Statement query, StreamOptions options) {
     Parameters.requireValues(query);
-    var connection =
-        new ReconnectingStream(addresses, bearerToken, tls, options, shared, positions);
-    return new Subscription(query, options, connection, FORMAT + "&batches=true", afterWrites());
+    return new Subscription(
+        query, options, stream(options), FORMAT + "&batches=true", afterWrites());
+  }
+
+  /// Like [VerdigrisClient#updates], with this session's choice of node.
+  public TableUpdates updates(String table, StreamOptions options) {
+    return new TableUpdates(table, stream(options));
+  }
+
+  private ReconnectingStream stream(StreamOptions options) {
+    return new ReconnectingStream(addresses, bearerToken, tls, options, shared, positions);
   }
 
   private Request request(

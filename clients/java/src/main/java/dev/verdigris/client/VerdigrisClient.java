@@ -54,7 +54,8 @@ public final class VerdigrisClient {
     this(List.of(node), bearerToken);
   }
 
-  /// Creates a client that fails over between nodes.
+  /// Creates a client that fails over between nodes. Use it through a [session][#newSession]: only
+  /// that avoids a node that is frozen, cut off or still catching up.
   ///
   /// @param nodes the addresses of nodes in one cluster, in order of preference
   /// @param bearerToken the API token, or null if the nodes do not require one
