@@ -159,7 +159,7 @@ public final class VerdigrisNode implements AutoCloseable {
     await((waits, deadline) -> waits.awaitApplied(positions, deadline));
   }
 
-  /// Waits, for at most the node's timeout, until `count` other nodes have stored all writes made through this object so far, and the rows that those found. The writes remain committed if this fails.
+  /// Waits, for at most the node's timeout, until `count` other nodes have stored all writes made through this object so far, and the rows found by those that changed nothing. The writes remain committed if this fails.
   public void awaitReplicas(int count) {
     if (count < 0) {
       throw new IllegalArgumentException("count must not be negative, but is " + count);
@@ -174,7 +174,9 @@ public final class VerdigrisNode implements AutoCloseable {
 
   private void awaitReplicated(int replicas) {
     List<Position> positions = written.all();
-    await((waits, deadline) -> waits.awaitReplicated(positions, true, replicas, deadline));
+    boolean includesStored = positions.isEmpty() || written.hasUnchangedWrite();
+    await(
+        (waits, deadline) -> waits.awaitReplicated(positions, includesStored, replicas, deadline));
   }
 
   /// Runs a wait, and repeats it after a restart as a new actor, which it would otherwise delay.

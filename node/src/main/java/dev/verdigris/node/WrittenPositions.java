@@ -14,11 +14,15 @@ final class WrittenPositions {
   /// By [Position#endOfEpoch], oldest first. Beyond [Position#TOKENS_MAX], the oldest is dropped.
   private final SequencedMap<Position, Position> latest = new LinkedHashMap<>();
 
+  private volatile boolean hasUnchangedWrite;
+
   /// Records the position of a transaction, and returns its value.
   <T extends @Nullable Object> T record(NodeContext actor, LocalResult<T> result) {
     Commit commit = result.commit();
     if (commit != null) {
       add(actor.positions().of(commit));
+    } else {
+      hasUnchangedWrite = true;
     }
     return result.value();
   }
@@ -31,6 +35,11 @@ final class WrittenPositions {
     if (latest.size() > Position.TOKENS_MAX) {
       latest.pollFirstEntry();
     }
+  }
+
+  /// Returns whether a transaction has changed nothing, so that no position covers what it found.
+  boolean hasUnchangedWrite() {
+    return hasUnchangedWrite;
   }
 
   synchronized List<Position> all() {

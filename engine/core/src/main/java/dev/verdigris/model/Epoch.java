@@ -19,10 +19,6 @@ public record Epoch(ActorId actor, long id, long first, long last) {
   public static final long LEGACY_ID = 0;
 
   private static final int RANDOM_BITS = 30;
-
-  /// The lowest ID that [#nextId] returns. [Position#from] uses the smaller ones.
-  public static final long ID_MIN = 1L << RANDOM_BITS;
-
   private static final long RANDOM_MASK = (1L << RANDOM_BITS) - 1;
 
   public Epoch {
@@ -30,6 +26,19 @@ public record Epoch(ActorId actor, long id, long first, long last) {
       throw new IllegalArgumentException(
           "invalid epoch: id=" + id + " first=" + first + " last=" + last);
     }
+  }
+
+  /// Returns an ID that stands for the versions from `first` on of the epoch `id`. It has `first` in
+  /// place of the seconds. Returns `id` if `first` does not fit.
+  static long rangeId(long id, long first) {
+    return first <= VALUE_MAX >>> RANDOM_BITS ? first << RANDOM_BITS | (id & RANDOM_MASK) : id;
+  }
+
+  /// Returns the first version of a [range][Position#from] within this epoch, or 0 if `position` is none.
+  public long firstOfRange(Position position) {
+    long start = position.epoch() >>> RANDOM_BITS;
+    boolean isWithin = first < start && start <= position.version() && position.version() <= last;
+    return isWithin && position.epoch() == rangeId(id, start) ? start : 0;
   }
 
   /// Returns the ID for a run that starts now. It follows `previousId` even if the clock was set

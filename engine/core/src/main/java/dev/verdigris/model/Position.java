@@ -84,10 +84,10 @@ public record Position(ActorId actor, long epoch, long version) implements Compa
     return Base64.getUrlEncoder().encodeToString(origin) + "." + version;
   }
 
-  /// Returns a position that includes only the versions from `first` to this one, whatever their
-  /// epoch. It has `first` in place of an epoch ID. Returns this position if that is ambiguous.
+  /// Returns a position that includes only the versions from `first` to this one. `first` must
+  /// follow the first version of the epoch.
   public Position from(long first) {
-    return first < Epoch.ID_MIN ? new Position(actor, first, version) : this;
+    return new Position(actor, Epoch.rangeId(epoch, first), version);
   }
 
   /// Returns the highest possible position of the same actor and epoch.

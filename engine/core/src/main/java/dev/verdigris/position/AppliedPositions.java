@@ -41,8 +41,11 @@ record AppliedPositions(VersionVectorView versions, ForkDetector forks, Recovery
         return epoch.last() < position.version() ? 0 : Math.min(epoch.first(), position.version());
       }
     }
-    if (position.epoch() != Epoch.LEGACY_ID && position.epoch() < Epoch.ID_MIN) {
-      return Math.min(position.epoch(), position.version()); // see Position.from
+    for (Epoch epoch : epochs) {
+      long first = epoch.firstOfRange(position);
+      if (first != 0) {
+        return first;
+      }
     }
     boolean wasDropped =
         epochs.size() == Epoch.PER_ACTOR_MAX && position.epoch() < epochs.iterator().next().id();

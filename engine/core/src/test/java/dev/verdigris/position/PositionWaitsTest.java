@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /// Drives the waits of one node. Every message passes through the codec.
 class PositionWaitsTest {
-  private static final long EPOCH = Epoch.ID_MIN + 100;
+  private static final long EPOCH = 100;
   private static final Identity SELF = identity(0);
   private static final ActorId WRITER = identity(1).actor();
 
@@ -104,11 +104,21 @@ class PositionWaitsTest {
   void rangeAfterAGapIsAcknowledgedWithoutTheEarlierVersions() {
     Position range = new Position(WRITER, EPOCH, 5).from(4);
     receive(1, new ProgressBody.AckRequest(List.of(range)));
+    learn(new Epoch(WRITER, EPOCH, 1, 5));
     store(WRITER, 5, RangeSet.of(3, 4));
     assertThat(sent()).isEmpty();
 
     store(WRITER, 5, RangeSet.of(3, 3));
     assertThat(sent()).containsExactly(new ProgressBody.Ack(List.of(range)));
+  }
+
+  @Test
+  void rangeIsNotAcknowledgedWithTheVersionsOfAnotherEpoch() {
+    learn(new Epoch(WRITER, EPOCH + 1, 1, 5));
+    store(WRITER, 5, RangeSet.EMPTY);
+    receive(1, new ProgressBody.AckRequest(List.of(new Position(WRITER, EPOCH, 5).from(4))));
+    tick();
+    assertThat(sent()).isEmpty();
   }
 
   @Test

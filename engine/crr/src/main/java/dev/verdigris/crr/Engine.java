@@ -470,6 +470,11 @@ public final class Engine implements AutoCloseable {
     capture.touched().clear();
   }
 
+  /// See [Capture#hasUnchangedRow].
+  public boolean hasUnchangedRow() {
+    return capture.hasUnchangedRow();
+  }
+
   /// Returns whether any replicated row was modified.
   public boolean hasCaptured() {
     return capture.touched().count() > 0;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param renewedEpoch the epoch that begins with this version, if the process has replaced the one
 ///     that it started with
 /// @param epochId the epoch of this version
-/// @param reliesOnStoredRows false only if the transaction is known to have written each of its rows
-///     completely, whatever it found. Only one that waits for replicas is examined
+/// @param reliesOnStoredRows whether a statement may have left a row unchanged because its work was
+///     already done. Only a transaction that waits for replicas is examined; for others it is true
 public record Commit(
     ActorVersions actorVersions,
     DbVersion version,

@@ -129,7 +129,7 @@ class ReadYourWritesTest {
                 session.execute("INSERT INTO t SELECT value FROM generate_series(2, 20000)"));
         var changes = new ArrayList<Changeset>();
         lost.readVersion(new DbVersion(2), changes::add);
-        own.apply(changes, List.of(new Epoch(destroyed, Epoch.ID_MIN, 1, 2)));
+        own.apply(changes, List.of(new Epoch(destroyed, Epoch.nextId(0, clock.now(), 7), 1, 2)));
       }
       cluster.start(0);
 

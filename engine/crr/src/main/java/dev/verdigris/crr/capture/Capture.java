@@ -95,6 +95,7 @@ public final class Capture {
   /// The number of updates and deletions, including those of failed statements.
   private int overwriting;
 
+  private boolean hasUnchangedRow;
   private boolean mustRollBack;
 
   /// Whether a failed statement has ended the transaction.
@@ -155,6 +156,7 @@ public final class Capture {
     immediate = tables.haveUserTriggers();
     lastRun = 0;
     overwriting = 0;
+    hasUnchangedRow = false;
     mustRollBack = false;
     transactionEnded = false;
   }
@@ -185,6 +187,11 @@ public final class Capture {
   /// Returns an upper estimate of how many modified rows already existed.
   public int overwriting() {
     return overwriting;
+  }
+
+  /// Returns whether an update has assigned a row the values that it had.
+  public boolean hasUnchangedRow() {
+    return hasUnchangedRow;
   }
 
   /// Handles a rollback to a savepoint. All clocks from before the savepoint have been written.
@@ -321,6 +328,7 @@ public final class Capture {
     ReplicatedTable table = tables.byId((int) arguments.longAt(0));
     int keys = table.keys().size();
     if (!changed.read(arguments, 2 + keys) && !LastWriteWins.appliesTo(table)) {
+      hasUnchangedRow = true;
       return;
     }
     overwriting++;

@@ -65,8 +65,8 @@ public final class ClientStatements {
 
   /// Denies a statement that writes the rows of a table that exists only on this node.
   ///
-  /// @return see [TableUsage#onlyInserts]
-  public boolean checkReplicated(String sql) {
+  /// @return see [TableUsage#rowsToWrite]
+  public long checkReplicated(String sql) {
     TableUsage usage = usageOf(sql);
     String table = usage.target();
     if (table != null && !authorizer.isReplicated(table)) {
@@ -75,7 +75,7 @@ public final class ClientStatements {
               + table
               + " exists only on this node; replicate the table, or write it without replicas");
     }
-    return usage.onlyInserts();
+    return usage.rowsToWrite(sql);
   }
 
   private TableUsage usageOf(String sql) {

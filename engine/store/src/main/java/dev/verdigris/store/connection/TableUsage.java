@@ -1,7 +1,9 @@
 package dev.verdigris.store.connection;
 
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.MalformedSqlException;
+import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.parser.Sql;
 import dev.verdigris.sqlite.Authorizer.Action;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The tables that one statement can read and write, regardless of the user.
 ///
 /// [#record] collects what SQLite's authorizer reports while the statement is compiled, and
-/// [#resolve] reduces it to the tables of the schema. The instance is immutable afterwards.
+/// [#resolve] reduces it to the tables of the schema. The tables do not change afterwards.
 final class TableUsage {
   /// Joins whose columns SQLite's authorizer does not report.
   private static final Pattern UNREPORTED_JOIN =
@@ -36,10 +38,6 @@ final class TableUsage {
           "dbstat|sqlite_(?!(temp_)?(master|schema)$).*"
               + "|pragma_(integrity|quick|foreign_key)_check");
 
-  /// Conflict clauses that keep the stored row, in a statement or in the definition of a table.
-  private static final Pattern KEEPS_ROW =
-      Pattern.compile("NOTHING|IGNORE", Pattern.CASE_INSENSITIVE);
-
   private final Set<String> reported = new LinkedHashSet<>();
   private final Set<String> reportedWrites = new LinkedHashSet<>();
   private final Set<String> triggers = new LinkedHashSet<>();
@@ -49,7 +47,10 @@ final class TableUsage {
   /// Describes what requires access to all tables, if anything does.
   private @Nullable String unrestrictedRead;
 
-  private boolean mayKeepRows;
+  private boolean inserts;
+
+  /// The result of [#rowsToWrite] for an `INSERT`, or 0 until it is needed.
+  private long rowsToInsert;
 
   /// Records one authorized action.
   ///
@@ -64,7 +65,7 @@ final class TableUsage {
     if (name == null) {
       return;
     }
-    mayKeepRows |= action == Action.UPDATE || action == Action.DELETE;
+    inserts |= action == Action.INSERT && within == null;
     switch (action) {
       case READ -> reported.add(name);
       case INSERT, UPDATE, DELETE -> reportedWrites.add(name);
@@ -75,7 +76,6 @@ final class TableUsage {
 
   /// Looks up the recorded names, and adds the tables that the authorizer does not report.
   void resolve(Connection connection, String sql) {
-    mayKeepRows |= KEEPS_ROW.matcher(sql).find();
     addUnreported(sql);
     triggers.forEach(name -> addUnreportedOfTrigger(connection, name));
     reportedWrites.forEach(name -> resolveName(connection, name, writes));
@@ -112,9 +112,29 @@ final class TableUsage {
     return isDdl || writes.isEmpty() ? null : writes.iterator().next();
   }
 
-  /// Returns whether the statement inserts whole rows, and neither reads nor keeps stored ones.
-  boolean onlyInserts() {
-    return !mayKeepRows && reads.isEmpty() && triggers.isEmpty() && target() != null;
+  /// Returns how many rows the statement writes unless it finds its work already done: none for a
+  /// query, and [Long#MAX_VALUE] if the number cannot show that.
+  long rowsToWrite(String sql) {
+    if (target() == null) {
+      return reportedWrites.isEmpty() ? 0 : Long.MAX_VALUE;
+    }
+    if (inserts && rowsToInsert == 0) {
+      rowsToInsert = listedRows(sql);
+    }
+    return inserts ? rowsToInsert : 1;
+  }
+
+  private static long listedRows(String sql) {
+    try {
+      return Sql.parse(sql) instanceof Insert insert
+              && insert.rows() != null
+              && insert.rows().arms().isEmpty()
+              && insert.rows().core() instanceof Select.Values values
+          ? values.tuples().size()
+          : Long.MAX_VALUE;
+    } catch (MalformedSqlException | StackOverflowError _) {
+      return Long.MAX_VALUE;
+    }
   }
 
   /// Returns why `policy` forbids the statement, or null if it allows it.
@@ -165,7 +185,6 @@ final class TableUsage {
                 + " JOIN sqlite_schema s ON s.name = l.name AND s.type <> 'trigger'")) {
       if (row.bindText(1, name).step()) {
         String table = row.requireText(0);
-        mayKeepRows |= KEEPS_ROW.matcher(row.requireText(2)).find();
         switch (row.requireText(1)) {
           case "view" -> addUnreported(row.requireText(2));
           case "shadow" -> tables.add(table.substring(0, table.lastIndexOf('_')));

@@ -147,6 +147,10 @@ final class PrivilegedOperations {
     runUnrestricted(() -> work.accept(new IdempotencyTable(engine.sql())));
   }
 
+  boolean hasUnchangedRow() {
+    return engine.hasUnchangedRow();
+  }
+
   /// Returns null if the transaction has changed no replicated row.
   @Nullable Position positionOf(DbVersion version) {
     return engine.hasCaptured()

@@ -30,6 +30,9 @@ public final class WriteSession implements LocalSession {
   private boolean requiresReplicatedTables;
   private boolean reliesOnStoredRows;
 
+  /// If the last statement writes fewer rows than this, it relies on those that it found.
+  private long rowsToWrite;
+
   WriteSession(
       Connection connection,
       ClientSqlAuthorizer authorizer,
@@ -86,13 +89,23 @@ public final class WriteSession implements LocalSession {
   }
 
   private void checkReplicated(String sql) {
-    reliesOnStoredRows |=
-        !requiresReplicatedTables || !authorizer.statements(connection).checkReplicated(sql);
+    if (requiresReplicatedTables) {
+      rowsToWrite = authorizer.statements(connection).checkReplicated(sql);
+    } else {
+      reliesOnStoredRows = true;
+    }
+  }
+
+  /// Examines the last statement. Call it before anything else writes.
+  private void endStatement() {
+    reliesOnStoredRows |= rowsToWrite > 0 && connection.changes() < rowsToWrite;
+    rowsToWrite = 0;
   }
 
   /// See [dev.verdigris.store.Commit#reliesOnStoredRows].
   boolean reliesOnStoredRows() {
-    return reliesOnStoredRows;
+    endStatement();
+    return reliesOnStoredRows || privileged.hasUnchangedRow();
   }
 
   /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.
@@ -220,6 +233,7 @@ public final class WriteSession implements LocalSession {
     if (!connection.inTransaction()) {
       throw new TransactionRolledBackException();
     }
+    endStatement();
     privileged.withIdempotencyTable(work);
   }
 
@@ -250,6 +264,7 @@ public final class WriteSession implements LocalSession {
     if (!connection.inTransaction()) {
       throw new TransactionRolledBackException();
     }
+    endStatement();
     privileged.fireFirst();
     privileged.keys().beginStatement();
     authorizer.takeNotice(); // Discard the notice of an earlier statement.

@@ -7,10 +7,9 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which transactions have [Commit#reliesOnStoredRows].
 class StoredRowRelianceTest {
@@ -19,40 +18,57 @@ class StoredRowRelianceTest {
       CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT UNIQUE);
       CREATE TABLE quiet (id INTEGER PRIMARY KEY ON CONFLICT IGNORE);
       """;
+  private static final String NEW_ROW = "INSERT INTO quiet VALUES (9)";
 
-  @Test
-  void onlyPlainInsertsAreIndependentOfStoredRows(@TempDir Path directory) {
-    var config = ReplicaConfig.file(directory.resolve("db"), new ActorId(0, 1));
-    try (var replica = Replica.open(config, new HybridClock(() -> 1))) {
-      replica.applySchema(List.of(SCHEMA));
-      for (String sql :
-          List.of("INSERT INTO t VALUES (1, 'a'), (2, 'b')", "REPLACE INTO t VALUES (1, 'a')")) {
-        assertThat(relies(replica, sql)).as(sql).isFalse();
-      }
-      for (String sql :
-          List.of(
-              "INSERT INTO t VALUES (1, 'a') ON CONFLICT DO NOTHING",
-              "INSERT INTO t VALUES (1, 'a') ON CONFLICT DO UPDATE SET v = 'a'",
-              "insert or ignore into t values (1, 'a')",
-              "INSERT INTO t SELECT 1, 'a' WHERE NOT EXISTS (SELECT 1 FROM t)",
-              "INSERT INTO quiet VALUES (1)",
-              "UPDATE t SET v = 'a' WHERE id = 1",
-              "DELETE FROM quiet",
-              "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, v TEXT UNIQUE)")) {
-        assertThat(relies(replica, sql)).as(sql).isTrue();
-      }
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "INSERT INTO t VALUES (2, 'b'), (3, 'c')",
+        "INSERT INTO t VALUES (2, 'b'), (3, 'c') ON CONFLICT DO NOTHING",
+        "INSERT INTO t VALUES (1, 'b') ON CONFLICT DO UPDATE SET v = 'b'",
+        "REPLACE INTO t VALUES (1, 'a')",
+        "UPDATE t SET v = 'b' WHERE id = 1",
+        "DELETE FROM t WHERE id = 1",
+        "SELECT * FROM t"
+      })
+  void statementThatChangesAllItsRowsIsIndependent(String sql) {
+    assertThat(relies(sql, NEW_ROW)).isFalse();
+    assertThat(relies(NEW_ROW, sql)).isFalse();
   }
 
-  /// Runs `sql` in a transaction that also inserts a new row.
-  private static boolean relies(Replica replica, String sql) {
-    var result =
-        replica.transact(
-            session -> {
-              session.requireReplicatedTables(true);
-              session.execute(sql);
-              return session.execute("INSERT INTO t (v) VALUES (NULL)");
-            });
-    return requireNonNull(result.commit()).reliesOnStoredRows();
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "INSERT INTO t VALUES (1, 'a'), (2, 'b') ON CONFLICT DO NOTHING",
+        "INSERT INTO t VALUES (1, 'a') ON CONFLICT DO UPDATE SET v = 'a'",
+        "INSERT INTO t VALUES (1, 'a'), (2, 'b') ON CONFLICT DO UPDATE SET v = 'x' WHERE false",
+        "insert or ignore into t values (1, 'a')",
+        "INSERT INTO t SELECT 1, 'a' WHERE NOT EXISTS (SELECT 1 FROM t)",
+        "INSERT INTO quiet VALUES (1)",
+        "UPDATE t SET v = 'a' WHERE id = 1",
+        "UPDATE t SET v = 'a' WHERE v <> 'a'",
+        "DELETE FROM t WHERE id = 2",
+        "CREATE TABLE IF NOT EXISTS t (id INTEGER PRIMARY KEY, v TEXT UNIQUE)"
+      })
+  void statementThatFindsItsWorkDoneReliesOnStoredRows(String sql) {
+    assertThat(relies(sql, NEW_ROW)).isTrue();
+    assertThat(relies(NEW_ROW, sql)).isTrue();
+  }
+
+  private static boolean relies(String first, String second) {
+    try (var replica =
+        Replica.open(ReplicaConfig.memory(new ActorId(0, 1)), new HybridClock(() -> 1))) {
+      replica.applySchema(List.of(SCHEMA));
+      replica.transact(session -> session.execute("INSERT INTO t VALUES (1, 'a')"));
+      replica.transact(session -> session.execute("INSERT INTO quiet VALUES (1)"));
+      var result =
+          replica.transact(
+              session -> {
+                session.requireReplicatedTables(true);
+                session.execute(first);
+                return session.execute(second);
+              });
+      return requireNonNull(result.commit()).reliesOnStoredRows();
+    }
   }
 }
