@@ -15,8 +15,12 @@ final class CommitBatchPolicy {
   /// The batching delay while commits arrive in quick succession.
   static final Duration SHORT_DELAY = Duration.ofMillis(5);
 
-  /// The maximum batching delay, used during a flood.
+  /// The batching delay during a flood.
   static final Duration LONG_DELAY = Duration.ofMillis(10);
+
+  /// The maximum batching delay. Beyond a full flood, the delay grows with the square of the rate,
+  /// because the node is then near its capacity.
+  static final Duration DELAY_MAX = Duration.ofMillis(30);
 
   /// A wake-up that takes at least this long indicates that the thread or its CPU is busy.
   static final Duration LATE_THRESHOLD = Duration.ofNanos(500_000);
@@ -85,8 +89,13 @@ final class CommitBatchPolicy {
     }
     int commits = Math.max(windowCommits, previousWindowCommits);
     boolean isMostlyLate = Integer.bitCount(lateWakeUps) > Integer.SIZE / 2;
+    if (commits >= FULL_FLOOD_COMMITS) {
+      double excess = (double) commits / FULL_FLOOD_COMMITS;
+      return Duration.ofNanos(
+          (long) Math.min((double) DELAY_MAX.toNanos(), LONG_DELAY.toNanos() * excess * excess));
+    }
     if (commits >= FLOOD_COMMITS) {
-      return isMostlyLate || commits >= FULL_FLOOD_COMMITS
+      return isMostlyLate
           ? LONG_DELAY
           : Duration.ofNanos(LONG_DELAY.toNanos() * commits / FULL_FLOOD_COMMITS);
     }

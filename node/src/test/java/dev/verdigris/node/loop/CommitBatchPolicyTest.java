@@ -42,6 +42,14 @@ class CommitBatchPolicyTest {
   }
 
   @Test
+  void delayGrowsBeyondAFullFloodUpToItsLimit() {
+    assertThat(delayAfter(Duration.ofNanos(200_000), 10)).isEqualTo(Duration.ofNanos(15_625_000));
+    delayAfter(FLOOD.dividedBy(2), 10); // A window at this rate takes more than one call.
+    delayAfter(FLOOD.dividedBy(2), 10);
+    assertThat(delayAfter(FLOOD.dividedBy(2), 10)).isEqualTo(CommitBatchPolicy.DELAY_MAX);
+  }
+
+  @Test
   void floodIsNoLongerDelayedOnceWakeUpsAreOnTime() {
     assertThat(delayAfter(FLOOD, 10)).isEqualTo(CommitBatchPolicy.LONG_DELAY);
     assertThat(delayAfter(FLOOD, NEVER)).isZero();
