@@ -115,7 +115,9 @@ record Explainer(HealthProtocol protocol, OwnerDirectory directory, String self)
     } else if (protocol.isUnchecked(owner, id)) {
       return "its agent has started, but has not checked it yet";
     } else if (!protocol.isProbeable(owner, id)) {
-      return "its agent is down, and it has no address and port that peers may probe";
+      return "its agent is down, and it has no address and port that peers may probe"
+          + " (a cluster on loopback probes only localhost and this machine's IP addresses;"
+          + " others probe no loopback or link-local address)";
     } else if (protocol.hasOutageExpired(owner, HealthThread.now())) {
       return "its agent has been down for longer than discovery.keep_unsupervised_for";
     }
