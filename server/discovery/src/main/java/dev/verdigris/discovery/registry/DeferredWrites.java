@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +27,13 @@ final class DeferredWrites {
   /// replicates.
   private static final Duration ROW_INTERVAL = Duration.ofMillis(200);
 
+  /// A check that changes this often between two rounds of rows is flapping. Its row would be outdated
+  /// at once, and so waits until the check has settled.
+  private static final int FLAPPING_CHANGES = 4;
+
+  /// The row of a flapping check is still written once in this many rounds.
+  private static final int FLAPPING_ROUNDS_MAX = 25;
+
   /// How long the reporter of a TTL check waits for the disk. It is not kept waiting longer, because
   /// its next report would be late.
   private static final Duration HEARTBEAT_WAIT = Duration.ofMillis(250);
@@ -35,11 +42,17 @@ final class DeferredWrites {
   private final Consumer<String> markRowOutdated;
   private final Consumer<Map<String, CheckMonitor.Heartbeat>> storeHeartbeats;
   private final Runnable requestHeartbeatWrite;
-  private final Set<String> changedChecks = ConcurrentHashMap.newKeySet();
+
+  /// The checks whose rows are outdated, each with its number of changes since the last round.
+  private final Map<String, Integer> changedChecks = new ConcurrentHashMap<>();
+
   private final Map<String, CheckMonitor.Heartbeat> heartbeats = new ConcurrentHashMap<>();
   private final AtomicBoolean areRowsScheduled = new AtomicBoolean();
   private volatile CountDownLatch nextHeartbeatWrite = new CountDownLatch(1);
   private volatile long rowsAllowedAtNanos = System.nanoTime();
+
+  /// The number of consecutive rounds that have skipped a row. Confined to the registry's thread.
+  private int flappingRounds;
 
   /// The consumers run on `worker`.
   DeferredWrites(
@@ -54,7 +67,7 @@ final class DeferredWrites {
 
   /// Reports that the row of a check is outdated. Never blocks.
   void checkChanged(String id) {
-    changedChecks.add(id);
+    changedChecks.merge(id, 1, Integer::sum);
     if (areRowsScheduled.compareAndSet(false, true)) {
       long nanos = Math.max(ROW_DELAY.toNanos(), rowsAllowedAtNanos - System.nanoTime());
       var _ = worker.schedule(Duration.ofNanos(nanos), this::markRows);
@@ -64,10 +77,17 @@ final class DeferredWrites {
   private void markRows() {
     rowsAllowedAtNanos = System.nanoTime() + ROW_INTERVAL.toNanos();
     areRowsScheduled.set(false);
-    for (String id : List.copyOf(changedChecks)) {
-      changedChecks.remove(id);
-      markRowOutdated.accept(id);
+    boolean hasSkipped = false;
+    for (String id : List.copyOf(changedChecks.keySet())) {
+      int changes = Objects.requireNonNull(changedChecks.remove(id));
+      if (changes >= FLAPPING_CHANGES && flappingRounds < FLAPPING_ROUNDS_MAX) {
+        hasSkipped = true;
+        checkChanged(id);
+      } else {
+        markRowOutdated.accept(id);
+      }
     }
+    flappingRounds = hasSkipped ? flappingRounds + 1 : 0;
   }
 
   /// Stores a report for the next start, and waits briefly for that.
@@ -99,7 +119,7 @@ final class DeferredWrites {
 
   /// Passes on everything that waits. Call this on the registry's thread.
   void flush() {
-    markRows();
+    changedChecks.keySet().forEach(markRowOutdated);
     writeHeartbeats();
   }
 }
