@@ -16,6 +16,10 @@ final class Propagation {
 
   private static final Duration WARM_UP_PAUSE = Duration.ZERO;
 
+  /// A node announces at most 100 changes per second, and the JIT compiler finishes with their code
+  /// after about 8,000.
+  private static final Duration JIT_WARM_UP = Duration.ofSeconds(90);
+
   private record Sample(Latencies latencies, double cpuMillis) {}
 
   private final Cluster cluster;
@@ -38,18 +42,27 @@ final class Propagation {
     var baseline = new Propagation(consul);
     subject.run(settings.warmUp().multipliedBy(3), WARM_UP_PAUSE);
     baseline.run(settings.warmUp(), WARM_UP_PAUSE);
-    Turns<Sample> turns =
-        Turns.measure(
-            settings,
-            window -> subject.run(window.multipliedBy(2), PAUSE),
-            window -> baseline.run(window.multipliedBy(2), PAUSE));
+    Turns<Sample> compiling = measure(settings, subject, baseline);
+    subject.run(settings.scaled(JIT_WARM_UP), WARM_UP_PAUSE);
+    Turns<Sample> warm = measure(settings, subject, baseline);
     return List.of(
-        turns.row(
+        warm.row(
             "Status change to watcher, p99, ms",
             sample -> sample.latencies().millis(0.99),
             Row.Target.ratioAtMost(0.5)),
-        turns.row("  p50, ms", sample -> sample.latencies().millis(0.5), null),
-        turns.row("  CPU of all nodes each, ms", Sample::cpuMillis, null));
+        warm.row("  p50, ms", sample -> sample.latencies().millis(0.5), null),
+        warm.row("  CPU of all nodes each, ms", Sample::cpuMillis, null),
+        compiling.row("  p99 during JIT warm-up, ms", each -> each.latencies().millis(0.99), null),
+        compiling.row("  p50 during JIT warm-up, ms", each -> each.latencies().millis(0.5), null));
+  }
+
+  private static Turns<Sample> measure(
+      DiscoverySettings settings, Propagation subject, Propagation baseline)
+      throws IOException, InterruptedException {
+    return Turns.measure(
+        settings,
+        window -> subject.run(window.multipliedBy(2), PAUSE),
+        window -> baseline.run(window.multipliedBy(2), PAUSE));
   }
 
   private Sample run(Duration duration, Duration pause) throws IOException, InterruptedException {
