@@ -16,7 +16,7 @@ final class AgentArguments {
 
   /// Arguments that take no value. `--corrosion-compat` is accepted but has no effect on a node.
   private static final Set<String> FLAGS =
-      Set.of(COMMAND, "--corrosion-compat", "--dev", "--until-eof");
+      Set.of(COMMAND, "--corrosion-compat", "--dev", "--gateway", "--until-eof");
 
   private static final Map<String, String> VALUE_OPTIONS =
       Map.of(
@@ -51,10 +51,11 @@ final class AgentArguments {
     }
     try {
       String api = options.get("--api-addr");
+      Path config = path(options.get("--config"));
       var target =
           new Target(
               CliEnvironment.current(),
-              path(options.get("--config")),
+              options.containsKey("--gateway") ? Main.gatewayConfig(config) : config,
               api == null ? null : ApiAddress.parse(api),
               path(options.get("--db-path")),
               path(options.get("--admin-path")));

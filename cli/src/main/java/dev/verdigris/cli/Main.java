@@ -144,9 +144,12 @@ public final class Main extends CommandGroup implements GlobalOptions {
 
   @Override
   public Target target() {
-    Path regional = Objects.requireNonNullElse(config, Config.DEFAULT_FILE);
-    Path file = gateway ? regional.resolveSibling(GATEWAY_CONFIG) : config;
+    Path file = gateway ? gatewayConfig(config) : config;
     return new Target(CliEnvironment.current(), file, apiAddress, databasePath, adminPath);
+  }
+
+  static Path gatewayConfig(@Nullable Path regional) {
+    return Objects.requireNonNullElse(regional, Config.DEFAULT_FILE).resolveSibling(GATEWAY_CONFIG);
   }
 
   @Override

@@ -29,6 +29,7 @@ class AgentArgumentsTest {
           "agent",
           "agent",
           "--dev",
+          "--gateway",
           "--until-eof",
           "--corrosion-compat",
           "--log-level",
