@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.store.Commit;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import java.util.List;
