@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// An event stream that reconnects after a failure. It retries the same node first and then fails
-/// over to the next one. In a [Session], it skips the nodes that are not ready, and leaves a node
+/// over to the next one. In a [Session] or with several nodes, it skips the nodes that are not ready, and leaves a node
 /// for a better one.
 ///
 /// Only one thread may read it, but any thread may call [#close].
@@ -48,14 +48,6 @@ final class ReconnectingStream implements AutoCloseable {
   private boolean wasDisconnected;
   private long openedNanos;
   private long disconnectedNanos;
-
-  ReconnectingStream(
-      List<URI> nodes,
-      @Nullable String bearerToken,
-      @Nullable SSLSocketFactory tls,
-      StreamOptions options) {
-    this(nodes, bearerToken, tls, options, null, new WritePositions());
-  }
 
   /// @param after the writes that the first node must have, and later ones should
   ReconnectingStream(

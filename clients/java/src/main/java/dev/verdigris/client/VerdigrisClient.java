@@ -2,6 +2,7 @@ package dev.verdigris.client;
 
 import dev.verdigris.jsontree.JsonTree;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -20,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
-/// A client for the HTTP API of one or more nodes. Requests go to the node that last accepted a
-/// connection, and fail over to the next node if that one is unreachable. Connections are pooled
-/// and reused.
+/// A client for the HTTP API of one or more nodes. Requests stay with one node while it is ready,
+/// and otherwise fail over to the next. Connections are pooled and reused.
 ///
 /// This class is thread-safe.
 public final class VerdigrisClient {
@@ -54,8 +54,8 @@ public final class VerdigrisClient {
     this(List.of(node), bearerToken);
   }
 
-  /// Creates a client that fails over between nodes. Use it through a [session][#newSession]: only
-  /// that avoids a node that is frozen, cut off or still catching up.
+  /// Creates a client that fails over between nodes. It avoids one that is frozen or still catching
+  /// up. To read your own writes on another node, use a [session][#newSession].
   ///
   /// @param nodes the addresses of nodes in one cluster, in order of preference
   /// @param bearerToken the API token, or null if the nodes do not require one
@@ -133,15 +133,19 @@ public final class VerdigrisClient {
   ///
   /// @throws ClientException if a node rejects the query or no node is reachable
   public Subscription subscribe(Statement query, StreamOptions options) {
-    return new Subscription(
-        query, options, new ReconnectingStream(nodes, bearerToken, tls, options), "", "");
+    return new Subscription(query, options, stream(options), "", "");
   }
 
   /// Subscribes to the primary keys of the rows that change in `table` from now on.
   ///
   /// @throws ClientException if the table does not exist or no node is reachable
   public TableUpdates updates(String table, StreamOptions options) {
-    return new TableUpdates(table, new ReconnectingStream(nodes, bearerToken, tls, options));
+    return new TableUpdates(table, stream(options));
+  }
+
+  private ReconnectingStream stream(StreamOptions options) {
+    Session.Shared choice = nodes.size() > 1 ? sessions : null;
+    return new ReconnectingStream(nodes, bearerToken, tls, options, choice, new WritePositions());
   }
 
   /// Runs the statements in one transaction.
@@ -167,6 +171,7 @@ public final class VerdigrisClient {
   public TransactionResult transact(
       EncodedTransaction transaction, @Nullable Duration timeout, Consumer<String> notices) {
     try {
+      selectNode(true);
       return readTransaction(
           post("/v1/transactions", timeout, Duration.ZERO, transaction.body(), false), notices);
     } catch (IOException | JacksonException failure) {
@@ -266,11 +271,20 @@ public final class VerdigrisClient {
   private InputStream postQuery(@Nullable Duration timeout, byte[] query) throws IOException {
     String path = requiresReady ? "/v1/queries?require_ready=true" : "/v1/queries";
     try {
+      selectNode(false);
       return post(path, timeout, QUERY_TIMEOUT_DEFAULT, query, true);
     } catch (SocketTimeoutException timedOut) {
       throw timedOut;
     } catch (IOException connectionLost) {
+      selectNode(false);
       return post(path, timeout, QUERY_TIMEOUT_DEFAULT, query, false);
+    }
+  }
+
+  private void selectNode(boolean isWrite) {
+    if (nodes.size() > 1) {
+      Nodes known = sessions.nodes();
+      currentNode = nodes.indexOf(known.select(known.preferring(node()), isWrite, "", 0));
     }
   }
 
@@ -287,9 +301,8 @@ public final class VerdigrisClient {
     long seconds = wholeSeconds(limit);
     String target =
         path + (timeout == null ? "" : (path.contains("?") ? "&" : "?") + "timeout=" + seconds);
-    return connect(
-            new Request(target, bearerToken, body, readTimeoutMillis(seconds, grace), isRepeatable))
-        .execute(headers -> {});
+    return send(
+        new Request(target, bearerToken, body, readTimeoutMillis(seconds, grace), isRepeatable));
   }
 
   static long wholeSeconds(Duration timeout) {
@@ -303,20 +316,40 @@ public final class VerdigrisClient {
         : (int) grace.plusSeconds(Math.min(timeoutSeconds, READ_TIMEOUT_SECONDS_MAX)).toMillis();
   }
 
-  /// Connects to the first reachable node. Failing over is safe because nothing has been sent yet.
-  private Call connect(Request request) throws IOException {
+  /// Sends a request to the first reachable node. Failing over is safe until it is connected.
+  private InputStream send(Request request) throws IOException {
     int first = currentNode;
     for (int i = 0; ; i++) {
       int node = (first + i) % nodes.size();
+      Call call;
       try {
-        Call call = Call.open(nodes.get(node), tls, request);
-        currentNode = node;
-        return call;
+        call = Call.open(nodes.get(node), tls, request);
       } catch (IOException failure) {
         if (i == nodes.size() - 1) {
           throw failure;
         }
+        continue;
       }
+      currentNode = node;
+      return execute(nodes.get(node), call);
+    }
+  }
+
+  /// Aborts the call if the node freezes before the response is closed, and there is another node.
+  private InputStream execute(URI node, Call call) throws IOException {
+    Nodes known = sessions.nodes();
+    Runnable unwatch = known.watch(node, call.abort());
+    try {
+      return new FilterInputStream(call.execute(headers -> known.markResponse(node, ""))) {
+        @Override
+        public void close() throws IOException {
+          unwatch.run();
+          super.close();
+        }
+      };
+    } catch (IOException | RuntimeException failure) {
+      unwatch.run();
+      throw failure;
     }
   }
 

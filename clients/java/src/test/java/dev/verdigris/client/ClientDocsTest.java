@@ -61,7 +61,7 @@ class ClientDocsTest {
 
   @Test
   void querySubscriptionExamplePrintsEachResult() throws Exception {
-    node.isReady().sendsAndStaysOpen(ROWS, ID);
+    node.sendsAndStaysOpen(ROWS, ID);
     assertThat(runUntil(1, 2)).containsExactly("[[web, host-1]]", "[[web, host-1], [api, host-2]]");
   }
 
@@ -89,7 +89,7 @@ class ClientDocsTest {
     String jackson = Java17.jackson().toString();
     Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());
     Java17.compile(classes, classes.toString(), Java17.source("Example.java", source(1)));
-    node.isReady().sendsAndStaysOpen(ROWS, ID);
+    node.sendsAndStaysOpen(ROWS, ID);
     Process program =
         new ProcessBuilder(
                 Java17.command().toString(),

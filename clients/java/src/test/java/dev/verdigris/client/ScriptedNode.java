@@ -39,6 +39,10 @@ final class ScriptedNode implements AutoCloseable {
 
   private record ScriptedResponse(int status, List<String> headers, String text, End end) {}
 
+  /// Answers the probes of a client with several nodes, which are not part of the script.
+  private static final ScriptedResponse READY =
+      new ScriptedResponse(200, List.of("connection: close"), "{\"ready\":true}", End.FINISH);
+
   private final Thread serverThread;
 
   ScriptedNode() throws IOException {
@@ -64,11 +68,6 @@ final class ScriptedNode implements AutoCloseable {
 
   ScriptedNode sendsAndFinishes(String text, String... headers) {
     return enqueue(200, text, End.FINISH, headers);
-  }
-
-  /// Answers the probe that a session with several nodes sends first.
-  ScriptedNode isReady() {
-    return sendsAndFinishes("{\"ready\":true}", "connection: close");
   }
 
   ScriptedNode rejects(int status, String text) {
@@ -120,8 +119,12 @@ final class ScriptedNode implements AutoCloseable {
       while (true) {
         Socket socket = listener.accept();
         open.add(socket);
-        requests.add(request(socket));
-        ScriptedResponse response = script.take();
+        String request = request(socket);
+        ScriptedResponse response = READY;
+        if (!request.startsWith("/v1/health/ready")) {
+          requests.add(request);
+          response = script.take();
+        }
         try {
           writeResponse(socket, response);
         } catch (IOException _) {

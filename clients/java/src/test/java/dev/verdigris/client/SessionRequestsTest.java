@@ -148,6 +148,19 @@ class SessionRequestsTest {
   }
 
   @Test
+  void clientWithoutSessionAvoidsANodeThatIsCatchingUp() {
+    first.readiness = CATCHING_UP;
+    var client = new VerdigrisClient(List.of(first.uri(), second.uri()), null);
+    var values = new ArrayList<@Nullable Object>();
+
+    client.query(Statement.of("SELECT name FROM node"), null, values::addAll);
+    client.transact(WRITE, null);
+
+    assertThat(values).containsExactly("second");
+    assertThat(first.transactions).isEmpty();
+  }
+
+  @Test
   void optionsSelectNodeKeyReplicasAndTimeout() {
     TransactionOptions options = TransactionOptions.DEFAULT.node(second.uri());
     session.transact(WRITE, options.idempotencyKey("order 1").replicas(2));
