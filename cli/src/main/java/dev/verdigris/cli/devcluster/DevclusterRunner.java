@@ -155,6 +155,9 @@ public final class DevclusterRunner implements AutoCloseable {
   private String discoverySummary(List<NodeProcess> linked, int width) {
     var text = new StringBuilder("Service discovery is enabled:\n");
     for (NodeProcess node : cluster.nodes()) {
+      if (node.name().endsWith(RegionLayout.GATEWAY)) {
+        continue; // The global cluster has no services of its own.
+      }
       text.append(
           "    %s%s  DNS %s  Consul API %s\n"
               .formatted(

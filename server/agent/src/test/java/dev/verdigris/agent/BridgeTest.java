@@ -125,9 +125,10 @@ class BridgeTest extends BridgeFixture {
         "int|1|'1'|1.0",
         "real|2.5|'2.5'|2.5",
         "same|'x'|'x'|'x'");
-    awaitProblem(eu, "bridge_failing", "has a NULL, different rows or a row above 16 KiB");
-    eu.regional()
-        .execute("DELETE FROM odd WHERE k IS NULL OR k = 'large' OR (k = 'twice' AND v = 2)");
+    awaitProblem(eu, "bridge_failing", "the key ");
+    eu.regional().execute("DELETE FROM odd WHERE k IS NULL OR k = 'large'");
+    awaitProblem(eu, "bridge_failing", "has several different rows");
+    eu.regional().execute("DELETE FROM odd WHERE k = 'twice' AND v = 2");
     awaitRows(eu.global(), "SELECT v FROM [odd copy] WHERE [a%s`b] = 'twice'", "1");
     await().until(() -> eu.global().problems().isEmpty());
   }

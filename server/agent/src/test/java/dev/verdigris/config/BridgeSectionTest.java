@@ -77,6 +77,6 @@ class BridgeSectionTest {
   @Test
   void rejectsTwoBridgesWithOneTarget() {
     assertThatThrownBy(() -> parse(VALID.replace("down", "up").replace("copy", "summary")))
-        .hasMessageContaining("second writes summary, as another does");
+        .hasMessageContaining("second writes summary, as first does");
   }
 }

@@ -301,7 +301,7 @@ final class Bridge implements Runnable {
           each.contest(change.from, now);
         }
         if (!source.isUsable(change.key)) {
-          problem = "the key " + change.key + " has a NULL, different rows or a row above 16 KiB";
+          problem = "the key " + change.key + " " + source.defectOf(change.key);
         } else if (each.attempts >= ATTEMPTS_MAX && !each.isWritten && !isEqual(change.key)) {
           problem = "the target changes the row " + change.key + "; check its types and writers";
         } else if (!change.from.equals(change.to)) {

@@ -150,10 +150,14 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
       }
     }
     var sources = new HashMap<String, List<String>>();
+    var writers = new HashMap<String, String>();
     for (Query query : queries(values)) {
       String bridge = "the bridge " + query.name();
-      if (sources.put(query.writes("region"), query.reads("region")) != null) {
-        values.reject(bridge + " writes " + query.table() + ", as another does; use two tables");
+      sources.put(query.writes("region"), query.reads("region"));
+      String other = writers.put(query.writes("region"), query.name());
+      if (other != null) {
+        values.reject(
+            bridge + " writes " + query.table() + ", as " + other + " does; use two tables");
       } else if (query.isInCycle("region", sources)) {
         values.reject(bridge + " closes a cycle: the rows of " + query.table() + " return to it");
       }

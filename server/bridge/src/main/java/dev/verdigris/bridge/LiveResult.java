@@ -74,13 +74,21 @@ final class LiveResult {
     return byKey.getOrDefault(key, List.of(Row.ABSENT)).getFirst();
   }
 
-  /// Returns false if the key contains NULL, several rows differ under it, or its row is too large.
   boolean isUsable(Row key) {
+    return defectOf(key) == null;
+  }
+
+  /// Returns why the row with this key cannot be copied, or null if it can.
+  @Nullable String defectOf(Row key) {
     List<Row> rows = byKey.get(key);
-    return rows == null
-        || (key.values().stream().allMatch(Objects::nonNull)
-            && rows.stream().allMatch(rows.getFirst()::equals)
-            && rows.getFirst().toString().length() <= ROW_CHARS_MAX);
+    if (rows == null) {
+      return null;
+    } else if (key.values().stream().anyMatch(Objects::isNull)) {
+      return "contains NULL";
+    } else if (!rows.stream().allMatch(rows.getFirst()::equals)) {
+      return "has several different rows in the query's result";
+    }
+    return rows.getFirst().toString().length() > ROW_CHARS_MAX ? "has a row above 16 KiB" : null;
   }
 
   Set<Row> keys() {

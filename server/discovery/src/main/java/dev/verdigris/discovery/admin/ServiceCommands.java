@@ -12,6 +12,7 @@ import dev.verdigris.discovery.health.Explanation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.regions.Failover;
 import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Executes a [ServiceRequest]. Thread-safe.
 public final class ServiceCommands implements AdminHandler<ServiceRequest> {
@@ -117,7 +119,11 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   /// Returns an [Explanation] for each instance of a service, as JSON.
   public List<Map<String, Object>> explain(String service) throws RegistryException {
     requireComplete(service);
-    return registry.health().explain(service).stream().map(Explanation::toJson).toList();
+    return Stream.concat(
+            registry.health().explain(service).stream(),
+            Failover.explain(catalog, service).stream())
+        .map(Explanation::toJson)
+        .toList();
   }
 
   /// @param service empty for all services
