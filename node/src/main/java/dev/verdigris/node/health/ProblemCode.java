@@ -32,6 +32,8 @@ public enum ProblemCode {
 
   /// The query of a DNS zone fails, so the zone is not served.
   DNS_ZONE_FAILING(false),
+
+  /// Services of another region are skipped, or the tables for regions cannot be used.
   REGIONS_INCOMPLETE(false),
 
   /// The circuit breaker of a bridge between regions holds changes back.
@@ -39,6 +41,10 @@ public enum ProblemCode {
 
   /// This gateway cannot run a bridge, or cannot copy some of its rows.
   BRIDGE_FAILING(false),
+
+  /// This region has gateways, and none of them is running.
+  NO_GATEWAY(false),
+
   /// This node has no peers, and a signer has another cluster ID, as after a missed rollback.
   CLUSTER_ID_MISMATCH(false),
   /// This node may still be missing data that its peers had when it started.

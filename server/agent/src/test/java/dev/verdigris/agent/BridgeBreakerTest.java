@@ -3,7 +3,6 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.bridge.BridgeRequest;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +55,7 @@ class BridgeBreakerTest extends BridgeFixture {
     awaitProblem(eu, "39 of 40 rows would be deleted");
     assertThat(eu.global().ask(new BridgeRequest("held", "up")))
         .hasSize(39)
-        .contains(Map.of("change", "delete", "row", List.of("a2", 0L, 1L)));
+        .contains(Map.of("change", "delete", "row", Map.of("app", "a2", "n", 0L, "healthy", 1L)));
 
     eu.global().ask(new BridgeRequest("discard", "up"));
     eu.global().stop();

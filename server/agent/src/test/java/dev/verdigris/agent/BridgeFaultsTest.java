@@ -88,6 +88,23 @@ class BridgeFaultsTest extends BridgeFixture {
   }
 
   @Test
+  void regionWithoutRunningGatewayDoesNotPresentOtherRegionsAsCurrent() {
+    String status = "SELECT status FROM bridge_regions WHERE region = 'us'";
+    awaitRows(host, status, "current");
+
+    // Neither gateway can say that it is gone: one loses its host, and the other only its bridge.
+    regions.cutOff(one.regional(), one.global());
+    two.regional().api.freeze();
+    awaitRows(host, status, "unknown");
+    await().until(() -> host.problems().contains("no_gateway"));
+
+    two.regional().api.thaw();
+    awaitRows(host, status, "current");
+    await().until(() -> !host.problems().contains("no_gateway"));
+    count(1);
+  }
+
+  @Test
   void gatewayThatIsCutOffFromItsRegionDoesNotRestoreOldRows() {
     regions.cutOff(one.regional());
     count(5);

@@ -51,11 +51,12 @@ final class Bridge implements Runnable {
   /// @param state the breaker's, or `failing` if the bridge is not running
   /// @param reason why changes are held back or rows cannot be copied; otherwise empty
   /// @param held the changes that the breaker holds back, or that an operator has discarded
-  record Status(String state, String reason, int rows, List<Change> held) {}
+  /// @param columns the names of the values in their rows
+  record Status(String state, String reason, int rows, List<Change> held, List<String> columns) {}
 
   final Query query;
   final Breaker breaker;
-  volatile Status status = new Status("starting", "", 0, List.of());
+  volatile Status status = new Status("starting", "", 0, List.of(), List.of());
   private final Gateway gateway;
   private volatile Instant since = Instant.now();
 
@@ -75,7 +76,7 @@ final class Bridge implements Runnable {
             new Run(view, resources).loop();
           } catch (RuntimeException failure) {
             String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-            report(new Status("failing", reason, 0, List.of()));
+            report(new Status("failing", reason, 0, List.of(), List.of()));
           }
         }
         Thread.sleep(view == null ? 100 : 1_000);
@@ -347,7 +348,7 @@ final class Bridge implements Runnable {
         breaker.maintain(view.global(), keys(pending, change -> !change.isUpdate()), now);
       }
       String reason = breaker.reason().isEmpty() ? problem : breaker.reason();
-      report(new Status(breaker.state(), reason, target.size(), held));
+      report(new Status(breaker.state(), reason, target.size(), held, table.columns()));
       return isWaiting;
     }
 

@@ -6,24 +6,32 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.RegionTables;
+import dev.verdigris.component.WebRoute;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.runtime.NodeContext;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Runs the [Gateway] and its bridges if this node is a gateway, and reports on them.
+/// Runs the [Gateway] and its bridges if this node is a gateway, and reports on them. Any other node
+/// that has the tables for regions runs the [GatewayMonitor].
 final class BridgeComponent implements Component<BridgeConfig> {
   private final NodeContext node;
+  private final GatewayMonitor monitor;
+  private Scheduler.@Nullable Task monitoring;
   private volatile Gateway gateway;
   private volatile List<Thread> threads = List.of();
 
   BridgeComponent(NodeContext node, BridgeConfig config) {
     this.node = node;
+    this.monitor = new GatewayMonitor(node);
     this.gateway = new Gateway(node, config);
     node.problems().addSource(this::problems);
   }
@@ -35,6 +43,9 @@ final class BridgeComponent implements Component<BridgeConfig> {
           Stream.concat(gateway.bridges.stream(), Stream.of(gateway))
               .map(Thread.ofVirtual().name("bridge")::start)
               .toList();
+    } else if (node.settings().schema().builtIn().contains(RegionTables.SCHEMA)) {
+      Duration period = GatewayMonitor.PERIOD;
+      monitoring = node.scheduler().repeat("gateway-monitor", period, period, monitor::poll);
     }
   }
 
@@ -49,6 +60,10 @@ final class BridgeComponent implements Component<BridgeConfig> {
   public void stop() {
     threads.forEach(Thread::interrupt);
     try {
+      if (monitoring != null) {
+        monitoring.close();
+        monitoring.join();
+      }
       for (Thread thread : threads) {
         thread.join();
       }
@@ -86,6 +101,11 @@ final class BridgeComponent implements Component<BridgeConfig> {
   }
 
   @Override
+  public List<WebRoute> webRoutes() {
+    return List.of(monitor.heartbeatRoute());
+  }
+
+  @Override
   public List<AdminRoute<?>> adminRoutes() {
     return List.of(new AdminRoute<BridgeRequest>(BridgeRequest::fromJson, this::handle));
   }
@@ -109,8 +129,8 @@ final class BridgeComponent implements Component<BridgeConfig> {
     } else if (request.action().equals("held")) {
       for (Bridge.Change each : status.held()) {
         String change = each.isUpdate() ? "update" : each.to().exists() ? "insert" : "delete";
-        replies.json(
-            Map.of("change", change, "row", (each.to().exists() ? each.to() : each.from()).json()));
+        Row row = each.to().exists() ? each.to() : each.from();
+        replies.json(Map.of("change", change, "row", row.named(status.columns())));
       }
     } else if (status.held().isEmpty()) {
       replies.log("the bridge holds nothing back");
@@ -134,7 +154,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
         "reason", status.reason(),
         "regions",
             status.regions().stream()
-                .map(row -> row.named("region", "status", "since", "rtt_ms"))
+                .map(row -> row.named(List.of("region", "status", "since", "rtt_ms")))
                 .toList(),
         "bridges", gateway.bridges.stream().map(BridgeComponent::describe).toList());
   }

@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,25 @@ final class Cluster {
 
   /// @throws IOException if the node does not respond or has not caught up
   Health probe() throws IOException {
-    URL url = api.url().resolve("/v1/health?failure_status=200").toURL();
+    byte[] body = request("/v1/health?failure_status=200", null);
+    Object health = JsonFields.at(JsonTree.parse(body), "response");
+    if (JsonFields.objects(JsonFields.at(health, "problems")).stream()
+        .anyMatch(problem -> "not_caught_up".equals(problem.get("code")))) {
+      throw new IOException("the node at " + api + " has not caught up");
+    }
+    boolean isBehind =
+        JsonFields.at(health, "behind_seconds") instanceof Double s && s > 0 && s < 30;
+    return new Health(JsonFields.number(health, "members") + 1, isBehind);
+  }
+
+  /// Tells the node's [GatewayMonitor] that this gateway is running.
+  void sendHeartbeat() throws IOException {
+    request(GatewayMonitor.HEARTBEAT_PATH, "{}");
+  }
+
+  /// @param json the body of a POST; null for a GET
+  private byte[] request(String path, @Nullable String json) throws IOException {
+    URL url = api.url().resolve(path).toURL();
     var call = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
     if (call instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(sockets);
@@ -70,19 +89,18 @@ final class Cluster {
     if (api.token() != null) {
       call.setRequestProperty("authorization", "Bearer " + api.token());
     }
-    Object health;
-    try (InputStream body = call.getInputStream()) {
-      health = JsonFields.at(JsonTree.parse(body.readAllBytes()), "response");
+    try {
+      if (json != null) {
+        call.setRequestProperty("content-type", "application/json");
+        call.setDoOutput(true);
+        call.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
+      }
+      try (InputStream body = call.getInputStream()) {
+        return body.readAllBytes();
+      }
     } catch (IOException failure) {
       throw new IOException("cannot use the node at " + api + ": " + failure.getMessage(), failure);
     }
-    if (JsonFields.objects(JsonFields.at(health, "problems")).stream()
-        .anyMatch(problem -> "not_caught_up".equals(problem.get("code")))) {
-      throw new IOException("the node at " + api + " has not caught up");
-    }
-    boolean isBehind =
-        JsonFields.at(health, "behind_seconds") instanceof Double s && s > 0 && s < 30;
-    return new Health(JsonFields.number(health, "members") + 1, isBehind);
   }
 
   List<Row> query(Statement query) {

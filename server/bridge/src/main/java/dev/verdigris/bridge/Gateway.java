@@ -147,6 +147,7 @@ final class Gateway implements Runnable {
     if (live.containsKey(me.node()) || me.node().equals(me.id())) {
       throw new IllegalStateException("bridge.regional.url is a node of the global cluster");
     }
+    regional.sendHeartbeat();
     overdue = now - askedNanos > ANSWER_NANOS ? asked : overdue;
     List<GatewayRow> siblings =
         local.values().stream()

@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A row of `bridge_gateways`, which only that gateway writes, to both clusters.
+/// A row of `bridge_gateways`, which that gateway writes to both clusters. Its regional node's
+/// [GatewayMonitor] may mark it as down.
 ///
 /// @param id the gateway's actor in the global cluster; `node` is that of its regional node
 /// @param bridges a JSON object that describes each bridge by name

@@ -49,9 +49,9 @@ record Row(List<@Nullable Object> values) {
   }
 
   /// Returns a JSON object of the values.
-  Map<String, @Nullable Object> named(String... names) {
+  Map<String, @Nullable Object> named(List<String> names) {
     var object = new LinkedHashMap<String, @Nullable Object>();
-    json().forEach(value -> object.put(names[object.size()], value));
+    json().forEach(value -> object.put(names.get(object.size()), value));
     return object;
   }
 

@@ -56,6 +56,10 @@ final class TargetTable {
     }
   }
 
+  List<String> columns() {
+    return columns;
+  }
+
   Row keyOf(Row row) {
     return Row.of(key.stream().<@Nullable Object>map(row.values()::get).toList());
   }

@@ -12,14 +12,14 @@ record RegionRows(CatalogRows rows) {
   private static final String FORMER_GATEWAYS =
       " FROM discovery_exports WHERE node NOT IN (SELECT node FROM bridge_gateways)";
 
-  /// Returns the other regions, nearest first, and last those whose data is not current.
+  /// Returns the other regions, nearest first, and last those that are stale or unreachable.
   List<String> rankedRegions(String ownDatacenter) {
     return rows.names(
         """
         SELECT region FROM bridge_regions
         WHERE region <> ? AND region NOT GLOB '*[^a-z0-9_-]*' AND length(region) BETWEEN 1 AND 63
           AND region NOT IN (SELECT region FROM bridge_gateways WHERE state <> 'conflict')
-        ORDER BY status NOT IN ('current', 'held'), rtt_ms NULLS LAST, region LIMIT ?
+        ORDER BY status NOT IN ('current', 'held', 'unknown'), rtt_ms NULLS LAST, region LIMIT ?
         """,
         ownDatacenter,
         REGIONS_MAX);

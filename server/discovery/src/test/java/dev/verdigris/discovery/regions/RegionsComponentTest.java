@@ -137,7 +137,7 @@ class RegionsComponentTest {
   void ranksRegionsByDistanceAndThoseWithoutCurrentDataLast() {
     execute(
         """
-        INSERT INTO bridge_regions VALUES ('near', 'held', 0, 10), ('new', 'current', 0, NULL),
+        INSERT INTO bridge_regions VALUES ('near', 'held', 0, 10), ('new', 'unknown', 0, NULL),
           ('cut', 'unreachable', 0, 1), ('old', 'stale', 0, 2), ('a.b', 'current', 0, 1)
         """);
 
