@@ -2,6 +2,7 @@ package dev.verdigris.bench;
 
 import dev.verdigris.bench.harness.Cpu;
 import dev.verdigris.bench.harness.Rounds;
+import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -9,6 +10,8 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,11 +22,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// The `discards` subcommand. Two pairs of replicas do the same work in alternating rounds, and
-/// only one pair records discarded writes. The databases are in memory, so no I/O dilutes the cost.
+/// only one pair records discarded writes.
 @Command(
     name = "discards",
     description = "Measure the CPU time that recording discarded writes adds to merges and writes.")
@@ -38,13 +42,17 @@ final class DiscardsCommand extends BenchCommand {
       description = "Measured rounds, after half as many for warm-up (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
+  @Option(names = "--in-memory", description = "Keep the databases in memory instead of in files.")
+  private boolean inMemory;
+
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     require(rounds >= 1, "--rounds must be at least 1");
     print("workload        rows/version  off ns/row  on ns/row  on/off  quartiles\n");
     for (int rowsPerVersion : List.of(ROWS, 1)) {
-      try (var on = new Pair(rowsPerVersion, true);
-          var off = new Pair(rowsPerVersion, false)) {
+      try (var files = TempDirectory.create();
+          var on = new Pair(rowsPerVersion, true, inMemory ? null : files.directory());
+          var off = new Pair(rowsPerVersion, false, inMemory ? null : files.directory())) {
         for (int round = -rounds / 2; round < rounds; round++) {
           for (Pair pair : round % 2 == 0 ? List.of(on, off) : List.of(off, on)) {
             pair.run(round + rounds);
@@ -82,15 +90,20 @@ final class DiscardsCommand extends BenchCommand {
     private final Map<String, List<Double>> nanos = new LinkedHashMap<>();
     private List<Integer> ids = List.of();
 
-    Pair(int rowsPerVersion, boolean records) {
+    Pair(int rowsPerVersion, boolean records, @Nullable Path directory) {
       this.rowsPerVersion = rowsPerVersion;
-      a = open(1, records);
-      b = open(2, records);
+      a = open(1, records, directory);
+      b = open(2, records, directory);
     }
 
-    private static Replica open(int actor, boolean records) {
+    private static Replica open(int actor, boolean records, @Nullable Path directory) {
       var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
-      Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, actor)), clock);
+      var id = new ActorId(0, actor);
+      ReplicaConfig config =
+          directory == null
+              ? ReplicaConfig.memory(id)
+              : ReplicaConfig.file(directory.resolve(actor + "-" + records + ".db"), id);
+      Replica replica = Replica.open(config, clock);
       if (!records) {
         replica.disableDiscardRecording();
       }
