@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -390,24 +391,30 @@ final class CheckMonitor implements AutoCloseable {
     return check == null ? null : check.state.latestOutput();
   }
 
-  /// Applies a report to a TTL check, and returns when this node's catalog shows it.
-  Heartbeat report(String id, Status status, String output) throws RegistryException {
-    RegistryException rejection =
-        health.call(
-            () -> {
-              Running check = checks.get(id);
-              if (check == null) {
-                return Registrations.unknownCheck(health.localName(), id);
-              }
-              if (!(check.definition.probe() instanceof Probe.Ttl(Duration ttl))) {
-                return new RegistryException(Reason.INVALID, "check " + id + " is not a TTL check");
-              }
-              check.report(status, output, ttl);
-              return null;
-            });
-    if (rejection != null) {
-      throw rejection;
+  /// Applies a report to a TTL check. The result completes when this node's catalog shows it.
+  CompletableFuture<Heartbeat> report(String id, Status status, String output) {
+    var done = new CompletableFuture<Heartbeat>();
+    health.execute(
+        () -> {
+          try {
+            Heartbeat heartbeat = applyReport(id, status, output);
+            health.afterStep(() -> done.complete(heartbeat));
+          } catch (RegistryException | RuntimeException failure) {
+            done.completeExceptionally(failure);
+          }
+        });
+    return done;
+  }
+
+  private Heartbeat applyReport(String id, Status status, String output) throws RegistryException {
+    Running check = checks.get(id);
+    if (check == null) {
+      throw Registrations.unknownCheck(health.localName(), id);
     }
+    if (!(check.definition.probe() instanceof Probe.Ttl(Duration ttl))) {
+      throw new RegistryException(Reason.INVALID, "check " + id + " is not a TTL check");
+    }
+    check.report(status, output, ttl);
     return new Heartbeat(System.currentTimeMillis(), status);
   }
 

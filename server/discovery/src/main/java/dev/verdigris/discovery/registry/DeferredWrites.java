@@ -9,9 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -34,10 +33,6 @@ final class DeferredWrites {
   /// The row of a flapping check is still written once in this many rounds.
   private static final int FLAPPING_ROUNDS_MAX = 25;
 
-  /// How long the reporter of a TTL check waits for the disk. It is not kept waiting longer, because
-  /// its next report would be late.
-  private static final Duration HEARTBEAT_WAIT = Duration.ofMillis(250);
-
   private final Worker worker;
   private final Consumer<String> markRowOutdated;
   private final Consumer<Map<String, CheckMonitor.Heartbeat>> storeHeartbeats;
@@ -48,7 +43,7 @@ final class DeferredWrites {
 
   private final Map<String, CheckMonitor.Heartbeat> heartbeats = new ConcurrentHashMap<>();
   private final AtomicBoolean areRowsScheduled = new AtomicBoolean();
-  private volatile CountDownLatch nextHeartbeatWrite = new CountDownLatch(1);
+  private volatile CompletableFuture<Void> nextHeartbeatWrite = new CompletableFuture<>();
   private volatile long rowsAllowedAtNanos = System.nanoTime();
 
   /// The number of consecutive rounds that have skipped a row. Confined to the registry's thread.
@@ -90,21 +85,17 @@ final class DeferredWrites {
     flappingRounds = hasSkipped ? flappingRounds + 1 : 0;
   }
 
-  /// Stores a report for the next start, and waits briefly for that.
-  void storeHeartbeat(String id, CheckMonitor.Heartbeat heartbeat) {
+  /// Stores a report for the next start. The result completes when that has succeeded or failed.
+  CompletableFuture<Void> storeHeartbeat(String id, CheckMonitor.Heartbeat heartbeat) {
     heartbeats.put(id, heartbeat);
-    CountDownLatch written = nextHeartbeatWrite;
+    CompletableFuture<Void> written = nextHeartbeatWrite;
     requestHeartbeatWrite.run();
-    try {
-      var _ = written.await(HEARTBEAT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    return written;
   }
 
   private void writeHeartbeats() {
-    CountDownLatch written = nextHeartbeatWrite;
-    nextHeartbeatWrite = new CountDownLatch(1);
+    CompletableFuture<Void> written = nextHeartbeatWrite;
+    nextHeartbeatWrite = new CompletableFuture<>();
     var batch = new HashMap<>(heartbeats);
     try {
       storeHeartbeats.accept(batch);
@@ -113,7 +104,7 @@ final class DeferredWrites {
       LOG.log(
           Level.DEBUG, "cannot store the reports of TTL checks reason={0}", problem.getMessage());
     } finally {
-      written.countDown();
+      written.complete(null);
     }
   }
 

@@ -53,6 +53,10 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   /// Longer than one attempt to write the rows, whose failure gives the better message.
   private static final Duration REQUEST_TIMEOUT = Publisher.WRITE_TIMEOUT.multipliedBy(3);
 
+  /// How long the reporter of a TTL check waits for the disk. It is not kept waiting longer, because
+  /// its next report would be late.
+  private static final Duration HEARTBEAT_WAIT = Duration.ofMillis(250);
+
   /// How long a change that is stored and announced waits for its rows before it succeeds anyway.
   private static final Duration ANNOUNCED_WAIT = Duration.ofSeconds(2);
 
@@ -80,7 +84,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   private final Runnable requestFlush = worker.coalescing(() -> parts().rows().flush());
 
   /// The requests whose callers are waiting, so that closing can release them.
-  private final Set<CompletableFuture<Boolean>> pending = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger queued = new AtomicInteger();
   private volatile boolean isClosed;
@@ -255,12 +259,22 @@ public final class LocalRegistry implements Registry, AutoCloseable {
   }
 
   @Override
-  public void updateTtl(String checkId, Status status, String output) throws RegistryException {
-    try {
-      deferred.storeHeartbeat(checkId, monitor.report(checkId, status, output));
-    } catch (NodeStoppingException _) {
-      throw stopping();
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  public CompletableFuture<Void> updateTtl(String checkId, Status status, String output) {
+    CompletableFuture<Void> done =
+        monitor
+            .report(checkId, status, output)
+            .thenCompose(heartbeat -> awaitBriefly(deferred.storeHeartbeat(checkId, heartbeat)));
+    pending.add(done);
+    if (isClosed) {
+      done.completeExceptionally(stopping());
     }
+    return done.whenComplete((_, _) -> pending.remove(done));
+  }
+
+  private CompletableFuture<Void> awaitBriefly(CompletableFuture<Void> written) {
+    Future<?> timer = health.schedule(HEARTBEAT_WAIT, () -> written.complete(null));
+    return written.thenRun(() -> timer.cancel(false));
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.model.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog. The caller must have verified that the client may register.
@@ -33,8 +34,10 @@ public interface Registry {
 
   void deregisterCheck(String checkId) throws RegistryException;
 
-  /// Reports the status of a TTL check on this node, and restarts its timer.
-  void updateTtl(String checkId, Status status, String output) throws RegistryException;
+  /// Reports the status of a TTL check on this node, and restarts its timer. Unlike the other
+  /// methods, it never blocks. The result completes when they would return, or fails with a
+  /// [RegistryException].
+  CompletableFuture<Void> updateTtl(String checkId, Status status, String output);
 
   /// Returns the output of the last result of a check on this node, or null if it has none. The
   /// catalog gets new output less often. Does not block.

@@ -16,6 +16,7 @@ import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.registry.RegistryException;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 
 /// The writes of `/v1/agent` and `/v1/catalog`.
 record RegistrationEndpoints(
@@ -89,16 +90,33 @@ record RegistrationEndpoints(
   private Reply report(Request request, Status status) {
     String id = request.argument("a check ID");
     String note = request.text("note");
-    return agentWrite(() -> registry.updateTtl(id, status, note));
+    return updateTtl(id, status, note);
   }
 
   private Reply updateCheck(Request request) {
     String id = request.argument("a check ID");
-    return agentWrite(
-        () -> {
-          CatalogRequests.CheckUpdate update = CatalogRequests.parseCheckUpdate(request.body());
-          registry.updateTtl(id, update.status(), update.output());
-        });
+    try {
+      CatalogRequests.CheckUpdate update = CatalogRequests.parseCheckUpdate(request.body());
+      return updateTtl(id, update.status(), update.output());
+    } catch (InvalidDefinitionException invalid) {
+      return rejection(invalid);
+    }
+  }
+
+  /// Goes straight from the event loop to the health thread, because watchers are waiting.
+  private Reply updateTtl(String id, Status status, String output) {
+    return new Reply.AsyncWrite(
+        () ->
+            registry
+                .updateTtl(id, status, output)
+                .thenApply(_ -> Response.OK)
+                .exceptionally(
+                    wrapped -> {
+                      if (wrapped.getCause() instanceof RegistryException rejected) {
+                        return rejection(rejected);
+                      }
+                      throw new CompletionException(wrapped.getCause());
+                    }));
   }
 
   private Reply registerExternal(Request request) {
@@ -176,16 +194,24 @@ record RegistrationEndpoints(
             change.apply();
             return success;
           } catch (InvalidDefinitionException invalid) {
-            return Response.text(400, String.valueOf(invalid.getMessage()));
+            return rejection(invalid);
           } catch (RegistryException rejected) {
-            int status =
-                switch (rejected.reason()) {
-                  case INVALID, LIMIT -> 400;
-                  case NOT_FOUND -> 404;
-                  case UNAVAILABLE -> 503;
-                };
-            return Response.text(status, String.valueOf(rejected.getMessage()));
+            return rejection(rejected);
           }
         });
+  }
+
+  private static Response rejection(InvalidDefinitionException invalid) {
+    return Response.text(400, String.valueOf(invalid.getMessage()));
+  }
+
+  private static Response rejection(RegistryException rejected) {
+    int status =
+        switch (rejected.reason()) {
+          case INVALID, LIMIT -> 400;
+          case NOT_FOUND -> 404;
+          case UNAVAILABLE -> 503;
+        };
+    return Response.text(status, String.valueOf(rejected.getMessage()));
   }
 }

@@ -108,6 +108,7 @@ final class Exchange {
         }
         case Response response -> respond.accept(isPretty ? response.pretty() : response);
         case Reply.Write write -> deliver(shared.runner().write(write), respond);
+        case Reply.AsyncWrite write -> deliver(shared.runner().write(write), respond);
         case Reply.Read read -> read(read, respond);
         case Reply.Blocking query when query.isOutdated().getAsBoolean() ->
             read(query.read(), respond);

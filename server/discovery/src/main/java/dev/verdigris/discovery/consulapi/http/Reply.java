@@ -11,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /// What to do for a valid request. The suppliers may throw [ApiException].
 public sealed interface Reply
-    permits Response, Reply.Write, Reply.Read, Reply.Blocking, Reply.Delayed {
+    permits Response, Reply.Write, Reply.AsyncWrite, Reply.Read, Reply.Blocking, Reply.Delayed {
   /// Runs on a virtual thread.
   record Write(Supplier<Response> action) implements Reply {}
+
+  /// Starts on the event loop, and must not block.
+  record AsyncWrite(Supplier<CompletableFuture<Response>> start) implements Reply {}
 
   /// Runs on a worker thread, unless the response is cached or small.
   ///

@@ -71,20 +71,30 @@ final class ReplyRunner implements AutoCloseable {
   }
 
   CompletableFuture<Response> write(Reply.Write write) {
+    return write(new Reply.AsyncWrite(() -> run(writers, write.action())));
+  }
+
+  CompletableFuture<Response> write(Reply.AsyncWrite write) {
     if (!writePermits.tryAcquire()) {
       return CompletableFuture.completedFuture(overloaded());
     }
-    return run(writers, write.action()).whenComplete((_, _) -> writePermits.release());
+    return CompletableFuture.completedFuture(write.start())
+        .thenCompose(Supplier::get)
+        .exceptionally(ReplyRunner::causeResponse)
+        .whenComplete((_, _) -> writePermits.release());
   }
 
   private static CompletableFuture<Response> run(Executor executor, Supplier<Response> task) {
     try {
       return CompletableFuture.supplyAsync(task, executor)
-          .exceptionally(
-              wrapped -> errorResponse(wrapped.getCause() == null ? wrapped : wrapped.getCause()));
+          .exceptionally(ReplyRunner::causeResponse);
     } catch (RejectedExecutionException _) {
       return CompletableFuture.completedFuture(overloaded());
     }
+  }
+
+  private static Response causeResponse(Throwable wrapped) {
+    return errorResponse(wrapped.getCause() == null ? wrapped : wrapped.getCause());
   }
 
   private static Response overloaded() {
