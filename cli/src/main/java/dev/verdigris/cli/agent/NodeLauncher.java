@@ -57,6 +57,7 @@ public record NodeLauncher(
     try {
       Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
       var running = new RunningAgent(agent, manager);
+      PeriodicGcTuner.start();
       onStart.accept(agent);
       if (untilEof) {
         RunningAgent.exitOnEof(System.in);

@@ -1,0 +1,72 @@
+package dev.verdigris.cli.agent;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// Makes G1's periodic collections rare while the heap size is stable.
+///
+/// They return memory after a load, which takes several in a row. Once the heap has shrunk, they
+/// only pause the node and mark the same objects again.
+final class PeriodicGcTuner {
+  private static final String OPTION = "G1PeriodicGCInterval";
+
+  /// The interval that the launcher sets. Any other is the operator's choice, and is left alone.
+  static final Duration FREQUENT = Duration.ofSeconds(5);
+
+  static final Duration RARE = Duration.ofSeconds(30);
+
+  /// The heap is stable after this many polls, which cover two complete cycles of collections.
+  static final int STABLE_POLLS = 12;
+
+  /// The heap moves by a region or two even when the node is idle.
+  private static final long TOLERANCE_BYTES = 4 << 20;
+
+  private final Consumer<Duration> setInterval;
+  private long referenceBytes;
+  private int stablePolls;
+
+  PeriodicGcTuner(Consumer<Duration> setInterval) {
+    this.setInterval = setInterval;
+  }
+
+  /// Tunes this JVM until it exits.
+  static void start() {
+    Thread.ofVirtual().name("periodic-gc-tuner").start(PeriodicGcTuner::run);
+  }
+
+  private static void run() {
+    try {
+      Thread.sleep(FREQUENT); // The management classes would slow the node's start.
+      var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+      if (jvm == null || !jvm.getVMOption(OPTION).getValue().equals(millis(FREQUENT))) {
+        return;
+      }
+      var tuner = new PeriodicGcTuner(interval -> jvm.setVMOption(OPTION, millis(interval)));
+      while (true) {
+        tuner.poll(Runtime.getRuntime().totalMemory());
+        Thread.sleep(FREQUENT);
+      }
+    } catch (InterruptedException | IllegalArgumentException _) {
+      // This JVM has no such option, or is exiting.
+    }
+  }
+
+  private static String millis(Duration interval) {
+    return Long.toString(interval.toMillis());
+  }
+
+  /// Call this once per [#FREQUENT] with the committed size of the heap.
+  void poll(long heapBytes) {
+    if (Math.abs(heapBytes - referenceBytes) > TOLERANCE_BYTES) {
+      if (stablePolls == STABLE_POLLS) {
+        setInterval.accept(FREQUENT);
+      }
+      referenceBytes = heapBytes;
+      stablePolls = 0;
+    } else if (stablePolls < STABLE_POLLS && ++stablePolls == STABLE_POLLS) {
+      setInterval.accept(RARE);
+    }
+  }
+}
