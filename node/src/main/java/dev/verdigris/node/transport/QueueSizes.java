@@ -12,6 +12,9 @@ public record QueueSizes(long heapBytes) {
   /// The default limits apply at this heap size and above. Below it, they shrink proportionally.
   private static final long FULL_SIZE_HEAP_BYTES = 1L << 30;
 
+  /// A longer backlog of pushed changes only grows the heap. Sync delivers them at the writer's pace.
+  private static final long APPLY_BYTES_MAX = 16L << 20;
+
   /// Returns the sizes for a node that starts now, beside the others in this process.
   public static QueueSizes ofNode() {
     return new QueueSizes(MemoryPlan.PROCESS.heapBytesPerNode());
@@ -44,7 +47,7 @@ public record QueueSizes(long heapBytes) {
         .with(
             new IntakeConfig(
                 intake.waitingChangesetsMax(),
-                scaleBytes(intake.waitingBytesMax()),
+                Math.min(scaleBytes(intake.waitingBytesMax()), APPLY_BYTES_MAX),
                 intake.batchChangesMax(),
                 intake.batchBytesMax()));
   }

@@ -28,10 +28,12 @@ class QueueSizesTest {
   }
 
   @Test
-  void largeHeapKeepsDefaultLimits() {
+  void largeHeapKeepsDefaultLimitsExceptForTheApplyQueue() {
     var sizes = new QueueSizes(Long.MAX_VALUE);
+    ProtocolConfig scaled = sizes.scale(ProtocolConfig.DEFAULT);
 
-    assertThat(sizes.scale(ProtocolConfig.DEFAULT)).isEqualTo(ProtocolConfig.DEFAULT);
+    assertThat(scaled.intake().waitingBytesMax()).isEqualTo(16 << 20);
+    assertThat(scaled.with(ProtocolConfig.DEFAULT.intake())).isEqualTo(ProtocolConfig.DEFAULT);
     assertThat(sizes.scale(TransportLimits.DEFAULT)).isEqualTo(TransportLimits.DEFAULT);
   }
 }
