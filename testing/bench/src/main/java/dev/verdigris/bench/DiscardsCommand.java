@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -50,19 +51,26 @@ final class DiscardsCommand extends BenchCommand {
     require(rounds >= 1, "--rounds must be at least 1");
     print("workload        rows/version  off ns/row  on ns/row  on/off  quartiles\n");
     for (int rowsPerVersion : List.of(ROWS, 1)) {
-      try (var files = TempDirectory.create();
-          var on = new Pair(rowsPerVersion, true, inMemory ? null : files.directory());
-          var off = new Pair(rowsPerVersion, false, inMemory ? null : files.directory())) {
-        for (int round = -rounds / 2; round < rounds; round++) {
-          for (Pair pair : round % 2 == 0 ? List.of(on, off) : List.of(off, on)) {
-            pair.run(round + rounds);
-          }
-        }
-        on.nanos.keySet().forEach(name -> printRow(name, on, off));
-        print("recorded: " + on.recorded() + " on, " + off.recorded() + " off\n");
-      }
+      // Recorded conflicts enlarge a database, which would slow the other operations on one side.
+      compare(rowsPerVersion, Pair::overwrite);
+      compare(rowsPerVersion, Pair::conflict);
     }
     return 0;
+  }
+
+  private void compare(int rowsPerVersion, Consumer<Pair> workload) throws IOException {
+    try (var files = TempDirectory.create();
+        var on = new Pair(rowsPerVersion, true, inMemory ? null : files.directory());
+        var off = new Pair(rowsPerVersion, false, inMemory ? null : files.directory())) {
+      for (int round = -rounds / 2; round < rounds; round++) {
+        for (Pair pair : round % 2 == 0 ? List.of(on, off) : List.of(off, on)) {
+          pair.takeNewRows(round + rounds);
+          workload.accept(pair);
+        }
+      }
+      on.nanos.keySet().forEach(name -> printRow(name, on, off));
+      print("recorded: " + on.recorded() + " on, " + off.recorded() + " off\n");
+    }
   }
 
   private void printRow(String name, Pair on, Pair off) {
@@ -112,15 +120,24 @@ final class DiscardsCommand extends BenchCommand {
       return replica;
     }
 
-    /// Takes new rows through all operations. In the conflict, every row loses one value.
-    void run(int round) {
+    void takeNewRows(int round) {
       ids = new ArrayList<>(IntStream.range(round * ROWS, (round + 1) * ROWS).boxed().toList());
+    }
+
+    /// Takes the rows through all operations, without a conflict.
+    void overwrite() {
       merge("insert", b, write("insert", a, INSERT));
-      Collections.shuffle(ids, new Random(round));
+      Collections.shuffle(ids, new Random(ids.getFirst()));
       String update = "UPDATE t SET v = 'new', m = m + 1, n = n - 1 WHERE id = ?1";
       merge("update", a, write("update", b, update));
       merge("delete", b, write("delete", a, "DELETE FROM t WHERE id = ?1"));
       merge("reinsert", a, write("reinsert", b, INSERT));
+    }
+
+    /// Makes every row lose one value.
+    void conflict() {
+      a.apply(write("new row", b, INSERT));
+      Collections.shuffle(ids, new Random(ids.getFirst()));
       List<Changeset> loser = write("own row", b, "UPDATE t SET v = 'x' WHERE id = ?1");
       merge("conflict", b, write("one cell", a, "UPDATE t SET v = 'y' WHERE id = ?1"));
       a.apply(loser);
