@@ -36,6 +36,12 @@ final class HostMemory {
     return kibField(Path.of("/proc/self/status"), "VmRSS:");
   }
 
+  /// Returns the resident memory of this process that no file backs, or 0 on another system. The
+  /// kernel cannot reclaim it without swap.
+  static long anonymousBytes() {
+    return kibField(Path.of("/proc/self/status"), "RssAnon:");
+  }
+
   private static long kibField(Path file, String name) {
     for (String line : lines(file)) {
       if (line.startsWith(name)) {

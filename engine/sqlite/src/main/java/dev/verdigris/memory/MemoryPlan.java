@@ -25,11 +25,14 @@ public final class MemoryPlan {
           HostMemory.limitBytes(Path.of("/")),
           System.getenv(SETTING));
 
-  /// The JVM's compiled code, class data and threads.
-  private static final long RUNTIME_BYTES = 64L << 20;
+  /// The JVM's compiled code, class data and threads, without what the kernel can reclaim.
+  private static final long RUNTIME_BYTES = 80L << 20;
 
   /// What SQLite and the network get even if the heap leaves less.
   private static final long NATIVE_BYTES_MIN = 32L << 20;
+
+  /// The end of the limit is for the file pages in use, and for stopping a statement in time.
+  private static final long RESERVE_BYTES = 32L << 20;
 
   private final long heapBytes;
   private final long limitBytes;
@@ -77,6 +80,12 @@ public final class MemoryPlan {
   /// Returns the limit on the default size of a page cache.
   public long pageCacheBytes() {
     return Math.min(heapBytes, nativeBytes() / 4);
+  }
+
+  /// Returns how much the process can still grow, as the kernel measures it. The result turns
+  /// negative shortly before the limit.
+  public long headroomBytes() {
+    return limitBytes - RESERVE_BYTES - HostMemory.anonymousBytes();
   }
 
   private long nativeBytes() {

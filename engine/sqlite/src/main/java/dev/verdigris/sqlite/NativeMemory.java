@@ -1,5 +1,6 @@
 package dev.verdigris.sqlite;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Measures the memory that SQLite allocates. The bundled library is built without its own
 /// statistics and heap limit, so the figures come from the C library and the kernel. Thread-safe.
 ///
-/// Sources: `mallinfo2(3)` and `proc_pid_stat(5)`.
+/// Sources: `mallinfo2(3)`, `malloc_trim(3)` and `proc_pid_stat(5)`.
 public final class NativeMemory {
   /// The result of a measurement that this platform does not support.
   public static final long UNKNOWN = -1;
@@ -36,18 +37,31 @@ public final class NativeMemory {
   /// Returns the bytes that the whole process currently holds from `malloc`, or [#UNKNOWN] without
   /// glibc 2.33 or later. A call may take a millisecond.
   public static long allocatedBytes() {
-    MethodHandle function = Mallinfo.FUNCTION;
+    MethodHandle function = Malloc.INFO;
     if (function == null) {
       return UNKNOWN;
     }
     try (Arena arena = Arena.ofConfined()) {
       var info = (MemorySegment) function.invokeExact((SegmentAllocator) arena);
-      return info.getAtIndex(JAVA_LONG, Mallinfo.MAPPED_FIELD)
-          + info.getAtIndex(JAVA_LONG, Mallinfo.IN_USE_FIELD);
+      return info.getAtIndex(JAVA_LONG, Malloc.MAPPED_FIELD)
+          + info.getAtIndex(JAVA_LONG, Malloc.IN_USE_FIELD);
     } catch (RuntimeException | Error unchecked) {
       throw unchecked;
     } catch (Throwable impossible) {
       throw new AssertionError("mallinfo2 threw a checked exception", impossible);
+    }
+  }
+
+  /// Returns freed memory to the kernel. Does nothing without glibc.
+  public static void trim() {
+    try {
+      if (Malloc.TRIM != null) {
+        var _ = (int) Malloc.TRIM.invokeExact(0L);
+      }
+    } catch (RuntimeException | Error unchecked) {
+      throw unchecked;
+    } catch (Throwable impossible) {
+      throw new AssertionError("malloc_trim threw a checked exception", impossible);
     }
   }
 
@@ -82,22 +96,26 @@ public final class NativeMemory {
   }
 
   /// Linked on first use, which is not during startup.
-  private static final class Mallinfo {
+  private static final class Malloc {
     private static final int FIELDS = 10;
     static final int MAPPED_FIELD = 4;
     static final int IN_USE_FIELD = 7;
-    static final @Nullable MethodHandle FUNCTION = link();
+    static final @Nullable MethodHandle INFO =
+        link(
+            "mallinfo2",
+            FunctionDescriptor.of(
+                MemoryLayout.structLayout(
+                    Collections.nCopies(FIELDS, JAVA_LONG).toArray(MemoryLayout[]::new))));
+    static final @Nullable MethodHandle TRIM =
+        link("malloc_trim", FunctionDescriptor.of(JAVA_INT, JAVA_LONG));
 
     @SuppressWarnings("restricted")
-    private static @Nullable MethodHandle link() {
+    private static @Nullable MethodHandle link(String name, FunctionDescriptor signature) {
       Linker linker = Linker.nativeLinker();
-      MemoryLayout result =
-          MemoryLayout.structLayout(
-              Collections.nCopies(FIELDS, JAVA_LONG).toArray(MemoryLayout[]::new));
       return linker
           .defaultLookup()
-          .find("mallinfo2")
-          .map(address -> linker.downcallHandle(address, FunctionDescriptor.of(result)))
+          .find(name)
+          .map(address -> linker.downcallHandle(address, signature))
           .orElse(null);
     }
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The client statements that a store is running or has queued, and the limits on their time and
@@ -39,11 +40,15 @@ public final class StatementRegistry implements AutoCloseable {
 
   /// Starts the watchdog thread.
   public StatementRegistry() {
+    this(MemoryPlan.PROCESS::headroomBytes);
+  }
+
+  StatementRegistry(LongSupplier headroomBytes) {
     watchdog =
         Thread.ofPlatform()
             .name("statement-watchdog")
             .daemon()
-            .unstarted(() -> new StatementWatchdog(this).run());
+            .unstarted(() -> new StatementWatchdog(this, headroomBytes).run());
     watchdog.start();
   }
 

@@ -15,18 +15,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /// Polls the running statements, and stops those that exceed a limit. Confined to its thread.
 final class StatementWatchdog {
   /// SQLite can fill about 20 MiB in this time.
-  private static final long POLL_NANOS = 10_000_000;
+  private static final long POLL_NANOS_MAX = 10_000_000;
+
+  /// A measurement can take a millisecond.
+  private static final long POLL_NANOS_MIN = 2_000_000;
+
+  /// The time in which SQLite fills an eighth of a MiB.
+  private static final long POLL_NANOS_PER_BUDGET_MIB = 62_500;
 
   /// Memory is measured only while a statement has run for this long, which few do.
   private static final long MEASURE_AFTER_NANOS = 2_000_000;
 
+  /// Only a statement of this size is stopped because the process is short of memory.
+  private static final long LARGE_BYTES = 4 << 20;
+
   private record Counter(Path thread, long pageFaults) {}
 
   private final StatementRegistry registry;
+  private final LongSupplier headroomBytes;
   private final MemoryAccount account = MemoryPlan.PROCESS.open(MemoryUse.STATEMENTS);
   private final Set<TrackedStatement> reportedSlow = new HashSet<>();
   private Map<TrackedStatement, Counter> counters = Map.of();
@@ -34,7 +45,9 @@ final class StatementWatchdog {
   private long allocatedBytes;
   private long processFaults;
 
-  StatementWatchdog(StatementRegistry registry) {
+  /// @param headroomBytes see [MemoryPlan#headroomBytes]
+  StatementWatchdog(StatementRegistry registry, LongSupplier headroomBytes) {
+    this.headroomBytes = headroomBytes;
     this.registry = registry;
   }
 
@@ -42,13 +55,19 @@ final class StatementWatchdog {
   void run() {
     while (!Thread.currentThread().isInterrupted()) {
       long lastId = registry.lastId();
-      LockSupport.parkNanos(POLL_NANOS);
+      LockSupport.parkNanos(pollNanos(registry.limits().memoryBytes()));
       poll();
       if (lastId == registry.lastId() && account.bytes() == 0) {
         registry.parkWhileIdle();
       }
     }
     account.close();
+  }
+
+  /// A small budget is polled more often, so that a statement overshoots it by less.
+  private static long pollNanos(long budgetBytes) {
+    return Math.clamp(
+        (budgetBytes >> 20) * POLL_NANOS_PER_BUDGET_MIB, POLL_NANOS_MIN, POLL_NANOS_MAX);
   }
 
   private void poll() {
@@ -131,9 +150,13 @@ final class StatementWatchdog {
     processFaults = totalFaults;
   }
 
-  /// Stops the largest statements until the others fit into the budget.
+  /// Stops the largest statements until the others fit into the budget and the process's limit.
   private void checkMemory(List<TrackedStatement> statements, long budget) {
+    long before = account.bytes();
     account.set(statements.stream().mapToLong(TrackedStatement::memoryBytes).sum());
+    if (before - account.bytes() >= LARGE_BYTES && headroomBytes.getAsLong() < budget) {
+      NativeMemory.trim(); // A statement on another thread could not reuse what was freed.
+    }
     if (statements.isEmpty()) {
       return;
     }
@@ -156,6 +179,18 @@ final class StatementWatchdog {
                 + (budget >> 20)
                 + " MiB: process less data at once, or raise limits.memory_mib");
       }
+    }
+    TrackedStatement largest = statements.getFirst();
+    if (largest.memoryBytes() >= LARGE_BYTES && headroomBytes.getAsLong() < 0) {
+      registry.stop(
+          largest,
+          StopCause.MEMORY_LIMIT,
+          "the statement used "
+              + (largest.memoryBytes() >> 20)
+              + " MiB, and the node has almost reached its memory limit: process less data at"
+              + " once, or raise "
+              + MemoryPlan.SETTING
+              + " or the container's limit");
     }
   }
 }

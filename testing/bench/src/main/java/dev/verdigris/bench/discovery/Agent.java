@@ -89,4 +89,8 @@ record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
   double peakMebibytes() throws IOException {
     return ResourceUsage.peakMemoryBytes(process) / (1024.0 * 1024);
   }
+
+  double fileMebibytes() throws IOException {
+    return ResourceUsage.fileMemoryBytes(process) / (1024.0 * 1024);
+  }
 }

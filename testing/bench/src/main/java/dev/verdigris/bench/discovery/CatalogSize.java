@@ -21,8 +21,8 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
   private static final int INSTANCES_PER_HOST = 100;
   private static final int HOSTS_PER_TRANSACTION = 10;
 
-  /// Memory counts as steady after this idle time.
-  private static final Duration SETTLING = Duration.ofSeconds(15);
+  /// Memory counts as steady after this idle time. A node frees its page cache after 30 s.
+  private static final Duration SETTLING = Duration.ofSeconds(60);
 
   /// Yields the instances from `?1` up to `?2`, host by host, for `?3` services. The IDs and
   /// addresses are those of [Service].

@@ -73,11 +73,19 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
       } while (abuser.isAlive());
       node.awaitListed(checked);
       String how = cgroup == null ? "Limit of 192 MiB, no cgroup" : "Cgroup of 192 MiB";
-      // A cgroup's kernel reclaims file pages, so there only survival counts.
-      Row.Target target = cgroup == null ? Row.Target.valueAtMost(LIMIT_MIB) : null;
-      return List.of(
-          new Row(how + ": DNS queries per second", rates, List.of(), null),
-          new Row("  peak resident MiB", List.of(node.peakMebibytes()), List.of(), target));
+      var rows = new ArrayList<Row>();
+      rows.add(new Row(how + ": DNS queries per second", rates, List.of(), null));
+      double peak = node.peakMebibytes();
+      rows.add(new Row("  peak resident MiB", List.of(peak), List.of(), null));
+      if (cgroup == null) { // A cgroup would reclaim the file pages, and kill for the others.
+        rows.add(
+            new Row(
+                "  without file pages",
+                List.of(peak - node.fileMebibytes()),
+                List.of(),
+                Row.Target.valueAtMost(LIMIT_MIB)));
+      }
+      return rows;
     } finally {
       node.process().crash();
       cluster.agents().getFirst().process().crash();

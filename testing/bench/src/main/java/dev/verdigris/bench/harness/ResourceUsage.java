@@ -81,6 +81,11 @@ public final class ResourceUsage {
     return bytes(Files.readString(processes(server).getFirst().resolve("status")), "VmHWM");
   }
 
+  /// Returns the resident memory of a server's first process that the kernel can reclaim.
+  public static long fileMemoryBytes(ServerProcess server) throws IOException {
+    return bytes(Files.readString(processes(server).getFirst().resolve("status")), "RssFile");
+  }
+
   static long bytes(String report, String name) {
     Matcher line = KIB.matcher(report);
     while (line.find()) {
