@@ -14,11 +14,9 @@ final class Propagation {
   /// The time in which the blocking query arrives and the cluster becomes idle.
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  private static final Duration WARM_UP_PAUSE = Duration.ZERO;
-
-  /// A node announces at most 100 changes per second, and the JIT compiler finishes with their code
-  /// after about 8,000.
-  private static final Duration JIT_WARM_UP = Duration.ofSeconds(90);
+  /// The JIT compiler has done most of its work after about 20,000 changes. They need the same pause,
+  /// because a node that exceeds 100 changes per second announces them with other code.
+  private static final Duration JIT_WARM_UP = Duration.ofMinutes(4);
 
   private record Sample(Latencies latencies, double cpuMillis) {}
 
@@ -40,10 +38,10 @@ final class Propagation {
       throws IOException, InterruptedException {
     var subject = new Propagation(verdigris);
     var baseline = new Propagation(consul);
-    subject.run(settings.warmUp().multipliedBy(3), WARM_UP_PAUSE);
-    baseline.run(settings.warmUp(), WARM_UP_PAUSE);
+    subject.run(settings.warmUp().multipliedBy(3));
+    baseline.run(settings.warmUp());
     Turns<Sample> compiling = measure(settings, subject, baseline);
-    subject.run(settings.scaled(JIT_WARM_UP), WARM_UP_PAUSE);
+    subject.run(settings.scaled(JIT_WARM_UP));
     Turns<Sample> warm = measure(settings, subject, baseline);
     return List.of(
         warm.row(
@@ -61,11 +59,11 @@ final class Propagation {
       throws IOException, InterruptedException {
     return Turns.measure(
         settings,
-        window -> subject.run(window.multipliedBy(2), PAUSE),
-        window -> baseline.run(window.multipliedBy(2), PAUSE));
+        window -> subject.run(window.multipliedBy(2)),
+        window -> baseline.run(window.multipliedBy(2)));
   }
 
-  private Sample run(Duration duration, Duration pause) throws IOException, InterruptedException {
+  private Sample run(Duration duration) throws IOException, InterruptedException {
     try (var watch = new HttpConnection(watcher.http());
         var report = new HttpConnection(owner.http())) {
       watch.call("GET", SERVICE.healthPath(), "");
@@ -73,7 +71,7 @@ final class Propagation {
       double cpu = cluster.cpuSeconds();
       long end = System.nanoTime() + duration.toNanos();
       do {
-        nanos.add(change(watch, report, pause));
+        nanos.add(change(watch, report));
       } while (System.nanoTime() - end < 0);
       var latencies = new Latencies(nanos.build().toArray());
       return new Sample(latencies, (cluster.cpuSeconds() - cpu) * 1e3 / latencies.count());
@@ -81,12 +79,12 @@ final class Propagation {
   }
 
   /// Flips the status and returns the nanoseconds until the watcher has it.
-  private long change(HttpConnection watch, HttpConnection report, Duration pause)
+  private long change(HttpConnection watch, HttpConnection report)
       throws IOException, InterruptedException {
     isPassing = !isPassing;
     byte[] request = SERVICE.statusRequest(0, isPassing);
     block(watch);
-    Thread.sleep(pause);
+    Thread.sleep(PAUSE);
     long start = System.nanoTime();
     report.send(request);
     while (true) {
