@@ -1,4 +1,4 @@
-"""Measures three regions and one flat cluster of the same nine hosts, under the same load."""
+"""Measures three regions and one flat cluster of the same twelve hosts, under the same load."""
 
 import io
 import random
@@ -13,7 +13,8 @@ from harness.host import Host
 from harness.regions import DELAYS, REGIONS, Fleet, register, set_health, temporary_fleet
 from harness.waiting import await_equal
 
-HOSTS_PER_REGION = 3  # The last one is not a gateway.
+HOSTS_PER_REGION = 4
+GATEWAYS_PER_REGION = 2  # the first hosts
 SERVICES = 10
 INSTANCES = 100  # per service and region
 CHANGES_PER_SECOND = 100
@@ -22,6 +23,10 @@ IDLE_SECONDS = 5
 LOAD_SECONDS = 15
 FAILOVERS = 20
 MIB = 1 << 20
+
+
+def last_host(fleet: Fleet, region: str) -> Host:
+    return fleet.hosts[f"{region}-{HOSTS_PER_REGION}"]
 
 
 def populate(fleet: Fleet) -> list[tuple[Host, str]]:
@@ -35,7 +40,7 @@ def populate(fleet: Fleet) -> list[tuple[Host, str]]:
                 address = f"127.{REGIONS.index(region)}.{100 + service}.{1 + i}"
                 register(host, f"app{service}", f"app{service}-{i}", address)
                 instances.append((host, f"app{service}-{i}"))
-        last = fleet.hosts[f"{region}-{HOSTS_PER_REGION}"]
+        last = last_host(fleet, region)
         register(last, "web", "web", last.ip)
         return instances
 
@@ -59,12 +64,12 @@ def flap(instances: list[tuple[Host, str]]) -> None:
 
 def failover_times(fleet: Fleet) -> dict[str, object]:
     """Fails the last instance in `eu`, and times the changes of DNS from before that request."""
-    owner = fleet.hosts["eu-3"]
+    owner = last_host(fleet, "eu")
     lookups = {
         "failover on another host in eu": (partial(fleet.hosts["eu-2"].lookup, "web"), 0.0),
         **{
             f"removal in {each}, less the network delay": (
-                partial(fleet.hosts[f"{each}-3"].lookup, "web", "eu"),
+                partial(last_host(fleet, each).lookup, "web", "eu"),
                 DELAYS[frozenset({"eu", each})],
             )
             for each in ("us", "asia")
@@ -79,7 +84,7 @@ def failover_times(fleet: Fleet) -> dict[str, object]:
             while pending:
                 time.sleep(0.001)
                 for name, (lookup, delay) in list(pending.items()):
-                    if lookup() == ([] if delay else [fleet.hosts["us-3"].ip]):
+                    if lookup() == ([] if delay else [last_host(fleet, "us").ip]):
                         millis[name].append((time.monotonic() - start - delay) * 1000)
                         del pending[name]
             request.result()
@@ -87,8 +92,8 @@ def failover_times(fleet: Fleet) -> dict[str, object]:
             for lookup, _delay in lookups.values():
                 await_equal(lookup, [owner.ip])
     return {
-        f"{name}, median / max of {FAILOVERS}": f"{statistics.median(ms):.0f} / {max(ms):.0f} ms"
-        for name, ms in millis.items()
+        name: f"{first:.0f} ms at first, then {statistics.median(ms):.0f} (median) to {max(ms):.0f}"
+        for name, (first, *ms) in millis.items()
     }
 
 
@@ -101,7 +106,7 @@ def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
         fleet.start_regions()
     instances = populate(fleet)
     if not is_flat:
-        fleet.start_gateways(*(name for name in names if fleet.hosts[name] not in ordinary))
+        fleet.start_gateways(*(f"{r}-{i + 1}" for r in REGIONS for i in range(GATEWAYS_PER_REGION)))
     for host in ordinary:
         for region, owner in zip(REGIONS, ordinary, strict=True):
             await_equal(partial(host.lookup, "web", region), [owner.ip])
