@@ -48,13 +48,13 @@ class Fleet:
         """Starts one cluster per region."""
         clusters = [[h for h in self.hosts.values() if region_of(h) == each] for each in REGIONS]
         with ThreadPoolExecutor() as executor:
-            list(executor.map(_start_cluster, clusters))
+            list(executor.map(start_cluster, clusters))
 
     def start_flat_cluster(self) -> None:
         """Starts one cluster that has a datacenter per region."""
         for host in self.hosts.values():
             self.wan.attach(host, region_of(host))
-        _start_cluster(list(self.hosts.values()))
+        start_cluster(list(self.hosts.values()))
 
     def start_gateways(self, *names: str, bridges: str = "") -> None:
         """Makes hosts gateways, and waits until each region has the others' data.
@@ -79,8 +79,9 @@ class Fleet:
         token = join_token(start(names[0], "init"))
         with ThreadPoolExecutor() as executor:
             list(executor.map(lambda name: start(name, "join", token), names[1:]))
+        regions = {region_of(self.hosts[name]) for name in names}
         for name in names:
-            await_equal(partial(statuses, self.hosts[name]), dict.fromkeys(REGIONS, "current"))
+            await_equal(partial(statuses, self.hosts[name]), dict.fromkeys(regions, "current"))
 
 
 def _prepare(host: Host) -> None:
@@ -89,7 +90,9 @@ def _prepare(host: Host) -> None:
     (host.directory / "schema/apps.sql").write_text(_SHARED_TABLE)
 
 
-def _start_cluster(hosts: Sequence[Host]) -> None:
+def start_cluster(hosts: Sequence[Host]) -> None:
+    """Runs `init` on the first host, and `join` on the others."""
+
     def start(host: Host, *command: str) -> str:
         output = host.run(*command, *host.setup_options())
         host.start()

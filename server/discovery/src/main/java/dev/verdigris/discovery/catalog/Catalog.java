@@ -79,15 +79,9 @@ public interface Catalog {
   /// @param failingOver the services whose result may differ now; they get a new index
   void setRegions(List<Catalog> nearestFirst, Collection<String> failingOver);
 
-  /// Returns the region with this name, or null. A datacenter of this cluster hides such a region.
-  default @Nullable Catalog region(String name) {
-    for (Catalog each : regions()) {
-      if (each.localNode().datacenter().equalsIgnoreCase(name)) {
-        return datacenters().stream().anyMatch(name::equalsIgnoreCase) ? null : each;
-      }
-    }
-    return null;
-  }
+  /// Returns the region with this name, or null. A datacenter of this cluster hides such a region,
+  /// unless all its nodes have failed or left.
+  @Nullable Catalog region(String name);
 
   /// Returns the measured round-trip time to a node: 0 for this node, and [#UNKNOWN_ROUND_TRIP] if
   /// there is no measurement. Changes notify no watcher. `node` must be spelled as in the catalog.

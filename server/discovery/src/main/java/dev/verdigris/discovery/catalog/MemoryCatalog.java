@@ -63,9 +63,10 @@ public final class MemoryCatalog implements Catalog {
   private volatile Node localNode;
   private volatile boolean isReady;
   private volatile Map<String, Long> roundTrips = Map.of();
-  private volatile List<String> datacenters;
+  private volatile Datacenters datacenters;
   private volatile List<Catalog> regions = List.of();
   private volatile int instanceCount;
+  private boolean areDatacentersOutdated; // guarded by `this`
 
   /// The index of every unknown service: that of the last removal of a whole service.
   private volatile long unknownServiceIndex;
@@ -89,8 +90,8 @@ public final class MemoryCatalog implements Catalog {
   public MemoryCatalog(Node localNode, MemoryAccount memory) {
     this.limit = new CatalogLimit(memory);
     this.localNode = localNode;
-    this.datacenters = List.of(localNode.datacenter());
-    resetIndexes(nextIndex());
+    this.datacenters = Datacenters.of(localNode.datacenter(), List.of());
+    renewIndexes(0);
   }
 
   /// Applies a batch of changes under one index, and notifies the watchers of what has changed.
@@ -144,15 +145,11 @@ public final class MemoryCatalog implements Catalog {
 
   /// Starts to serve lookups.
   public synchronized void markReady() {
-    if (isReady) {
-      return;
+    if (!isReady) {
+      renewIndexes(0);
+      isReady = true;
+      watchers.topics().forEach(watchers::notify);
     }
-    long index = nextIndex();
-    services.forEach((key, old) -> putView(key, old.with(List.of(), List.of(), index)));
-    entries.values().forEach(entry -> entry.index = index);
-    resetIndexes(index);
-    isReady = true;
-    watchers.topics().forEach(watchers::notify);
   }
 
   /// Replaces what [#localNode] returns. The name and the datacenter must stay the same.
@@ -190,7 +187,12 @@ public final class MemoryCatalog implements Catalog {
     return services.size();
   }
 
-  private void resetIndexes(long index) {
+  /// Gives everything a new index, which is greater than `after`.
+  private synchronized void renewIndexes(long after) {
+    lastIndex.accumulateAndGet(after, Math::max);
+    long index = nextIndex();
+    services.forEach((key, old) -> putView(key, old.with(List.of(), List.of(), index)));
+    entries.values().forEach(entry -> entry.index = index);
     unknownServiceIndex = index;
     unknownNodeIndex = index;
     for (Topic.Listing each : Topic.Listing.values()) {
@@ -220,8 +222,10 @@ public final class MemoryCatalog implements Catalog {
           publishService(key, delta, index, changed);
           changed.add(new Topic.OfService(key));
         });
-    if (changed.contains(Topic.Listing.NODES)) {
-      datacenters = listDatacenters();
+    Datacenters before = datacenters;
+    if (areDatacentersOutdated) {
+      areDatacentersOutdated = false;
+      datacenters = Datacenters.of(localNode.datacenter(), entriesByLowercaseName.values());
     }
     changed.add(Topic.Listing.ALL);
     for (Topic.Listing each : Topic.Listing.values()) {
@@ -230,6 +234,20 @@ public final class MemoryCatalog implements Catalog {
       }
     }
     changed.forEach(watchers::notify);
+    for (Catalog each : regions) {
+      if (each instanceof MemoryCatalog region && before.hides(each) != datacenters.hides(each)) {
+        handOver(before.hides(each) ? this : region, before.hides(each) ? region : this);
+      }
+    }
+  }
+
+  /// Lets another catalog answer for a datacenter. Its indexes must exceed those that clients and
+  /// caches have from the previous one.
+  private static void handOver(MemoryCatalog from, MemoryCatalog to) {
+    from.renewIndexes(0);
+    to.renewIndexes(from.lastIndex());
+    from.watchers.topics().forEach(from.watchers::notify);
+    to.watchers.topics().forEach(to.watchers::notify);
   }
 
   private void publishNode(NodeEntry entry, long index, Set<Topic> changed) {
@@ -248,6 +266,9 @@ public final class MemoryCatalog implements Catalog {
     }
     if (before == null || after == null || !before.node().equals(after.node())) {
       changed.add(Topic.Listing.NODES);
+      areDatacentersOutdated = true;
+    } else if (Datacenters.isLive(before) != Datacenters.isLive(after)) {
+      areDatacentersOutdated = true;
     }
   }
 
@@ -351,17 +372,6 @@ public final class MemoryCatalog implements Catalog {
     sortedServices.put(key, view);
   }
 
-  private List<String> listDatacenters() {
-    return Stream.concat(
-            Stream.of(localNode.datacenter()),
-            entriesByLowercaseName.values().stream()
-                .flatMap(entry -> Stream.ofNullable(entry.node))
-                .map(Node::datacenter)
-                .sorted())
-        .distinct()
-        .toList();
-  }
-
   @Override
   public Node localNode() {
     return localNode;
@@ -444,7 +454,17 @@ public final class MemoryCatalog implements Catalog {
 
   @Override
   public List<String> datacenters() {
-    return datacenters;
+    return datacenters.all();
+  }
+
+  @Override
+  public @Nullable Catalog region(String name) {
+    for (Catalog each : regions) {
+      if (each.localNode().datacenter().equalsIgnoreCase(name)) {
+        return datacenters.hides(each) ? null : each;
+      }
+    }
+    return null;
   }
 
   @Override

@@ -14,10 +14,12 @@ import dev.verdigris.discovery.consulapi.http.TestConnection;
 import dev.verdigris.discovery.consulapi.http.TestListener;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +67,23 @@ class RegionReadsTest {
         .contains("web-eu", "\"Datacenter\":\"eu\"")
         .doesNotContain("web-a");
     assertThat(client.get("health/service/web?dc=mars").body()).contains("[dc1, eu, asia]");
+  }
+
+  @Test
+  void datacenterOfThisClusterHidesARegionOnlyWhileItHasALiveNode() throws IOException {
+    catalog.markReady();
+    String path = "health/service/web?dc=eu";
+    catalog.edit(
+        edit ->
+            edit.putNode(new Node("old", "old", "10.9.0.1", "eu", Map.of(), Map.of()))
+                .putService("old", Service.of("web-old", "web", "", 80)));
+    assertThat(client.get(path).body()).contains("web-old").doesNotContain("web-eu");
+
+    catalog.edit(edit -> edit.setLiveness("old", NodeLiveness.FAILED));
+    assertThat(client.get(path).body()).contains("web-eu").doesNotContain("web-old");
+
+    catalog.edit(edit -> edit.setLiveness("old", NodeLiveness.ALIVE));
+    assertThat(client.get(path).body()).contains("web-old").doesNotContain("web-eu");
   }
 
   @Test
