@@ -99,7 +99,7 @@ def start_cluster(hosts: Sequence[Host]) -> None:
         await_equal(lambda: host.consul("GET", "/v1/catalog/nodes").status, 200)
         return output
 
-    token = join_token(start(hosts[0], "init"))
+    token = join_token(start(hosts[0], "init", "--uses", str(len(hosts))))
     with ThreadPoolExecutor() as executor:
         list(executor.map(lambda host: start(host, "join", token), hosts[1:]))
 
