@@ -22,7 +22,8 @@ def test_lookups_by_datacenter_work_while_its_hosts_move_to_a_new_region() -> No
         await_equal(partial(new.lookup, "web", "eu"), [eu.ip])
         token = join_token(new.run("join-token", "create", "--uses", "2"))
 
-        move(first, token)
+        first.run("node", "leave")
+        rejoin(first, token)
         await_equal(partial(eu.lookup, "web", "us"), [second.ip])
         await_equal(partial(first.lookup, "web"), [first.ip])
         await_equal(partial(first.lookup, "web", "eu"), [eu.ip])
@@ -31,11 +32,6 @@ def test_lookups_by_datacenter_work_while_its_hosts_move_to_a_new_region() -> No
         await_equal(partial(eu.lookup, "web", "us"), [first.ip])
         rejoin(second, token)
         await_equal(partial(eu.lookup, "web", "us"), [first.ip, second.ip])
-
-
-def move(host: Host, token: str) -> None:
-    host.run("node", "leave")
-    rejoin(host, token)
 
 
 def rejoin(host: Host, token: str) -> None:

@@ -31,7 +31,7 @@ public final class MemoryPlan {
   /// What SQLite and the network get even if the heap leaves less.
   private static final long NATIVE_BYTES_MIN = 32L << 20;
 
-  /// The end of the limit is for the file pages in use, and for stopping a statement in time.
+  /// A safety margin for mapped files, and for what a statement allocates until it is stopped.
   private static final long RESERVE_BYTES = 32L << 20;
 
   private final long heapBytes;

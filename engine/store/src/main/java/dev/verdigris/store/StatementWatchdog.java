@@ -25,13 +25,13 @@ final class StatementWatchdog {
   /// A measurement can take a millisecond.
   private static final long POLL_NANOS_MIN = 2_000_000;
 
-  /// The time in which SQLite fills an eighth of a MiB.
+  /// Limits the growth between two polls to about an eighth of the budget.
   private static final long POLL_NANOS_PER_BUDGET_MIB = 62_500;
 
   /// Memory is measured only while a statement has run for this long, which few do.
   private static final long MEASURE_AFTER_NANOS = 2_000_000;
 
-  /// Only a statement of this size is stopped because the process is short of memory.
+  /// Smaller statements keep running when the process is short of memory.
   private static final long LARGE_BYTES = 4 << 20;
 
   private record Counter(Path thread, long pageFaults) {}

@@ -264,7 +264,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     CompletableFuture<Void> done =
         monitor
             .report(checkId, status, output)
-            .thenCompose(heartbeat -> awaitBriefly(deferred.storeHeartbeat(checkId, heartbeat)));
+            .thenCompose(heartbeat -> withHeartbeatTimeout(deferred.storeHeartbeat(checkId, heartbeat)));
     pending.add(done);
     if (isClosed) {
       done.completeExceptionally(stopping());
@@ -272,7 +272,8 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     return done.whenComplete((_, _) -> pending.remove(done));
   }
 
-  private CompletableFuture<Void> awaitBriefly(CompletableFuture<Void> written) {
+  /// Reports share `written`, so after one timeout the others do not wait for the same stalled write.
+  private CompletableFuture<Void> withHeartbeatTimeout(CompletableFuture<Void> written) {
     Future<?> timer = health.schedule(HEARTBEAT_WAIT, () -> written.complete(null));
     return written.thenRun(() -> timer.cancel(false));
   }

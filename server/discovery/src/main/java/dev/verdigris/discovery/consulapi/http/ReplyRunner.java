@@ -78,22 +78,23 @@ final class ReplyRunner implements AutoCloseable {
     if (!writePermits.tryAcquire()) {
       return CompletableFuture.completedFuture(overloaded());
     }
+    // Starting inside the chain releases the permit even if the start throws.
     return CompletableFuture.completedFuture(write.start())
         .thenCompose(Supplier::get)
-        .exceptionally(ReplyRunner::causeResponse)
+        .exceptionally(ReplyRunner::errorResponseForCause)
         .whenComplete((_, _) -> writePermits.release());
   }
 
   private static CompletableFuture<Response> run(Executor executor, Supplier<Response> task) {
     try {
       return CompletableFuture.supplyAsync(task, executor)
-          .exceptionally(ReplyRunner::causeResponse);
+          .exceptionally(ReplyRunner::errorResponseForCause);
     } catch (RejectedExecutionException _) {
       return CompletableFuture.completedFuture(overloaded());
     }
   }
 
-  private static Response causeResponse(Throwable wrapped) {
+  private static Response errorResponseForCause(Throwable wrapped) {
     return errorResponse(wrapped.getCause() == null ? wrapped : wrapped.getCause());
   }
 
