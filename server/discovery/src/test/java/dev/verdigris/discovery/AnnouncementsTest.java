@@ -74,12 +74,12 @@ class AnnouncementsTest {
   void resultsMaintenanceAndDeregistrationTakeEffectWhileBothWritersAreStalled() throws Exception {
     stallWriters();
 
-    b.registry().updateTtl(CHECK, Status.CRITICAL, "broken").join();
+    b.registry().updateTtl(CHECK, Status.CRITICAL, "broken");
     assertThat(b.instances("web")).containsExactly("b/web=critical");
     a.expect("web", "b/web=critical");
     assertThat(requireNonNull(a.catalog().instance("b", "web")).checks().getFirst().output())
         .isEqualTo("broken");
-    b.registry().updateTtl(CHECK, Status.WARNING, "slow").join();
+    b.registry().updateTtl(CHECK, Status.WARNING, "slow");
     a.expect("web", "b/web=warning");
     b.registry().setServiceMaintenance("web", true, "deploying");
     eventually(
@@ -112,7 +112,7 @@ class AnnouncementsTest {
           return true;
         });
     eventually(() -> assertThat(b.registry().counters().services()).isEqualTo(2));
-    b.registry().updateTtl(CHECK, Status.WARNING, "").join(); // after anything that was announced
+    b.registry().updateTtl(CHECK, Status.WARNING, ""); // after anything that was announced
     assertThat(b.instances("plain")).isEmpty();
     release.complete(true);
 
@@ -139,7 +139,7 @@ class AnnouncementsTest {
   void lostAnnouncementIsRepairedWithoutTheDatabaseAndItsRowWakesNoWatcher() throws Exception {
     stallWriters();
     a.port.isCutOff = true;
-    b.registry().updateTtl(CHECK, Status.WARNING, "slow").join();
+    b.registry().updateTtl(CHECK, Status.WARNING, "slow");
     long dropped = nodes.droppedPackets();
     eventually(() -> assertThat(nodes.droppedPackets()).isGreaterThan(dropped + 2));
     a.port.isCutOff = false;
@@ -171,9 +171,9 @@ class AnnouncementsTest {
     long start = System.nanoTime();
 
     for (int i = 0; i < 500; i++) {
-      b.registry().updateTtl(CHECK, i % 2 == 0 ? Status.CRITICAL : Status.PASSING, "").join();
+      b.registry().updateTtl(CHECK, i % 2 == 0 ? Status.CRITICAL : Status.PASSING, "");
     }
-    b.registry().updateTtl(CHECK, Status.WARNING, "").join();
+    b.registry().updateTtl(CHECK, Status.WARNING, "");
 
     a.expect("web", "b/web=warning");
     eventually(() -> assertThat(a.query(STATUS)).containsExactly("warning"));

@@ -351,7 +351,7 @@ class ChecksTest {
     node.expect("proxy", "a/proxy=passing");
 
     for (String output : List.of("first", "second", "third")) {
-      node.registry().updateTtl("service:app", Status.WARNING, output).join();
+      node.registry().updateTtl("service:app", Status.WARNING, output);
       assertThat(node.registry().latestOutput("service:app")).isEqualTo(output);
     }
     node.expect("proxy", "a/proxy=warning");
@@ -376,7 +376,7 @@ class ChecksTest {
     String definition =
         "{'name':'idle','checks':[{'http':'http://127.0.0.1:%d/changing','interval':'1s'},{'ttl':'1h'}]}";
     node.register(definition, http.getAddress().getPort());
-    node.registry().updateTtl("service:idle:2", Status.PASSING, "ok").join();
+    node.registry().updateTtl("service:idle:2", Status.PASSING, "ok");
     node.expect("idle", "a/idle=passing");
     eventually(
         () ->
@@ -387,7 +387,7 @@ class ChecksTest {
     long probes = node.registry().counters().probes();
 
     eventually(() -> assertThat(node.registry().counters().probes()).isGreaterThan(probes));
-    node.registry().updateTtl("service:idle:2", Status.PASSING, "ok").join();
+    node.registry().updateTtl("service:idle:2", Status.PASSING, "ok");
     node.register(definition, http.getAddress().getPort());
 
     assertThat(node.versions()).isEqualTo(versions);

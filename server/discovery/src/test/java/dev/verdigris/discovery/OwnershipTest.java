@@ -78,7 +78,7 @@ class OwnershipTest {
     a.expect("db", "b/db=passing");
     assertThat(b.check("2").notes()).isEqualTo("disk swap");
     assertThat(b.check("3").notes()).contains("register it again");
-    b.registry().updateTtl("service:1", Status.WARNING, "slow").join();
+    b.registry().updateTtl("service:1", Status.WARNING, "slow");
     a.expect("web", "b/1=warning", "b/2=critical", "b/3=critical");
   }
 

@@ -54,7 +54,7 @@ class RegistryTest {
     a.register(
         "{'name':'web','id':'1','port':80,'tags':['x'],'meta':{'b':'2','a':'1'},'check':{'ttl':'1h'},"
             + "'weights':{'passing':3,'warning':0},'tagged_addresses':{'wan':{'address':'::1','port':1}}}");
-    a.registry().updateTtl("service:1", Status.WARNING, "half \ud83d of a pair\0").join();
+    a.registry().updateTtl("service:1", Status.WARNING, "half \ud83d of a pair\0");
     a.register("{'name':'web','id':'2'}");
     a.registry().setServiceMaintenance("2", true, "");
     eventually(
@@ -77,7 +77,7 @@ class RegistryTest {
   void registrationsSurviveTheReplacementOfTheDatabase() throws Exception {
     a.start();
     a.register("{'name':'web','check':{'ttl':'1h'}}");
-    a.registry().updateTtl("service:web", Status.PASSING, "").join();
+    a.registry().updateTtl("service:web", Status.PASSING, "");
     a.stop();
     for (String suffix : List.of("", "-wal", "-shm")) {
       Files.deleteIfExists(a.data.resolve("state.db" + suffix));
@@ -92,7 +92,7 @@ class RegistryTest {
   void registeringAgainKeepsStatusAndMaintenance() throws Exception {
     a.start();
     a.register("{'name':'web','checks':[{'ttl':'1h'},{'ttl':'1h'}]}");
-    a.registry().updateTtl("service:web:1", Status.PASSING, "").join();
+    a.registry().updateTtl("service:web:1", Status.PASSING, "");
     a.registry().setServiceMaintenance("web", true, "");
 
     a.registry()
@@ -142,8 +142,8 @@ class RegistryTest {
         .hasMessageContaining("no service with the ID none");
     assertThatThrownBy(() -> registry.deregister("a", "none"))
         .isInstanceOf(RegistryException.class);
-    assertThatThrownBy(() -> registry.updateTtl("none", Status.PASSING, "").join())
-        .hasCauseInstanceOf(RegistryException.class);
+    assertThatThrownBy(() -> registry.updateTtl("none", Status.PASSING, ""))
+        .isInstanceOf(RegistryException.class);
 
     a.stop();
     a.start();

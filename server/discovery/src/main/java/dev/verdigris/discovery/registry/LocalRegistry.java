@@ -260,7 +260,7 @@ public final class LocalRegistry implements Registry, AutoCloseable {
 
   @Override
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-  public CompletableFuture<Void> updateTtl(String checkId, Status status, String output) {
+  public CompletableFuture<Void> updateTtlAsync(String checkId, Status status, String output) {
     CompletableFuture<Void> done =
         monitor
             .report(checkId, status, output)

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog. The caller must have verified that the client may register.
@@ -34,10 +35,20 @@ public interface Registry {
 
   void deregisterCheck(String checkId) throws RegistryException;
 
-  /// Reports the status of a TTL check on this node, and restarts its timer. Unlike the other
-  /// methods, it never blocks. The result completes when they would return, or fails with a
-  /// [RegistryException].
-  CompletableFuture<Void> updateTtl(String checkId, Status status, String output);
+  /// Reports the status of a TTL check on this node, and restarts its timer.
+  default void updateTtl(String checkId, Status status, String output) throws RegistryException {
+    try {
+      updateTtlAsync(checkId, status, output).join();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof RegistryException rejection) {
+        throw rejection;
+      }
+      throw failed;
+    }
+  }
+
+  /// Like [#updateTtl], but never blocks. The result may fail with a [RegistryException].
+  CompletableFuture<Void> updateTtlAsync(String checkId, Status status, String output);
 
   /// Returns the output of the last result of a check on this node, or null if it has none. The
   /// catalog gets new output less often. Does not block.

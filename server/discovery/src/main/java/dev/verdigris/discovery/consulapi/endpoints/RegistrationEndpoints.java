@@ -108,7 +108,7 @@ record RegistrationEndpoints(
     return new Reply.AsyncWrite(
         () ->
             registry
-                .updateTtl(id, status, output)
+                .updateTtlAsync(id, status, output)
                 .thenApply(_ -> Response.OK)
                 .exceptionally(
                     wrapped -> {
