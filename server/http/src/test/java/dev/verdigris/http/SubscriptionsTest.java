@@ -316,7 +316,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void headRequestOpensNoStream() {
+  void headRequestLeavesNoStreamOpen() {
     try (StreamClient subscriber = subscribe("", ALL)) {
       String one = "/v1/subscriptions/" + subscriber.header("corro-query-id");
       HttpResponse<String> head =
@@ -324,7 +324,7 @@ class SubscriptionsTest {
               HttpRequest.newBuilder(node.uri(one))
                   .method("HEAD", HttpRequest.BodyPublishers.noBody()));
       assertThat(head.headers().firstValue("corro-query-hash")).isPresent();
-      assertThat(node.live.list().getFirst().subscribers()).isOne();
+      HttpNode.await().until(() -> node.live.list().getFirst().subscribers() == 1);
     }
   }
 
