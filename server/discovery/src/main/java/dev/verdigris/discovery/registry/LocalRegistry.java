@@ -264,7 +264,8 @@ public final class LocalRegistry implements Registry, AutoCloseable {
     CompletableFuture<Void> done =
         monitor
             .report(checkId, status, output)
-            .thenCompose(heartbeat -> withHeartbeatTimeout(deferred.storeHeartbeat(checkId, heartbeat)));
+            .thenCompose(
+                heartbeat -> withHeartbeatTimeout(deferred.storeHeartbeat(checkId, heartbeat)));
     pending.add(done);
     if (isClosed) {
       done.completeExceptionally(stopping());
