@@ -6,6 +6,7 @@ import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.Reply;
 import dev.verdigris.discovery.consulapi.http.Request;
 import dev.verdigris.discovery.consulapi.http.Route;
+import dev.verdigris.discovery.consulapi.json.JsonType;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.regions.Failover;
@@ -15,7 +16,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// `/v1/health`.
-record HealthEndpoints(Catalog catalog, CatalogReader reader) {
+record HealthEndpoints(Catalog catalog, CatalogReader reader, JsonType<Instance> entry) {
+  HealthEndpoints(Catalog catalog, CatalogReader reader) {
+    this(catalog, reader, ConsulJson.HEALTH_ENTRY.writtenBy(new HealthEntryWriter()::write));
+  }
+
   List<Route> routes() {
     return List.of(
         Route.get("health/service/", this::service),
@@ -33,7 +38,7 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader) {
     return reader.list(
         request,
         new Topic.OfService(name),
-        ConsulJson.HEALTH_ENTRY,
+        entry,
         Instance::host,
         filter -> {
           List<Instance> local =

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -34,6 +35,21 @@ public abstract class JsonType<T> {
   }
 
   public abstract void write(JsonBytes out, T value);
+
+  /// Returns this type with a faster way to write the same bytes.
+  public final JsonType<T> writtenBy(BiConsumer<JsonBytes, T> writer) {
+    return new JsonType<>() {
+      @Override
+      public void write(JsonBytes out, T value) {
+        writer.accept(out, value);
+      }
+
+      @Override
+      Predicate<T> compile(Comparison comparison, int depth) throws FilterException {
+        return JsonType.this.compile(comparison, depth);
+      }
+    };
+  }
 
   /// Compiles a comparison whose first `depth` selector segments lead to a value of this type.
   abstract Predicate<T> compile(Comparison comparison, int depth) throws FilterException;
