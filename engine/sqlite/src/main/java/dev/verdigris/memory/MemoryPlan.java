@@ -63,6 +63,8 @@ public final class MemoryPlan {
       case LIVE_RESULTS, SESSIONS -> heapBytes / 4;
       case LIVE_EVENTS -> heapBytes / 16;
       case STATEMENTS -> Math.min(heapBytes, nativeBytes() / 2);
+      // The JVM limits direct buffers to the heap size, and Netty's pool needs some slack.
+      case NETWORK -> Math.min(heapBytes / 2, nativeBytes() / 4);
     };
   }
 
@@ -115,7 +117,7 @@ public final class MemoryPlan {
   synchronized long availableBytes(MemoryUse use) {
     long available = limitBytes(use) - usedBytes(use);
     return switch (use) {
-      case CATALOG, CONSUL_API, STATEMENTS -> available;
+      case CATALOG, CONSUL_API, STATEMENTS, NETWORK -> available;
       case REQUESTS, TRANSACTIONS, LIVE_RESULTS, LIVE_EVENTS, SESSIONS ->
           Math.min(available, heapBytes / 4 * 3 - reservedHeapBytes);
     };
@@ -123,7 +125,7 @@ public final class MemoryPlan {
 
   synchronized void add(MemoryUse use, long delta) {
     usedBytes.put(use, usedBytes(use) + delta);
-    reservedHeapBytes += use == MemoryUse.STATEMENTS ? 0 : delta;
+    reservedHeapBytes += use.isOnHeap() ? delta : 0;
   }
 
   /// Returns the reasons why the process may exceed its limit, as messages for the operator.

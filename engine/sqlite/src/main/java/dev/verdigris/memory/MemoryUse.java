@@ -18,8 +18,14 @@ public enum MemoryUse {
   LIVE_EVENTS,
   /// PostgreSQL sessions and templates.
   SESSIONS,
-  /// What SQLite allocates for running statements. This is the only use outside the heap.
-  STATEMENTS;
+  /// What SQLite allocates for running statements.
+  STATEMENTS,
+  /// The buffers of responses and events that wait for a slow client.
+  NETWORK;
+
+  boolean isOnHeap() {
+    return this != STATEMENTS && this != NETWORK;
+  }
 
   public String label() {
     return name().toLowerCase(Locale.ROOT);

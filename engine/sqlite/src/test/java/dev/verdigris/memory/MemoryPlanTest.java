@@ -28,10 +28,10 @@ class MemoryPlanTest {
       assertThat(account.tryAdd(1)).isFalse();
     }
 
-    long statements = sized.usedBytes(MemoryUse.STATEMENTS);
-    long heap = Arrays.stream(MemoryUse.values()).mapToLong(sized::usedBytes).sum() - statements;
+    long offHeap = sized.usedBytes(MemoryUse.STATEMENTS) + sized.usedBytes(MemoryUse.NETWORK);
+    long heap = Arrays.stream(MemoryUse.values()).mapToLong(sized::usedBytes).sum() - offHeap;
     assertThat(heap).isEqualTo(heapMib * MIB / 4 * 3);
-    assertThat(sized.mismatches(statements + sized.pageCacheBytes())).isEmpty();
+    assertThat(sized.mismatches(offHeap + sized.pageCacheBytes())).isEmpty();
   }
 
   @Test

@@ -76,6 +76,7 @@ const MEMORY_USES = {
   live_events: "Unread live query events",
   sessions: "PostgreSQL sessions and templates",
   statements: "SQLite statements",
+  network: "Unsent network buffers",
 };
 
 /** @type {import("./widgets.js").Column<MemoryUse>[]} */

@@ -78,14 +78,19 @@ final class ResponseStream {
     var _ = channel.close();
   }
 
-  /// Returns whether more than `outstandingMax` bytes are still unsent. Thread-safe.
+  /// Returns whether more than `outstandingMax` bytes are unsent, or any while the backlog is full.
+  /// Thread-safe.
   boolean hasMoreUnsentThan(int outstandingMax) {
     lock.lock();
     try {
-      return outstandingBytes > outstandingMax;
+      return exceeds(outstandingMax);
     } finally {
       lock.unlock();
     }
+  }
+
+  private boolean exceeds(int outstandingMax) {
+    return outstandingBytes > outstandingMax || (outstandingBytes > 0 && backlog.isFull());
   }
 
   /// Runs a task, which must not block, on the connection's event loop. Thread-safe.
@@ -156,7 +161,7 @@ final class ResponseStream {
         : stallTimeout;
   }
 
-  /// Blocks until at most `outstandingMax` bytes are unsent.
+  /// Blocks until [#hasMoreUnsentThan] is false.
   ///
   /// @throws ClientDisconnectedException if the client reads nothing for the stall timeout; the
   ///     connection is then closed
@@ -165,7 +170,7 @@ final class ResponseStream {
     try {
       long before = writesDone;
       long stalledSince = System.nanoTime();
-      while (outstandingBytes > outstandingMax && !disconnected) {
+      while (exceeds(outstandingMax) && !disconnected) {
         Duration timeout = effectiveStallTimeout();
         var _ = progressed.awaitNanos(Math.min(timeout.toNanos(), CHECK_INTERVAL.toNanos()));
         long now = System.nanoTime();

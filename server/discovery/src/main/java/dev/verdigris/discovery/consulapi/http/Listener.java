@@ -77,6 +77,7 @@ public final class Listener implements AutoCloseable {
   }
 
   private final MemoryAccount memory;
+  private final MemoryAccount unsent = MemoryPlan.PROCESS.open(MemoryUse.NETWORK);
   private final HttpListener http;
 
   /// @throws IOException if an address cannot be bound
@@ -93,7 +94,7 @@ public final class Listener implements AutoCloseable {
             new Router(routes),
             access,
             new ReplyRunner(limits.connections()),
-            new MemoryBudget(memory),
+            new MemoryBudget(memory, unsent),
             limits,
             stats);
     http =
@@ -133,5 +134,6 @@ public final class Listener implements AutoCloseable {
   public void close() {
     http.close();
     memory.close();
+    unsent.close();
   }
 }

@@ -8,8 +8,12 @@ final class MemoryBudget {
   private final IdentityHashMap<Response, Integer> senders = new IdentityHashMap<>();
   private final MemoryAccount account;
 
-  MemoryBudget(MemoryAccount account) {
+  /// The pieces of responses that have been passed to the transport.
+  final MemoryAccount unsent;
+
+  MemoryBudget(MemoryAccount account, MemoryAccount unsent) {
     this.account = account;
+    this.unsent = unsent;
   }
 
   /// Reserves memory, unless the budget is already exhausted.

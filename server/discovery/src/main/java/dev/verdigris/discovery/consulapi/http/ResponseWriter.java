@@ -10,6 +10,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 final class ResponseWriter {
   private static final int PIECE_BYTES = 64 * 1024;
 
+  /// The size of a piece while slow clients hold all the memory for network buffers.
+  private static final int PIECE_BYTES_MIN = 2 * 1024;
+
   /// A body up to this size is not counted against the memory budget.
   private static final int SMALL_BYTES = 16 * 1024;
 
@@ -61,14 +64,26 @@ final class ResponseWriter {
   }
 
   private void sendPiece(String head, int from) {
-    int size = Math.min(PIECE_BYTES, length - from);
+    int size = reserve(Math.min(PIECE_BYTES, length - from));
     ByteBuf buffer = channel.alloc().ioBuffer(head.length() + size);
     ByteBufUtil.writeAscii(buffer, head);
     buffer.writeBytes(response.body(), from, size);
-    channel.writeAndFlush(buffer).addListener(done -> onWritten(done.isSuccess(), from + size));
+    channel.writeAndFlush(buffer).addListener(done -> onWritten(done.isSuccess(), from, size));
   }
 
-  private void onWritten(boolean isSuccess, int sent) {
+  /// Returns the size of the piece for which memory was reserved.
+  private int reserve(int wanted) {
+    if (memory.unsent.tryAdd(wanted)) {
+      return wanted;
+    }
+    int size = Math.min(wanted, PIECE_BYTES_MIN);
+    memory.unsent.add(size);
+    return size;
+  }
+
+  private void onWritten(boolean isSuccess, int from, int size) {
+    memory.unsent.add(-size);
+    int sent = from + size;
     if (isSuccess && sent < length) {
       progress.onSent(false);
       sendPiece("", sent);

@@ -9,6 +9,9 @@ import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
 import dev.verdigris.discovery.consulapi.http.Route.Permission;
 import dev.verdigris.discovery.consulapi.http.TestConnection.Received;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -263,6 +266,19 @@ class ListenerTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> other.get("large").body().length() == LARGE_BYTES);
+  }
+
+  @Test
+  void stalledResponseHoldsOnlyASmallPieceWhileNetworkMemoryIsExhausted() throws IOException {
+    TestListener listener = start(new Listener.Limits(1, 9, 1L << 30, Duration.ofMinutes(2)));
+    try (MemoryAccount others = MemoryPlan.PROCESS.open(MemoryUse.NETWORK)) {
+      others.set(MemoryPlan.PROCESS.limitBytes(MemoryUse.NETWORK));
+      assertThat(listener.connect().send("GET", "large").receiveHead().status()).isEqualTo(200);
+
+      assertThat(listener.connect().get("large").body()).hasSize(LARGE_BYTES);
+
+      await().until(() -> MemoryPlan.PROCESS.usedBytes(MemoryUse.NETWORK) - others.bytes() == 2048);
+    }
   }
 
   /// The columns are the statuses of a read, a KV write and a registration.
