@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -68,14 +69,15 @@ final class DiscardsCommand extends BenchCommand {
           workload.accept(pair);
         }
       }
-      on.nanos.keySet().forEach(name -> printRow(name, on, off));
+      on.nanos.keySet().forEach(name -> printRow(name, name::equals, on, off));
+      printRow("all merges", name -> name.startsWith("merge"), on, off);
       print("recorded: " + on.recorded() + " on, " + off.recorded() + " off\n");
     }
   }
 
-  private void printRow(String name, Pair on, Pair off) {
-    List<Double> with = on.last(name, rounds);
-    List<Double> without = off.last(name, rounds);
+  private void printRow(String name, Predicate<String> steps, Pair on, Pair off) {
+    List<Double> with = on.last(steps, rounds);
+    List<Double> without = off.last(steps, rounds);
     List<Double> ratios = Rounds.ratios(with, without).stream().sorted().toList();
     print(
         String.format(
@@ -172,8 +174,16 @@ final class DiscardsCommand extends BenchCommand {
       nanos.computeIfAbsent(name, _ -> new ArrayList<>()).add((double) Cpu.nanosOf(work));
     }
 
-    List<Double> last(String name, int count) {
-      return Objects.requireNonNull(nanos.get(name)).reversed().subList(0, count);
+    /// Returns the mean time of some steps in each of the last rounds.
+    List<Double> last(Predicate<String> steps, int count) {
+      List<List<Double>> selected =
+          nanos.entrySet().stream()
+              .filter(step -> steps.test(step.getKey()))
+              .map(step -> step.getValue().reversed())
+              .toList();
+      return IntStream.range(0, count)
+          .mapToObj(i -> selected.stream().mapToDouble(step -> step.get(i)).average().orElseThrow())
+          .toList();
     }
 
     long recorded() {

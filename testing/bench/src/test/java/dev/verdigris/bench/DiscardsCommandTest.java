@@ -16,6 +16,7 @@ class DiscardsCommandTest {
     assertThat(command.execute("--rounds", "1")).isZero();
     assertThat(out.toString().lines()).filteredOn("recorded: 1000 on, 0 off"::equals).hasSize(2);
     assertThat(out.toString().lines()).filteredOn("recorded: 0 on, 0 off"::equals).hasSize(2);
+    assertThat(out.toString()).containsPattern("all merges +1 +\\d+ +\\d+ +\\d+\\.\\d{3}");
     assertThat(out.toString()).containsPattern("merge update +1000 +\\d+ +\\d+ +\\d+\\.\\d{3}");
   }
 }
