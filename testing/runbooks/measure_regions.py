@@ -10,7 +10,7 @@ from contextlib import redirect_stdout
 from functools import partial
 
 from harness.host import Host
-from harness.regions import DELAYS, REGIONS, Fleet, register, set_health, temporary_fleet
+from harness.regions import REGIONS, Fleet, register, set_health, temporary_fleet
 from harness.waiting import await_equal
 
 HOSTS_PER_REGION = 4
@@ -21,7 +21,6 @@ CHANGES_PER_SECOND = 100
 FAILING_AT_ONCE = 30
 IDLE_SECONDS = 5
 LOAD_SECONDS = 15
-FAILOVERS = 20
 MIB = 1 << 20
 
 
@@ -62,41 +61,6 @@ def flap(instances: list[tuple[Host, str]]) -> None:
             set_health(*failing[-1], False)
 
 
-def failover_times(fleet: Fleet) -> dict[str, object]:
-    """Fails the last instance in `eu`, and times the changes of DNS from before that request."""
-    owner = last_host(fleet, "eu")
-    lookups = {
-        "failover on another host in eu": (partial(fleet.hosts["eu-2"].lookup, "web"), 0.0),
-        **{
-            f"removal in {each}, less the network delay": (
-                partial(last_host(fleet, each).lookup, "web", "eu"),
-                DELAYS[frozenset({"eu", each})],
-            )
-            for each in ("us", "asia")
-        },
-    }
-    millis: dict[str, list[float]] = {name: [] for name in lookups}
-    with ThreadPoolExecutor(1) as executor:
-        for _ in range(FAILOVERS):
-            pending = dict(lookups)
-            start = time.monotonic()
-            request = executor.submit(set_health, owner, "web", False)
-            while pending:
-                time.sleep(0.001)
-                for name, (lookup, delay) in list(pending.items()):
-                    if lookup() == ([] if delay else [last_host(fleet, "us").ip]):
-                        millis[name].append((time.monotonic() - start - delay) * 1000)
-                        del pending[name]
-            request.result()
-            set_health(owner, "web", True)
-            for lookup, _delay in lookups.values():
-                await_equal(lookup, [owner.ip])
-    return {
-        name: f"{first:.0f} ms at first, then {statistics.median(ms):.0f} (median) to {max(ms):.0f}"
-        for name, (first, *ms) in millis.items()
-    }
-
-
 def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
     names = [f"{region}-{i + 1}" for region in REGIONS for i in range(HOSTS_PER_REGION)]
     ordinary = [fleet.add_host(name) for name in names][HOSTS_PER_REGION - 1 :: HOSTS_PER_REGION]
@@ -121,8 +85,6 @@ def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
         work()
         rate = (fleet.wan.bytes_between_regions - before) / (time.monotonic() - start)
         results[f"traffic between regions, {name}"] = f"{rate / 1000:.1f} kB/s"
-    if not is_flat:
-        results |= failover_times(fleet)
 
     groups = {"ordinary host": ordinary, "gateway process": list(fleet.gateways.values())}
     groups = {name: hosts for name, hosts in groups.items() if hosts}

@@ -91,7 +91,7 @@ class Host:
             "reaper.retention": "7d",
             "telemetry.prometheus.bind_addr": f"{ip}:{METRICS_PORT}",
         }
-        self.variables = {"VERDIGRIS_JAVA_OPTS": _JAVA_OPTIONS}
+        self.variables = {"VERDIGRIS_JAVA_OPTS": os.getenv("VERDIGRIS_JAVA_OPTS", _JAVA_OPTIONS)}
         self._process: subprocess.Popen[bytes] | None = None
         self._log_start = 0
         (directory / "schema").mkdir(parents=True)
