@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Runs `agent --dev` as a child process.
 final class DevProcess implements AutoCloseable {
@@ -18,11 +19,18 @@ final class DevProcess implements AutoCloseable {
 
   final Path directory;
   final String api;
+  private final Map<String, String> environment;
   private Process process;
 
   /// @param directory the working directory, which receives the schema and the data
   DevProcess(Path directory) throws IOException, InterruptedException {
+    this(directory, Map.of());
+  }
+
+  DevProcess(Path directory, Map<String, String> environment)
+      throws IOException, InterruptedException {
     this.directory = directory;
+    this.environment = environment;
     api = "127.0.0.1:" + Ports.free(1).getFirst().api();
     Files.createDirectory(directory.resolve("schema"));
     Files.writeString(
@@ -37,13 +45,14 @@ final class DevProcess implements AutoCloseable {
   }
 
   private Process startAndAwaitReady() throws IOException, InterruptedException {
-    Process child =
+    var builder =
         new ProcessBuilder(
                 JavaCommand.with(List.of("agent", "--dev", "--until-eof", "--api-addr", api)))
             .directory(directory.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
+            .redirectOutput(directory.resolve("log").toFile());
+    builder.environment().putAll(environment);
+    Process child = builder.start();
     String ready = "The web console is at http://" + api + "/ui\n";
     Polling.until(
         () -> log().contains(ready) || !child.isAlive(), Duration.ofMillis(20), START_TIMEOUT);

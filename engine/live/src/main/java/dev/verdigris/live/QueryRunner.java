@@ -176,7 +176,9 @@ final class QueryRunner implements WorkerPool.Resources {
       return "the query took so long that the write-ahead log grew too large";
     }
     boolean timedOut =
-        failure instanceof SqliteException sqliteFailure && sqliteFailure.isInterrupted();
+        failure instanceof SqliteException sqliteFailure
+            && sqliteFailure.isInterrupted()
+            && sqliteFailure.message().equals("interrupted"); // or it has a reason of its own
     return timedOut
         ? "the query took more than " + RUN_TIMEOUT.toSeconds() + " seconds"
         : String.valueOf(failure.getMessage());

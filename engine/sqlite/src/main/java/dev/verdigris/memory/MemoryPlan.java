@@ -34,6 +34,8 @@ public final class MemoryPlan {
   /// A safety margin for mapped files, and for what a statement allocates until it is stopped.
   private static final long RESERVE_BYTES = 32L << 20;
 
+  private static final long SMALL_LIMIT_BYTES = 256L << 20;
+
   private final long heapBytes;
   private final long limitBytes;
   private final boolean isSettingInvalid;
@@ -82,6 +84,12 @@ public final class MemoryPlan {
   /// Returns the limit on the default size of a page cache.
   public long pageCacheBytes() {
     return Math.min(heapBytes, nativeBytes() / 4);
+  }
+
+  /// Returns the budget for the values that a client's statement computes for one row, or 0 if it
+  /// needs none. A small process can be killed before a poll notices them.
+  public int valueBudgetBytes() {
+    return limitBytes < SMALL_LIMIT_BYTES ? (int) RESERVE_BYTES / 2 : 0;
   }
 
   /// Returns how much the process can still grow, as the kernel measures it. The result turns

@@ -87,6 +87,8 @@ public final class Connection implements AutoCloseable {
   /// The value limit that [#denyLargeValues] replaced, or 0. Guarded by `handleLock`.
   private int replacedValueLimit;
 
+  private int valueBudget;
+
   // Written under `handleLock`, so that another thread never uses a freed connection.
   private long handle;
 
@@ -321,6 +323,36 @@ public final class Connection implements AutoCloseable {
     synchronized (handleLock) {
       if (replacedValueLimit != 0) {
         limit(Limit.VALUE_BYTES, replacedValueLimit);
+      }
+    }
+  }
+
+  /// Limits each value to an equal share of `bytes` for every function call and concatenation in its
+  /// statement, which otherwise fails as interrupted. 0 removes the budget.
+  public void setValueBudget(int bytes) {
+    valueBudget = bytes;
+  }
+
+  int valueBudget() {
+    return valueBudget;
+  }
+
+  /// Returns the argument for [#restoreValueLimit], or 0 if the limit was already as low.
+  int lowerValueLimit(int bytes) {
+    synchronized (handleLock) {
+      boolean isHigher = Native.limit(handle, Limit.VALUE_BYTES.code, -1) > bytes;
+      return isHigher && replacedValueLimit == 0
+          ? Native.limit(handle, Limit.VALUE_BYTES.code, bytes)
+          : 0;
+    }
+  }
+
+  void restoreValueLimit(int bytes) {
+    synchronized (handleLock) {
+      if (replacedValueLimit == 0) {
+        Native.limit(handle, Limit.VALUE_BYTES.code, bytes);
+      } else {
+        replacedValueLimit = bytes; // for [#clearAbort]
       }
     }
   }

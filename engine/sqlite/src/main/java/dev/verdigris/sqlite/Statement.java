@@ -36,6 +36,7 @@ public final class Statement implements AutoCloseable {
   private State state = State.READY;
   private long executionId;
   private int columnCount;
+  private int operations = -1; // counted on first use
 
   Statement(Connection connection, long handle, String sql, String tail, boolean cacheable) {
     this.connection = connection;
@@ -184,7 +185,12 @@ public final class Statement implements AutoCloseable {
     }
     state = State.RUNNING; // a function called from here must not touch this statement
     long outer = connection.enterExecution(executionId);
+    int valueBytesMax = valueBytesMax();
+    int replacedLimit = valueBytesMax == 0 ? 0 : connection.lowerValueLimit(valueBytesMax);
     int result = Native.step(statement);
+    if (replacedLimit != 0) {
+      connection.restoreValueLimit(replacedLimit);
+    }
     connection.enterExecution(outer);
     if (first && (result == ResultCode.ROW || columnCount > 0)) {
       columnCount = Native.columnCount(statement); // a schema change may have recompiled it
@@ -200,7 +206,19 @@ public final class Statement implements AutoCloseable {
     connection.failed(executionId, !Native.isReadOnly(statement));
     SqliteException failure = connection.failure(result);
     reset();
-    throw failure;
+    throw replacedLimit != 0 && failure.code() == ResultCode.TOOBIG
+        ? ValueBudget.exceeded(valueBytesMax)
+        : failure;
+  }
+
+  /// Returns 0 unless the connection has a [value budget][Connection#setValueBudget].
+  private int valueBytesMax() {
+    int budget = connection.valueBudget();
+    if (budget == 0) {
+      return 0;
+    }
+    operations = operations < 0 ? ValueBudget.countOperations(sql) : operations;
+    return ValueBudget.valueBytesMax(budget, operations);
   }
 
   /// Returns whether the statement may have more rows to return or is inside [#step].

@@ -58,6 +58,12 @@ class MemoryPlanTest {
     assertThat(second.availableBytes()).isEqualTo(96 * MIB);
   }
 
+  @ParameterizedTest
+  @CsvSource({"255, 16", "256, 0"})
+  void onlyASmallProcessHasAValueBudget(String limitMib, long budgetMib) {
+    assertThat(new MemoryPlan(64 * MIB, 0, limitMib).valueBudgetBytes()).isEqualTo(budgetMib * MIB);
+  }
+
   @Test
   void runningNodesDivideTheHeapForTheirQueues() throws Exception {
     plan.addNode();

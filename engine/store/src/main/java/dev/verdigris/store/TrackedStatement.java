@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.NativeMemory;
 import dev.verdigris.store.StatementInfo.State;
@@ -66,6 +67,7 @@ public final class TrackedStatement implements AutoCloseable {
     attachment =
         new Attachment(
             connection, state, NativeMemory.currentThread(), System.nanoTime(), attachment);
+    connection.setValueBudget(MemoryPlan.PROCESS.valueBudgetBytes());
     String reason = stopReason;
     if (reason != null) {
       connection.explainAbort(reason);
@@ -84,6 +86,9 @@ public final class TrackedStatement implements AutoCloseable {
       ended.connection().clearAbort();
     }
     Attachment outer = ended.outer();
+    if (outer == null || outer.connection() != ended.connection()) {
+      ended.connection().setValueBudget(0);
+    }
     attachment =
         outer == null
             ? null
