@@ -356,6 +356,11 @@ final class Native {
     }
   }
 
+  /// SQLite reads `blob` at each execution, so it must be native memory that outlives the binding.
+  static int bindStatic(long statement, int parameter, MemorySegment blob, int length) {
+    return (int) Downcalls.bytes(BIND_BLOB, statement, parameter, blob, length, 0, 0);
+  }
+
   static int columnCount(long statement) {
     return (int) Downcalls.critical(COLUMN_COUNT, statement);
   }

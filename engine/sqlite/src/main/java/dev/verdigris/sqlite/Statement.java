@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// a column when there is no current row, is a programming error and throws
 /// `IllegalStateException`.
 public final class Statement implements AutoCloseable {
+  private static final int REBOUND_BYTES_MAX = 64;
+
   private enum State {
     READY,
     RUNNING,
@@ -37,6 +39,11 @@ public final class Statement implements AutoCloseable {
   private long executionId;
   private int columnCount;
   private int operations = -1; // counted on first use
+
+  // The buffer of `rebindBlob`, and the parameter that refers to it, or 0.
+  private @Nullable MemorySegment rebound;
+  private int reboundParameter;
+  private int reboundLength;
 
   Statement(Connection connection, long handle, String sql, String tail, boolean cacheable) {
     this.connection = connection;
@@ -149,8 +156,28 @@ public final class Statement implements AutoCloseable {
         parameter, false, Native.bindBlob(requireOpen(), parameter, value, from, length));
   }
 
+  /// Does the same as [#bindBlob(int, byte[])], but without a native call if the parameter's last
+  /// value had the same length. Use it for only one parameter, whose value the statement just stores.
+  public Statement rebindBlob(int parameter, byte[] value) {
+    if (value.length > REBOUND_BYTES_MAX || state != State.READY) {
+      return bindBlob(parameter, value);
+    }
+    if (rebound == null) {
+      rebound = Arena.ofAuto().allocate(REBOUND_BYTES_MAX);
+    }
+    MemorySegment.copy(value, 0, rebound, ValueLayout.JAVA_BYTE, 0, value.length);
+    if (parameter != reboundParameter || value.length != reboundLength) {
+      checkBinding(
+          parameter, false, Native.bindStatic(requireOpen(), parameter, rebound, value.length));
+      reboundParameter = parameter;
+      reboundLength = value.length;
+    }
+    return this;
+  }
+
   /// Sets all parameters to NULL.
   public Statement clearBindings() {
+    reboundParameter = 0;
     check(Native.clearBindings(requireOpen()));
     if (nullParameters != null) {
       nullParameters.clear();
@@ -444,6 +471,7 @@ public final class Statement implements AutoCloseable {
   }
 
   private Statement checkBinding(int parameter, boolean toNull, int result) {
+    reboundParameter = parameter == reboundParameter ? 0 : reboundParameter;
     check(result);
     if (nullParameters != null) {
       nullParameters.recordBinding(parameter, toNull);

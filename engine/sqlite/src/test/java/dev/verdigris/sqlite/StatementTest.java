@@ -36,6 +36,24 @@ class StatementTest {
     }
   }
 
+  @Test
+  void reboundBlobIsStoredWhateverWasBoundBefore() {
+    connection.exec("CREATE TABLE t(v)");
+    try (var insert = connection.prepare("INSERT INTO t VALUES (?1)")) {
+      insert.rebindBlob(1, new byte[] {1}).run();
+      insert.rebindBlob(1, new byte[] {2}).run();
+      insert.bindNull(1).run();
+      insert.rebindBlob(1, new byte[] {3}).run();
+      insert.clearBindings().rebindBlob(1, new byte[] {4}).run();
+      insert.rebindBlob(1, new byte[65]).run();
+      insert.rebindBlob(1, new byte[] {5}).run();
+      insert.rebindBlob(1, new byte[] {6, 7}).run();
+    }
+
+    assertThat(connection.query("SELECT group_concat(hex(v)) FROM t").text())
+        .isEqualTo("01,02,,03,04," + "00".repeat(65) + ",05,0607");
+  }
+
   @ParameterizedTest
   @ValueSource(doubles = {0.0, -0.0, 1e308, Double.MIN_VALUE, Double.POSITIVE_INFINITY, 0.1})
   void doublesRoundTrip(double value) {

@@ -217,9 +217,13 @@ public final class VersionLog {
         .bindLong(3, firstSeq)
         .bindLong(4, header.last().value())
         .bindLong(5, header.timestamp().ntp64())
-        .bindBlob(6, out, 0, size)
-        .bindBlob(7, context == null ? null : ContextCodec.encode(context))
-        .run();
+        .bindBlob(6, out, 0, size);
+    if (context == null) {
+      insert.bindNull(7);
+    } else {
+      insert.rebindBlob(7, ContextCodec.encode(context));
+    }
+    insert.run();
     bytesWritten.addAndGet(size);
   }
 
