@@ -89,7 +89,6 @@ final class HealthEntryWriter {
   }
 
   /// A change to a node replaces its view, so the cache compares identities.
-  @SuppressWarnings("ReferenceEquality")
   private HostParts partsOf(NodeView host) {
     int slot = Math.floorMod(host.name().hashCode(), CACHED_HOSTS_MAX);
     HostParts parts = hosts[slot];

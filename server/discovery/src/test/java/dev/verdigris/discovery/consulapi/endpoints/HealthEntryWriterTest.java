@@ -78,7 +78,7 @@ class HealthEntryWriterTest {
   }
 
   private Status status() {
-    return Status.values()[random.nextInt(Status.values().length)];
+    return List.of(Status.values()).get(random.nextInt(Status.values().length));
   }
 
   private String text() {
