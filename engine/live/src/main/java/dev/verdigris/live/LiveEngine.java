@@ -58,7 +58,7 @@ final class LiveEngine implements AutoCloseable {
 
   /// The page cache size of each snapshot. SQLite clears the cache for each newer snapshot, which
   /// takes longer for a larger cache.
-  private static final int CACHE_KIB = 4 * 1024;
+  private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(4 * 1024);
 
   private final ChangeSource store;
   private final LiveConfig config;

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
@@ -42,7 +43,7 @@ final class ResultTables {
       """;
 
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
-  private static final int CACHE_KIB = 16 * 1024;
+  private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(16 * 1024);
 
   /// The `application_id` of a file that was closed cleanly and is fully on disk.
   private static final int CLOSED = 0;

@@ -10,9 +10,7 @@ import dev.verdigris.store.StatementInfo;
 import dev.verdigris.store.StatementRegistry;
 import dev.verdigris.store.TrackedStatement;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,20 +32,7 @@ final class Snapshot implements AutoCloseable {
 
   private final Connection connection;
   private final PreparedStatements internalSql;
-  private final int statementsMax;
-  private final Map<String, Statement> statements =
-      new LinkedHashMap<>(64, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Statement> eldest) {
-          boolean surplus = size() > statementsMax;
-          if (surplus) {
-            eldest.getValue().close();
-          }
-          return surplus;
-        }
-      };
+  private final PreparedStatements statements;
   private long schemaVersion;
   private boolean held;
   private boolean isRestricted;
@@ -56,7 +41,7 @@ final class Snapshot implements AutoCloseable {
   private @Nullable TrackedStatement reading;
 
   Snapshot(Connection connection, int statementsMax) {
-    this.statementsMax = statementsMax;
+    this.statements = new PreparedStatements(connection, statementsMax);
     this.connection = connection;
     this.internalSql = new PreparedStatements(connection);
     connection.stopWhen(this::isStopped);
@@ -84,6 +69,7 @@ final class Snapshot implements AutoCloseable {
     if (held) {
       held = false;
       internalSql.control("COMMIT");
+      statements.trim();
     }
   }
 
@@ -122,11 +108,8 @@ final class Snapshot implements AutoCloseable {
 
   /// Returns a cached statement with the parameters bound. The caller must step and reset it.
   Statement query(String sql, List<SqlValue> parameters) {
+    statements.trim();
     Statement statement = statements.get(sql);
-    if (statement == null) {
-      statement = connection.prepare(sql);
-      statements.put(sql, statement);
-    }
     for (int i = 0; i < parameters.size(); i++) {
       SqlValues.bind(statement, i + 1, parameters.get(i));
     }
@@ -200,7 +183,7 @@ final class Snapshot implements AutoCloseable {
 
   @Override
   public void close() {
-    statements.values().forEach(Statement::close);
+    statements.close();
     internalSql.close();
     connection.close();
   }

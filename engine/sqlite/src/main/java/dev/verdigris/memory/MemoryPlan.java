@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Divides the memory limit of the process, and counts what its components hold. Thread-safe.
 ///
 /// The limit is the heap, plus [#RUNTIME_BYTES], plus the rest, of which half is for SQLite's
-/// statements, a quarter for its page cache, and a quarter for network buffers. Of the heap, the catalog
-/// and the Consul API own half. The other [uses][MemoryUse] share a quarter, and borrow what those two
-/// leave unused. The last quarter is for replication queues, small objects and garbage collection.
+/// statements, a quarter for its page cache, and an eighth each for compiled SQL and network buffers.
+/// Of the heap, the catalog and the Consul API own half. The other [uses][MemoryUse] share a quarter,
+/// and borrow what those two leave unused. The last quarter is for replication queues, small objects
+/// and garbage collection.
 public final class MemoryPlan {
   /// The environment variable that sets the limit. The launcher derives the heap size from it.
   public static final String SETTING = "VERDIGRIS_MEMORY_LIMIT_MIB";
@@ -35,6 +36,7 @@ public final class MemoryPlan {
   private static final long RESERVE_BYTES = 32L << 20;
 
   private static final long SMALL_LIMIT_BYTES = 256L << 20;
+  private static final long USUAL_PAGE_CACHE_BYTES = 64L << 20;
 
   private final long heapBytes;
   private final long limitBytes;
@@ -66,7 +68,8 @@ public final class MemoryPlan {
       case LIVE_EVENTS -> heapBytes / 16;
       case STATEMENTS -> Math.min(heapBytes, nativeBytes() / 2);
       // The JVM limits direct buffers to the heap size, and Netty's pool needs some slack.
-      case NETWORK -> Math.min(heapBytes / 2, nativeBytes() / 4);
+      case NETWORK -> Math.min(heapBytes / 2, nativeBytes() / 8);
+      case SQL_CACHE -> nativeBytes() / 8;
     };
   }
 
@@ -84,6 +87,12 @@ public final class MemoryPlan {
   /// Returns the limit on the default size of a page cache.
   public long pageCacheBytes() {
     return Math.min(heapBytes, nativeBytes() / 4);
+  }
+
+  /// Returns the page cache size for a connection outside the store's pools: `preferredKib`, or
+  /// proportionally less if the store's own cache is smaller than usual.
+  public int scaleCacheKib(int preferredKib) {
+    return (int) Math.min(preferredKib, preferredKib * pageCacheBytes() / USUAL_PAGE_CACHE_BYTES);
   }
 
   /// Returns the budget for the values that a client's statement computes for one row, or 0 if it
@@ -125,7 +134,7 @@ public final class MemoryPlan {
   synchronized long availableBytes(MemoryUse use) {
     long available = limitBytes(use) - usedBytes(use);
     return switch (use) {
-      case CATALOG, CONSUL_API, STATEMENTS, NETWORK -> available;
+      case CATALOG, CONSUL_API, STATEMENTS, NETWORK, SQL_CACHE -> available;
       case REQUESTS, TRANSACTIONS, LIVE_RESULTS, LIVE_EVENTS, SESSIONS ->
           Math.min(available, heapBytes / 4 * 3 - reservedHeapBytes);
     };

@@ -21,10 +21,12 @@ public enum MemoryUse {
   /// What SQLite allocates for running statements.
   STATEMENTS,
   /// The buffers of responses and events that wait for a slow client.
-  NETWORK;
+  NETWORK,
+  /// The compiled statements that connections keep for reuse.
+  SQL_CACHE;
 
   boolean isOnHeap() {
-    return this != STATEMENTS && this != NETWORK;
+    return this != STATEMENTS && this != NETWORK && this != SQL_CACHE;
   }
 
   public String label() {

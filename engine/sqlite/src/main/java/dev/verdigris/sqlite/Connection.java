@@ -35,9 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// error and throws `IllegalStateException`.
 public final class Connection implements AutoCloseable {
   /// The maximum number of idle statements in the cache of [#cached]. Beyond it, the least recently
-  /// used one is freed. A cached statement costs a few kilobytes; recompiling one takes about ten
-  /// microseconds.
+  /// used one is freed. Recompiling a small one takes about ten microseconds.
   public static final int CACHED_STATEMENTS_MAX = 128;
+
+  private static final long CACHED_BYTES_GUARANTEED = 32 << 10;
+  private static final long CACHED_BYTES_MAX = 4 << 20;
+
+  /// Shorter values take little memory beside the statement that they are bound to.
+  private static final int LARGE_BINDING_BYTES = 256;
 
   /// The longest SQL, in characters, that [#cached] caches, because the cache also retains the
   /// text.
@@ -73,7 +78,9 @@ public final class Connection implements AutoCloseable {
   private final List<UpcallTarget> upcallTargets = new ArrayList<>();
   private final UpcallFailures upcallFailures = new UpcallFailures();
   private final Set<Statement> statements = Collections.newSetFromMap(new IdentityHashMap<>());
-  private final StatementCache cache = new StatementCache(CACHED_STATEMENTS_MAX);
+  private final List<StatementCache> caches = new ArrayList<>();
+  private final StatementCache cache =
+      newCache(CACHED_STATEMENTS_MAX, CACHED_BYTES_GUARANTEED, CACHED_BYTES_MAX);
   private final Map<String, @Nullable DatabaseImage> images = new HashMap<>();
   private final byte[] scratch = new byte[SCRATCH_BYTES];
   private @Nullable ConnectionUpcalls upcalls;
@@ -88,6 +95,7 @@ public final class Connection implements AutoCloseable {
   private int replacedValueLimit;
 
   private int valueBudget;
+  private long boundBytes;
 
   // Written under `handleLock`, so that another thread never uses a freed connection.
   private long handle;
@@ -181,13 +189,13 @@ public final class Connection implements AutoCloseable {
       replacement.adoptSqlOf(original);
       return replacement;
     } finally {
-      free(original);
+      original.free();
     }
   }
 
   /// Frees all cached statements, so that they are recompiled on their next use.
   public void clearStatementCache() {
-    cache.takeAll().forEach(this::free);
+    cache.clear();
   }
 
   /// Reloads the schema if another connection has changed it. SQLite does this only when a
@@ -635,10 +643,8 @@ public final class Connection implements AutoCloseable {
     if (db == 0) {
       return;
     }
-    for (Statement statement : List.copyOf(statements)) {
-      statement.discard();
-    }
-    statements.clear();
+    caches.forEach(StatementCache::clear);
+    List.copyOf(statements).forEach(Statement::free);
     Native.close(db);
     upcallTargets.forEach(
         UpcallTarget::release); // only after closing: SQLite held pointers to their stubs
@@ -706,16 +712,29 @@ public final class Connection implements AutoCloseable {
     return new String(scratch, 0, length, StandardCharsets.UTF_8);
   }
 
-  void returnToCache(Statement statement) {
-    Statement evicted = cache.put(statement);
-    if (evicted != null) {
-      free(evicted);
-    }
+  /// Returns a cache that is cleared when this connection closes.
+  StatementCache newCache(int countMax, long guaranteedBytes, long bytesMax) {
+    caches.add(new StatementCache(countMax, guaranteedBytes, bytesMax));
+    return caches.getLast();
   }
 
-  private void free(Statement statement) {
-    release(statement);
-    statement.discard();
+  void release(StatementCache unused) {
+    unused.clear();
+    caches.remove(unused);
+  }
+
+  void returnToCache(Statement statement) {
+    cache.put(statement.sql(), statement);
+    cache.trim();
+  }
+
+  void countBinding(int bytes) {
+    boundBytes += bytes < LARGE_BINDING_BYTES ? 0 : bytes;
+  }
+
+  /// Returns the total size of the large values that have ever been bound.
+  long boundBytes() {
+    return boundBytes;
   }
 
   void release(Statement statement) {
@@ -728,7 +747,7 @@ public final class Connection implements AutoCloseable {
       throw misuse("No statement provided");
     }
     if (!statement.tail().isEmpty()) {
-      free(statement);
+      statement.free();
       throw misuse("Multiple statements provided");
     }
     return statement;

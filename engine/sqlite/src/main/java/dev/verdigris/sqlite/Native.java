@@ -31,6 +31,7 @@ final class Native {
   private static final long TRANSIENT = -1;
 
   private static final byte UTF8 = 1;
+  private static final int STMTSTATUS_MEMUSED = 99;
 
   // From sqlite.org/c3ref/io_methods.html: the file control opcode that returns the file object,
   // the offset of `xSync` in its method table, and the normal sync flag.
@@ -82,6 +83,7 @@ final class Native {
   private static final MemorySegment RESET = link("reset", 77);
   private static final MemorySegment CLEAR_BINDINGS = link("clear_bindings", 118);
   private static final MemorySegment READONLY = link("stmt_readonly", 185);
+  private static final MemorySegment STATEMENT_STATUS = link("stmt_status", 170);
   private static final MemorySegment IS_EXPLAIN = link("stmt_isexplain", 241);
   private static final MemorySegment EXPANDED_SQL = link("expanded_sql", 215);
 
@@ -296,6 +298,10 @@ final class Native {
 
   static boolean isReadOnly(long statement) {
     return (int) Downcalls.critical(READONLY, statement) != 0;
+  }
+
+  static int memoryUsed(long statement) {
+    return (int) Downcalls.words(STATEMENT_STATUS, statement, STMTSTATUS_MEMUSED, 0);
   }
 
   static boolean isExplain(long statement) {

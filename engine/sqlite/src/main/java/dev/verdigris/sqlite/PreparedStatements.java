@@ -1,8 +1,5 @@
 package dev.verdigris.sqlite;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-
 /// A cache of the prepared statements that Verdigris itself runs on one connection. Not
 /// thread-safe.
 ///
@@ -13,29 +10,40 @@ public class PreparedStatements implements AutoCloseable {
   /// uses about 40 fixed statements, plus a few per table and column set.
   public static final int STATEMENTS_MAX = 1_024;
 
+  /// Enough for those fixed statements, so that clients cannot make each write recompile them.
+  private static final long BYTES_GUARANTEED = 512 << 10;
+
+  private static final long BYTES_MAX = 64 << 20;
+
+  /// The limit on the copies of parameter values that idle statements keep.
+  private static final long BOUND_BYTES_MAX = 256 << 10;
+
   private final Connection connection;
-  private final Map<String, Statement> statements =
-      new LinkedHashMap<>(64, 0.75f, true); // access order
+  private final StatementCache cache;
+  private long clearedAtBoundBytes;
 
   public PreparedStatements(Connection connection) {
+    this(connection, STATEMENTS_MAX);
+  }
+
+  public PreparedStatements(Connection connection, int statementsMax) {
     this.connection = connection;
+    cache = connection.newCache(statementsMax, BYTES_GUARANTEED, BYTES_MAX);
   }
 
   public Connection connection() {
     return connection;
   }
 
-  /// Returns the prepared statement for `sql`. A caller that steps it must also reset it.
+  /// Returns the prepared statement for `sql`. A caller that steps it must also reset it. The
+  /// statement and its bindings are valid until the transaction ends, or until [#trim].
   public Statement get(String sql) {
-    Statement cached = statements.get(sql);
+    Statement cached = cache.get(sql);
     if (cached != null) {
       return cached;
     }
     Statement prepared = connection.prepare(sql);
-    if (statements.size() >= STATEMENTS_MAX) {
-      evictOne();
-    }
-    statements.put(sql, prepared);
+    cache.put(sql, prepared);
     return prepared;
   }
 
@@ -44,13 +52,16 @@ public class PreparedStatements implements AutoCloseable {
     return new Rows(get(sql), false, parameters);
   }
 
-  private void evictOne() {
-    for (var iterator = statements.values().iterator(); iterator.hasNext(); ) {
-      Statement statement = iterator.next();
-      if (!statement.isRunning()) {
-        iterator.remove();
-        statement.close();
-        return;
+  /// Frees the idle statements and parameter values that exceed the memory limits. [#control] does
+  /// this at the end of each transaction.
+  public void trim() {
+    cache.trim();
+    if (connection.boundBytes() - clearedAtBoundBytes > BOUND_BYTES_MAX) {
+      clearedAtBoundBytes = connection.boundBytes();
+      for (Statement statement : cache.statements()) {
+        if (!statement.isRunning()) {
+          statement.clearBindings();
+        }
       }
     }
   }
@@ -64,6 +75,9 @@ public class PreparedStatements implements AutoCloseable {
   /// caller could not tell whether it had taken effect.
   public void control(String sql) {
     connection.runUninterruptibly(get(sql));
+    if (!connection.inTransaction()) {
+      trim();
+    }
   }
 
   /// Returns the first column of the first row as an integer.
@@ -75,7 +89,6 @@ public class PreparedStatements implements AutoCloseable {
 
   @Override
   public void close() {
-    statements.values().forEach(Statement::close);
-    statements.clear();
+    connection.release(cache);
   }
 }

@@ -38,6 +38,8 @@ public final class Statement implements AutoCloseable {
   private State state = State.READY;
   private long executionId;
   private int columnCount;
+  private int compiledBytes; // measured on first use
+  private boolean isFreed;
   private int operations = -1; // counted on first use
 
   // The buffer of `rebindBlob`, and the parameter that refers to it, or 0.
@@ -141,6 +143,7 @@ public final class Statement implements AutoCloseable {
 
   /// Binds text from a range of an array.
   public Statement bindTextUtf8(int parameter, byte[] utf8, int from, int length) {
+    connection.countBinding(length);
     return checkBinding(
         parameter, false, Native.bindText(requireOpen(), parameter, utf8, from, length));
   }
@@ -152,6 +155,7 @@ public final class Statement implements AutoCloseable {
 
   /// Binds a blob from a range of an array.
   public Statement bindBlob(int parameter, byte[] value, int from, int length) {
+    connection.countBinding(length);
     return checkBinding(
         parameter, false, Native.bindBlob(requireOpen(), parameter, value, from, length));
   }
@@ -418,9 +422,7 @@ public final class Statement implements AutoCloseable {
       handle = 0;
       connection.returnToCache(this);
     } else {
-      handle = 0;
-      connection.release(this);
-      Native.finalizeStatement(compiled);
+      free();
     }
   }
 
@@ -436,9 +438,21 @@ public final class Statement implements AutoCloseable {
   }
 
   /// Frees the statement even if it is cacheable.
-  void discard() {
-    handle = 0;
-    Native.finalizeStatement(compiled);
+  void free() {
+    if (!isFreed) {
+      isFreed = true;
+      handle = 0;
+      connection.release(this);
+      Native.finalizeStatement(compiled);
+    }
+  }
+
+  /// Returns the memory of the compiled program and its text.
+  int compiledBytes() {
+    if (compiledBytes == 0) {
+      compiledBytes = Native.memoryUsed(compiled) + sql.length();
+    }
+    return compiledBytes;
   }
 
   private long requireOpen() {

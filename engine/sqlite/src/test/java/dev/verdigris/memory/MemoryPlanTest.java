@@ -28,7 +28,10 @@ class MemoryPlanTest {
       assertThat(account.tryAdd(1)).isFalse();
     }
 
-    long offHeap = sized.usedBytes(MemoryUse.STATEMENTS) + sized.usedBytes(MemoryUse.NETWORK);
+    long offHeap =
+        sized.usedBytes(MemoryUse.STATEMENTS)
+            + sized.usedBytes(MemoryUse.NETWORK)
+            + sized.usedBytes(MemoryUse.SQL_CACHE);
     long heap = Arrays.stream(MemoryUse.values()).mapToLong(sized::usedBytes).sum() - offHeap;
     assertThat(heap).isEqualTo(heapMib * MIB / 4 * 3);
     assertThat(sized.mismatches(offHeap + sized.pageCacheBytes())).isEmpty();
@@ -62,6 +65,12 @@ class MemoryPlanTest {
   @CsvSource({"255, 16", "256, 0"})
   void onlyASmallProcessHasAValueBudget(String limitMib, long budgetMib) {
     assertThat(new MemoryPlan(64 * MIB, 0, limitMib).valueBudgetBytes()).isEqualTo(budgetMib * MIB);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192, 64, 3072", "1024, 256, 16384"})
+  void otherPageCachesShrinkOnlyInASmallProcess(String limitMib, long heapMib, int kib) {
+    assertThat(new MemoryPlan(heapMib * MIB, 0, limitMib).scaleCacheKib(16_384)).isEqualTo(kib);
   }
 
   @Test

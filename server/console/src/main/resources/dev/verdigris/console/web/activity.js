@@ -73,6 +73,7 @@ const MEMORY_USES = {
   requests: "HTTP requests",
   transactions: "Large transactions",
   live_results: "Live query results",
+  sql_cache: "Cached statements",
   live_events: "Unread live query events",
   sessions: "PostgreSQL sessions and templates",
   statements: "SQLite statements",
