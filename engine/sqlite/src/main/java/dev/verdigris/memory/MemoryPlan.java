@@ -168,6 +168,7 @@ public final class MemoryPlan {
     Runtime runtime = Runtime.getRuntime();
     var uses = new ArrayList<Map<String, Object>>();
     uses.add(entry("process", HostMemory.residentBytes(), limitBytes));
+    uses.add(entry("anonymous", HostMemory.anonymousBytes(), limitBytes - RESERVE_BYTES));
     uses.add(entry("heap", runtime.totalMemory() - runtime.freeMemory(), heapBytes));
     for (MemoryUse use : MemoryUse.values()) {
       uses.add(entry(use.label(), usedBytes(use), limitBytes(use)));

@@ -136,7 +136,7 @@ public final class Connection implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment out = arena.allocate(JAVA_LONG);
       int flags = mode | OPEN_NOMUTEX | OPEN_EXTENDED_CODES;
-      int result = Native.open(arena.allocateFrom(name), out, flags);
+      int result = Native.open(arena.allocateFrom(name), out, flags, InterruptibleSorts.NAME);
       long handle = out.get(JAVA_LONG, 0);
       if (result == ResultCode.OK) {
         return new Connection(handle);

@@ -75,6 +75,8 @@ final class Native {
   private static final MemorySegment BACKUP_FINISH = link("backup_finish", 155);
   private static final MemorySegment COLUMN_METADATA = link("table_column_metadata", 95);
   private static final MemorySegment DB_CONFIG = link("db_config", 163);
+  private static final MemorySegment VFS_FIND = link("vfs_find", 141);
+  private static final MemorySegment VFS_REGISTER = link("vfs_register", 142);
 
   // Statements.
   private static final MemorySegment PREPARE = link("prepare_v3", 217);
@@ -141,8 +143,16 @@ final class Native {
 
   private Native() {}
 
-  static int open(MemorySegment path, MemorySegment outHandle, int flags) {
-    return (int) Downcalls.words(OPEN, path.address(), outHandle.address(), flags, 0L);
+  static long defaultVfs() {
+    return Downcalls.words(VFS_FIND, 0L);
+  }
+
+  static void registerVfs(MemorySegment vfs) {
+    Downcalls.words(VFS_REGISTER, vfs.address(), 0L);
+  }
+
+  static int open(MemorySegment path, MemorySegment outHandle, int flags, MemorySegment vfs) {
+    return (int) Downcalls.words(OPEN, path.address(), outHandle.address(), flags, vfs.address());
   }
 
   static int close(long db) {

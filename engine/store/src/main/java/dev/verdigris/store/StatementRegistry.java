@@ -40,15 +40,20 @@ public final class StatementRegistry implements AutoCloseable {
 
   /// Starts the watchdog thread.
   public StatementRegistry() {
-    this(MemoryPlan.PROCESS::headroomBytes);
+    this(() -> {});
   }
 
-  StatementRegistry(LongSupplier headroomBytes) {
+  /// @param onPressure frees memory. Another thread calls it while the process is near its limit.
+  public StatementRegistry(Runnable onPressure) {
+    this(MemoryPlan.PROCESS::headroomBytes, onPressure);
+  }
+
+  StatementRegistry(LongSupplier headroomBytes, Runnable onPressure) {
     watchdog =
         Thread.ofPlatform()
             .name("statement-watchdog")
             .daemon()
-            .unstarted(() -> new StatementWatchdog(this, headroomBytes).run());
+            .unstarted(() -> new StatementWatchdog(this, headroomBytes, onPressure).run());
     watchdog.start();
   }
 

@@ -34,19 +34,26 @@ final class StatementWatchdog {
   /// Smaller statements keep running when the process is short of memory.
   private static final long LARGE_BYTES = 4 << 20;
 
+  private static final long PRESSURE_CHECK_NANOS = 100_000_000;
+  private static final long PRESSURE_LOG_NANOS = 60_000_000_000L;
+
   private record Counter(Path thread, long pageFaults) {}
 
   private final StatementRegistry registry;
   private final LongSupplier headroomBytes;
+  private final Runnable onPressure;
   private final MemoryAccount account = MemoryPlan.PROCESS.open(MemoryUse.STATEMENTS);
   private final Set<TrackedStatement> reportedSlow = new HashSet<>();
   private Map<TrackedStatement, Counter> counters = Map.of();
   private MemoryAttribution<TrackedStatement> attribution = new MemoryAttribution<>();
   private long allocatedBytes;
   private long processFaults;
+  private long pressureCheckedAtNanos = System.nanoTime() - PRESSURE_CHECK_NANOS;
+  private long pressureLoggedAtNanos = System.nanoTime() - PRESSURE_LOG_NANOS;
 
   /// @param headroomBytes see [MemoryPlan#headroomBytes]
-  StatementWatchdog(StatementRegistry registry, LongSupplier headroomBytes) {
+  StatementWatchdog(StatementRegistry registry, LongSupplier headroomBytes, Runnable onPressure) {
+    this.onPressure = onPressure;
     this.headroomBytes = headroomBytes;
     this.registry = registry;
   }
@@ -57,6 +64,7 @@ final class StatementWatchdog {
       long lastId = registry.lastId();
       LockSupport.parkNanos(pollNanos(registry.limits().memoryBytes()));
       poll();
+      relievePressure();
       if (lastId == registry.lastId() && account.bytes() == 0) {
         registry.parkWhileIdle();
       }
@@ -180,15 +188,44 @@ final class StatementWatchdog {
                 + " MiB: process less data at once, or raise limits.memory_mib");
       }
     }
-    TrackedStatement largest = statements.getFirst();
-    if (largest.memoryBytes() >= LARGE_BYTES && headroomBytes.getAsLong() < 0) {
-      registry.stop(
-          largest,
-          StopCause.MEMORY_LIMIT,
-          "the statement used "
-              + (largest.memoryBytes() >> 20)
-              + " MiB, and the node has almost reached its memory limit: process less data at"
-              + " once, or raise "
+    if (statements.getFirst().memoryBytes() >= LARGE_BYTES && headroomBytes.getAsLong() < 0) {
+      statements.stream()
+          .filter(each -> each.memoryBytes() >= LARGE_BYTES)
+          .forEach(this::stopForHeadroom);
+    }
+  }
+
+  private void stopForHeadroom(TrackedStatement statement) {
+    registry.stop(
+        statement,
+        StopCause.MEMORY_LIMIT,
+        "the statement used "
+            + (statement.memoryBytes() >> 20)
+            + " MiB, and the node has almost reached its memory limit: process less data at"
+            + " once, or raise "
+            + MemoryPlan.SETTING
+            + " or the container's limit");
+  }
+
+  /// Frees unused memory if the process is near its limit. Many short statements can cause that.
+  private void relievePressure() {
+    long now = System.nanoTime();
+    if (now - pressureCheckedAtNanos >= PRESSURE_CHECK_NANOS) {
+      pressureCheckedAtNanos = now;
+      if (headroomBytes.getAsLong() < 0) {
+        onPressure.run();
+        NativeMemory.trim();
+        logPressure(now);
+      }
+    }
+  }
+
+  private void logPressure(long now) {
+    if (now - pressureLoggedAtNanos >= PRESSURE_LOG_NANOS && headroomBytes.getAsLong() < 0) {
+      pressureLoggedAtNanos = now;
+      StoreLog.LOG.log(
+          System.Logger.Level.WARNING,
+          "the node has almost reached its memory limit: raise "
               + MemoryPlan.SETTING
               + " or the container's limit");
     }

@@ -2,6 +2,7 @@ package dev.verdigris.store;
 
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.InterruptibleSorts;
 import dev.verdigris.sqlite.NativeMemory;
 import dev.verdigris.store.StatementInfo.State;
 import java.nio.file.Path;
@@ -68,6 +69,7 @@ public final class TrackedStatement implements AutoCloseable {
         new Attachment(
             connection, state, NativeMemory.currentThread(), System.nanoTime(), attachment);
     connection.setValueBudget(MemoryPlan.PROCESS.valueBudgetBytes());
+    InterruptibleSorts.stopWhen(() -> isStopped() && attachment != null);
     String reason = stopReason;
     if (reason != null) {
       connection.explainAbort(reason);
@@ -86,6 +88,9 @@ public final class TrackedStatement implements AutoCloseable {
       ended.connection().clearAbort();
     }
     Attachment outer = ended.outer();
+    if (outer == null) {
+      InterruptibleSorts.stopWhen(null);
+    }
     if (outer == null || outer.connection() != ended.connection()) {
       ended.connection().setValueBudget(0);
     }

@@ -2,6 +2,7 @@ package dev.verdigris.store.connection;
 
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.ResultCode;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// on a platform thread.
 public final class DatabaseFiles {
   /// The page cache size while a whole file is rewritten.
-  private static final int REWRITE_CACHE_KIB = 64 * 1024;
+  private static final int REWRITE_CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(64 * 1024);
 
   private DatabaseFiles() {}
 

@@ -37,7 +37,7 @@ public final class ReadService implements AutoCloseable {
   /// The number of further readers for users that find the configured ones occupied by other users.
   private static final int SPARE_READERS = 12;
 
-  private final StatementRegistry statements = new StatementRegistry();
+  private final StatementRegistry statements;
   private final ReaderFactory factory;
   private final LongSupplier schemaGeneration;
   private final ReaderPool clientPool;
@@ -58,6 +58,7 @@ public final class ReadService implements AutoCloseable {
     this.cacheKib = cacheKibPerReader(config);
     this.clientPool = new ReaderPool("reader", factory, config.readers(), SPARE_READERS, cacheKib);
     this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
+    this.statements = new StatementRegistry(clientPool::closeIdleConnections);
     this.inlinePool = new InlineReaderPool(factory, schemaGeneration, statements);
     this.verifyReader = new VerifyReader(factory);
     this.monitoredReaders.addAll(clientPool.activities());

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -130,6 +131,7 @@ public final class ReaderPool implements AutoCloseable {
   /// The conditions of the idle threads. The last one is used first, because its cache is warm.
   private final ArrayDeque<Condition> idle = new ArrayDeque<>();
 
+  private final AtomicLong closeRequests = new AtomicLong();
   private volatile boolean closed;
   private volatile int cacheKib;
 
@@ -254,7 +256,7 @@ public final class ReaderPool implements AutoCloseable {
 
   /// Releases the slot of the previous job, and waits for the next one.
   ///
-  /// @return null if none arrived in time
+  /// @return null if none arrived in time, or after [#closeIdleConnections]
   private @Nullable Job<?> take(@Nullable Job<?> previous, Condition wakeUp, long timeoutNanos)
       throws InterruptedException {
     lock.lock();
@@ -263,7 +265,10 @@ public final class ReaderPool implements AutoCloseable {
         jobs.finish(previous.owner);
       }
       Job<?> job = jobs.start();
-      for (long nanos = timeoutNanos; job == null && nanos > 0 && !closed; job = jobs.start()) {
+      long seen = closeRequests.get();
+      for (long nanos = timeoutNanos;
+          job == null && nanos > 0 && !closed && seen == closeRequests.get();
+          job = jobs.start()) {
         idle.addLast(wakeUp);
         try {
           nanos = wakeUp.awaitNanos(nanos);
@@ -276,6 +281,18 @@ public final class ReaderPool implements AutoCloseable {
         wakeReader();
       }
       return job;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Makes the idle readers close their connections. Each holds its own parsed schema, which
+  /// takes about 4 kB per replicated column.
+  void closeIdleConnections() {
+    lock.lock();
+    try {
+      closeRequests.incrementAndGet();
+      idle.forEach(Condition::signal);
     } finally {
       lock.unlock();
     }
@@ -302,9 +319,13 @@ public final class ReaderPool implements AutoCloseable {
     Job<?> job = null;
     try {
       while (!closed) {
+        long seen = closeRequests.get();
         job = take(job, wakeUp, job == null ? Long.MAX_VALUE : Connections.IDLE_TIMEOUT.toNanos());
         if (job == null) {
-          if (reader != null) {
+          if (reader != null && seen != closeRequests.get()) {
+            reader.close();
+            reader = null;
+          } else if (reader != null) {
             Connections.releaseMemory(reader.connection());
           }
           continue;

@@ -67,6 +67,7 @@ const LIVE_QUERY_COLUMNS = [
 /** @type {Record<string, string>} */
 const MEMORY_USES = {
   process: "Whole process",
+  anonymous: "Anonymous memory",
   heap: "Java heap",
   catalog: "Service catalog",
   consul_api: "Consul API bodies",
