@@ -141,7 +141,7 @@ public final class RequestMemory {
         return;
       }
       if (bodyBytes > requestBytesMax) {
-        throw tooLarge(requestBytesMax);
+        throw tooLarge(requestBytesMax, "");
       }
       admitted = true;
       if (bodyBytes <= SMALL_BODY_BYTES_MAX) {
@@ -180,7 +180,7 @@ public final class RequestMemory {
     private void count(long bytes) {
       counted += bytes;
       if (counted > requestBytesMax) {
-        throw tooLarge(requestBytesMax);
+        throw tooLarge(requestBytesMax, "");
       }
     }
 
@@ -191,7 +191,7 @@ public final class RequestMemory {
         return;
       }
       if (largeHeld + missing > largeUnits) {
-        throw tooLarge((long) largeUnits * UNIT_BYTES);
+        throw tooLarge((long) largeUnits * UNIT_BYTES, ", or raise " + MemoryPlan.SETTING);
       }
       if (largeHeld == 0) {
         awaitLarge(missing);
@@ -232,9 +232,13 @@ public final class RequestMemory {
       }
     }
 
-    private HttpStatusException tooLarge(long bytes) {
+    private HttpStatusException tooLarge(long bytes, String advice) {
       return HttpStatusException.text(
-          413, "the request needs more than " + bytes + " bytes of memory");
+          413,
+          "the request needs more than "
+              + bytes
+              + " bytes of memory: send less data at once"
+              + advice);
     }
 
     private void awaitLarge(int units) {
