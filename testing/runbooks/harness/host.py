@@ -100,13 +100,13 @@ class Host:
 
     # Commands
 
-    def try_run(self, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    def try_run(self, *arguments: str | Path, stdin: str = "") -> subprocess.CompletedProcess[str]:
         """Runs `verdigris` with this host's configuration."""
         return subprocess.run(
             [self.launcher, "--config", self.config, *arguments],
             cwd=self.directory,
             env=self._environment(),
-            stdin=subprocess.DEVNULL,
+            input=stdin,
             capture_output=True,
             text=True,
             timeout=TIMEOUT_SECONDS,
@@ -207,6 +207,12 @@ class Host:
         assert self._process
         pages = Path(f"/proc/{self._process.pid}/statm").read_text().split()[1]
         return int(pages) * os.sysconf("SC_PAGE_SIZE")
+
+    def anonymous_bytes(self) -> int:
+        """Returns the resident memory that no file backs."""
+        assert self._process
+        _, resident, shared, *_ = Path(f"/proc/{self._process.pid}/statm").read_text().split()
+        return (int(resident) - int(shared)) * os.sysconf("SC_PAGE_SIZE")
 
     def log_tail(self) -> str:
         text = self.log.read_text(errors="replace") if self.log.exists() else ""

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the launcher script in a simulated distribution directory, with a shell script in place of
 /// the JDK.
@@ -134,6 +137,47 @@ class LauncherTest {
       assertThat(run("agent").out()).contains("\n-Xmx" + heap.getValue() + "m\n");
     }
     assertThat(run("query").out()).doesNotContain("-Xmx");
+  }
+
+  @Test
+  void savesNativeMemoryOnlyUnderASmallLimit() throws Exception {
+    environment.put("VERDIGRIS_MEMORY_LIMIT_MIB", "255");
+    assertThat(run("agent").out()).contains("TieredStopAtLevel=1");
+    environment.put("VERDIGRIS_MEMORY_LIMIT_MIB", "256");
+    assertThat(run("agent").out()).doesNotContain("TieredStopAtLevel=1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0::/, sys/fs/cgroup/memory.max, 201326592, true",
+    "0::/a b/c, sys/fs/cgroup/a b/c/memory.max, 201326592, true",
+    "0::/a/b, sys/fs/cgroup/a/memory.max, 201326592, true",
+    "0::/a, sys/fs/cgroup/a/memory.max, 268435456, false",
+    "0::/a, sys/fs/cgroup/a/memory.max, max, false",
+    "0::/a, sys/fs/cgroup/b/memory.max, 201326592, false",
+    "4:memory:/docker/a, sys/fs/cgroup/memory/memory.limit_in_bytes, 201326592, true",
+    "4:memory:/, sys/fs/cgroup/memory/memory.limit_in_bytes, 9223372036854771712, false",
+    "0::/, proc/meminfo, MemTotal:  220000 kB, true",
+    ", proc/meminfo, MemTotal:  8000000 kB, false"
+  })
+  void detectsASmallCgroupOrHost(
+      @Nullable String cgroup, String file, String content, boolean isSmall) throws Exception {
+    Path launcher = app.resolve("bin/verdigris");
+    Shell.install(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", "\\$ROOT$0"));
+    environment.put("ROOT", directory.toString());
+    if (cgroup != null) {
+      Path self = Files.createDirectories(directory.resolve("proc/self"));
+      Files.writeString(self.resolve("cgroup"), "7:cpu:/other\n" + cgroup + "\n");
+    }
+    Files.createDirectories(directory.resolve(file + "/..").normalize());
+    Files.writeString(directory.resolve(file), content + "\n");
+    run("--version"); // Records the cache, which a node would announce.
+
+    var result = run("agent");
+
+    assertThat(result.exitCode()).isEqualTo(7);
+    assertThat(result.err()).isEmpty();
+    assertThat(result.out().contains("TieredStopAtLevel=1")).isEqualTo(isSmall);
   }
 
   @Test

@@ -41,7 +41,7 @@ public final class LiveQueries implements AutoCloseable {
   static final int RUNNERS_MAX = Math.clamp(MemoryPlan.PROCESS.heapBytes() >> 26, RUNNERS, 16);
 
   /// The number of threads that read stored results for clients.
-  static final int READERS = 4;
+  static final int READERS = MemoryPlan.PROCESS.scaleConnections(4);
 
   /// The limit on the total length of all expanded queries, in characters.
   private static final long TEXT_CHARS_MAX = MemoryPlan.PROCESS.heapBytes() / 32;
@@ -78,7 +78,7 @@ public final class LiveQueries implements AutoCloseable {
       runners =
           new WorkerPool<>(
               "live-runner",
-              RUNNERS,
+              MemoryPlan.PROCESS.scaleConnections(RUNNERS),
               () ->
                   new QueryRunner(
                       live, store, new ResultReader(config.directory(), bytesInFiles), memory));

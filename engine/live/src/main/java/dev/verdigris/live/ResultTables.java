@@ -44,6 +44,7 @@ final class ResultTables {
 
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
   private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(16 * 1024);
+  private static final int READER_CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(2 * 1024);
 
   /// The `application_id` of a file that was closed cleanly and is fully on disk.
   private static final int CLOSED = 0;
@@ -184,6 +185,7 @@ final class ResultTables {
   static Connection reader(Path directory) {
     Connection connection = Connection.open(file(directory), OpenMode.READ_ONLY);
     connection.busyTimeout(BUSY_TIMEOUT);
+    connection.exec("PRAGMA cache_size = -" + READER_CACHE_KIB);
     return connection;
   }
 }

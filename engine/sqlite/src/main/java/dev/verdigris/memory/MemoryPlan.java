@@ -36,6 +36,7 @@ public final class MemoryPlan {
   private static final long RESERVE_BYTES = 32L << 20;
 
   private static final long SMALL_LIMIT_BYTES = 256L << 20;
+  private static final long FULL_POOLS_LIMIT_BYTES = 384L << 20;
   private static final long USUAL_PAGE_CACHE_BYTES = 64L << 20;
 
   private final long heapBytes;
@@ -101,10 +102,23 @@ public final class MemoryPlan {
     return limitBytes < SMALL_LIMIT_BYTES ? (int) RESERVE_BYTES / 2 : 0;
   }
 
+  /// Returns the size of a pool of SQLite connections: `preferred`, or half of it in a small
+  /// process. Each connection has its own copy of the schema, and holds a few values at once.
+  public int scaleConnections(int preferred) {
+    return limitBytes < FULL_POOLS_LIMIT_BYTES ? Math.ceilDiv(preferred, 2) : preferred;
+  }
+
   /// Returns how much the process can still grow, as the kernel measures it. The result turns
   /// negative shortly before the limit.
   public long headroomBytes() {
     return limitBytes - RESERVE_BYTES - HostMemory.anonymousBytes();
+  }
+
+  /// Returns whether there would be [headroom][#headroomBytes] even after the heap had grown.
+  public boolean hasHeadroomWithFullHeap() {
+    // An oversized `-Xmx` is reported as a mismatch, and must not reject work that fits.
+    long plannedHeapBytes = Math.min(heapBytes, limitBytes / 3);
+    return headroomBytes() > Math.max(0, plannedHeapBytes - Runtime.getRuntime().totalMemory());
   }
 
   private long nativeBytes() {

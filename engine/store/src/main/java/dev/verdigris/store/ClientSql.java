@@ -80,5 +80,6 @@ public interface ClientSql extends QueryExecutor {
   ///
   /// @param name identifies the reader in reports of long-running queries
   /// @param shouldInterrupt polled while a query runs
+  /// @throws StoreException if the process has no memory for another connection
   ClientReader openClientReader(String name, BooleanSupplier shouldInterrupt);
 }

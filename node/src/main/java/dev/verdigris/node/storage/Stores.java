@@ -1,6 +1,7 @@
 package dev.verdigris.node.storage;
 
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.ResultCode;
@@ -48,7 +49,7 @@ public final class Stores {
             settings.durability());
     return new StoreConfig(
             replica,
-            StoreConfig.READERS_DEFAULT,
+            MemoryPlan.PROCESS.scaleConnections(StoreConfig.READERS_DEFAULT),
             StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
             settings.walThresholdMib() << 20)
         .with(tombstoneGc);

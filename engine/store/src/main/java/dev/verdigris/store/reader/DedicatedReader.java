@@ -1,6 +1,7 @@
 package dev.verdigris.store.reader;
 
 import dev.verdigris.crr.capture.Capture;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientReader;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class DedicatedReader implements ClientReader {
   /// The page cache is small because there may be a hundred of these readers. Cache misses are
   /// served by the operating system's file cache.
-  private static final int CACHE_KIB = 512;
+  private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(512);
 
   private final Connection connection;
   private final ClientSqlAuthorizer authorizer = new ClientSqlAuthorizer(null);

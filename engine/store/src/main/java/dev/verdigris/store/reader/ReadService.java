@@ -3,6 +3,7 @@ package dev.verdigris.store.reader;
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
@@ -45,6 +46,8 @@ public final class ReadService implements AutoCloseable {
   private final InlineReaderPool inlinePool;
   private final VerifyReader verifyReader;
   private final List<ReaderActivity> monitoredReaders = new CopyOnWriteArrayList<>();
+  private final SessionAdmission sessions =
+      new SessionAdmission(MemoryPlan.PROCESS::hasHeadroomWithFullHeap);
   private volatile int cacheKib;
 
   /// @param schemaGeneration a counter that increases after each committed schema change
@@ -157,9 +160,14 @@ public final class ReadService implements AutoCloseable {
   /// See [dev.verdigris.store.ClientSql#openClientReader].
   public ClientReader openClientReader(String name, BooleanSupplier shouldInterrupt) {
     ReaderActivity activity = register(name);
+    Runnable onClose =
+        () -> {
+          unregister(activity);
+          sessions.release();
+        };
     try {
-      return new DedicatedReader(
-          factory, activity, shouldInterrupt, schemaGeneration, () -> unregister(activity));
+      return sessions.admit(
+          () -> new DedicatedReader(factory, activity, shouldInterrupt, schemaGeneration, onClose));
     } catch (Throwable e) {
       unregister(activity);
       throw e;

@@ -1,0 +1,83 @@
+"""docs/operations/limits.md: a small node with a wide schema stays within its memory limit."""
+
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from threading import Event
+
+import pytest
+from pg8000.native import Connection, DatabaseError
+
+from harness.cluster import SERVICE, Cluster, join_token
+from harness.host import POSTGRES_PORT, Host
+
+COLUMNS = 300
+PASSWORD = "only-for-this-test"
+_SAMPLE_SECONDS = 0.005
+
+
+@contextmanager
+def within(host: Host, limit_mib: int, load: str) -> Iterator[None]:
+    """Requires that the node's anonymous memory stays below the limit, and that DNS answers."""
+    done = Event()
+
+    def peak_mib() -> int:
+        peak = host.anonymous_bytes()
+        while not done.wait(_SAMPLE_SECONDS):
+            peak = max(peak, host.anonymous_bytes())
+        return peak >> 20
+
+    with ThreadPoolExecutor() as executor:
+        peak = executor.submit(peak_mib)
+        try:
+            yield
+        finally:
+            done.set()
+    print(f"{load}: {peak.result()} of {limit_mib} MiB")
+    assert peak.result() < limit_mib
+    assert host.lookup(SERVICE) == [host.ip]
+
+
+def try_connect(host: Host) -> Connection | None:
+    try:
+        connection = Connection("app", host.ip, port=POSTGRES_PORT, password=PASSWORD)
+    except DatabaseError as error:
+        assert error.args[0]["C"] == "53300"
+        assert "VERDIGRIS_MEMORY_LIMIT_MIB" in error.args[0]["M"]
+        return None
+    assert connection.run("SELECT count(*) FROM wide0") == [[0]]
+    return connection
+
+
+@pytest.mark.parametrize("limit_mib", [192, 256])
+def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> None:
+    host, peer = cluster.new_host("small"), cluster.new_host("peer")
+    host.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": str(limit_mib)}
+    columns = ", ".join(f"c{i} TEXT" for i in range(COLUMNS))
+    for each in cluster.hosts:
+        for table in ("wide0", "wide1"):
+            definition = f"CREATE TABLE {table} (id INTEGER NOT NULL PRIMARY KEY, {columns});"
+            (each.directory / f"schema/{table}.sql").write_text(definition)
+    token = join_token(host.set_up("init"))
+    host.start()
+    host.register(SERVICE)
+    added = host.try_run("user", "add", "app", "--role", "read", "--password", stdin=PASSWORD)
+    assert added.returncode == 0, added.stderr
+    peer.set_up("join", token)
+    peer.start()
+
+    with within(host, limit_mib, "100 connections"), ThreadPoolExecutor(20) as clients:
+        connections = list(filter(None, clients.map(try_connect, [host] * 100)))
+    print(f"{len(connections)} were admitted")
+    assert 2 <= len(connections) < 100
+
+    def write_and_read(i: int) -> None:
+        host.execute(f"INSERT INTO wide0 (id, c{i}) VALUES ({i}, '{'x' * 50_000}')")
+        assert host.column(f"SELECT *, *, * FROM wide0 WHERE id = {i}") == [i]
+
+    with within(host, limit_mib, "wide statements"), ThreadPoolExecutor(4) as clients:
+        list(clients.map(write_and_read, range(COLUMNS)))
+        cluster.await_column("SELECT count(*) FROM wide0", [COLUMNS])
+        for connection in connections:
+            assert connection.run("SELECT count(*) FROM wide0") == [[COLUMNS]]
+            connection.close()
