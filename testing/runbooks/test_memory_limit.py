@@ -71,6 +71,11 @@ def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> No
     print(f"{len(connections)} were admitted")
     assert 2 <= len(connections) < 100
 
+    assert "rejected a connection" in host.log.read_text()
+    cause = "its share of this small node" if limit_mib < 256 else "one value in a query"
+    with pytest.raises(DatabaseError, match=f"54000.*{cause}"):
+        connections[0].run("SELECT length(zeroblob(40000000) || 'x')")
+
     def write_and_read(i: int) -> None:
         host.execute(f"INSERT INTO wide0 (id, c{i}) VALUES ({i}, '{'x' * 50_000}')")
         assert host.column(f"SELECT *, *, * FROM wide0 WHERE id = {i}") == [i]

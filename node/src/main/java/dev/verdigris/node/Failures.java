@@ -48,7 +48,7 @@ final class Failures {
   }
 
   private static String messageOf(SqliteException failure) {
-    return failure.isInterrupted()
+    return failure.isInterrupted() && !failure.exceedsValueBudget()
         ? "the statement was cancelled because it exceeded the node's timeout"
         : failure.message();
   }
@@ -56,7 +56,7 @@ final class Failures {
   private static Code codeOf(SqliteException failure) {
     if (failure.isConstraint()) {
       return Code.CONSTRAINT;
-    } else if (failure.isInterrupted()) {
+    } else if (failure.isInterrupted() && !failure.exceedsValueBudget()) {
       return Code.TIMEOUT;
     } else if (failure.isBusy()) {
       return Code.BUSY;

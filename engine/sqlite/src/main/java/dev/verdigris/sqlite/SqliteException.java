@@ -89,6 +89,11 @@ public final class SqliteException extends RuntimeException {
     return code() == ResultCode.BUSY || code() == ResultCode.LOCKED;
   }
 
+  /// Returns whether the statement was interrupted because a value exceeded its [ValueBudget].
+  public boolean exceedsValueBudget() {
+    return isInterrupted() && message().startsWith(ValueBudget.EXCEEDED);
+  }
+
   /// Returns whether [Connection#stopWhen] aborted the statement.
   public boolean isInterrupted() {
     return code() == ResultCode.INTERRUPT;

@@ -6,6 +6,8 @@ import java.util.regex.Pattern;
 /// Divides a memory budget among the values that a statement computes. SQLite may hold all of them
 /// at once, and cannot be interrupted while it computes one row.
 final class ValueBudget {
+  static final String EXCEEDED = "interrupted: a value exceeds ";
+
   private static final int VALUE_BYTES_MIN = 16 << 10;
 
   /// The group is a function call or a concatenation, or any other parenthesis that follows no comma.
@@ -34,7 +36,7 @@ final class ValueBudget {
   static SqliteException exceeded(int valueBytesMax) {
     return new SqliteException(
         ResultCode.INTERRUPT,
-        "interrupted: a value exceeds "
+        EXCEEDED
             + (valueBytesMax >> 10)
             + " KiB, which is its share of this small node's memory: use fewer functions and"
             + " concatenations in one statement, or raise the node's memory limit to 256 MiB",

@@ -185,7 +185,9 @@ final class StatementWatchdog {
                 + (statement.memoryBytes() >> 20)
                 + " MiB and exceeded the node's memory budget of "
                 + (budget >> 20)
-                + " MiB: process less data at once, or raise limits.memory_mib");
+                + " MiB: process less data at once, or raise limits.memory_mib, whose default"
+                + " follows "
+                + MemoryPlan.SETTING);
       }
     }
     if (statements.getFirst().memoryBytes() >= LARGE_BYTES && headroomBytes.getAsLong() < 0) {

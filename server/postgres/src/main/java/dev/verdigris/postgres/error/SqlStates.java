@@ -9,6 +9,7 @@ import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.SerializationFailureException;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TransactionRolledBackException;
@@ -125,13 +126,18 @@ public final class SqlStates {
     if (failure.isDenied() && denialReason != null) {
       return new PgException(NO_PERMISSION, denialReason);
     }
+    if (failure.exceedsValueBudget()) {
+      return new PgException(TOO_LARGE, message);
+    }
     if (failure.code() == ResultCode.TOOBIG) {
       return new PgException(
           TOO_LARGE,
           message
               + ": the values of a stored row must not exceed "
               + (LocalSession.ROW_BYTES_MAX >> 20)
-              + " MiB in total");
+              + " MiB in total, and one value in a query must not exceed "
+              + (QuerySession.VALUE_BYTES_MAX >> 20)
+              + " MiB");
     }
     if (message.startsWith(NO_FUNCTION)
         && MissingFunctions.contains(message.substring(NO_FUNCTION.length()))) {
