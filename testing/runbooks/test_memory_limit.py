@@ -1,4 +1,4 @@
-"""docs/operations/limits.md: a small node with a wide schema stays within its memory limit."""
+"""docs/operations/limits.md: small nodes stay within their memory limits."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -86,3 +86,21 @@ def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> No
         for connection in connections:
             assert connection.run("SELECT count(*) FROM wide0") == [[COLUMNS]]
             connection.close()
+
+
+def test_largest_rows_replicate_with_512_mib(cluster: Cluster) -> None:
+    hosts = cluster.create("a", "b", "c", "d")
+    cluster.stop()
+    for host in hosts:
+        host.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": "512"}
+        # The template would read the large rows.
+        (host.directory / "items.rhai").write_text("empty")
+    cluster.start(*hosts)
+
+    for i in range(16):
+        hosts[i % 2].execute(f"INSERT INTO items VALUES ({i}, hex(randomblob(3950000)))")
+
+    for host in hosts:
+        host.await_ready()
+    cluster.await_column("SELECT count(*) FROM items", [16])
+    cluster.await_healthy()

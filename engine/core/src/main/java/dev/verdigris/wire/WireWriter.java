@@ -34,7 +34,7 @@ final class WireWriter {
     if (size > bytesMax) {
       throw tooLarge(size);
     }
-    return Arrays.copyOf(bytes, size);
+    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
   }
 
   void u8(int value) {

@@ -325,7 +325,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         .addListener(
             opened -> {
               if (!opened.isSuccess()) {
-                onSent(message, opened);
+                onSent(message.bytes(), opened);
                 return;
               }
               var stream = (QuicStreamChannel) opened.getNow();
@@ -334,7 +334,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void write(QuicStreamChannel stream, Outbox.Message message, boolean isLast) {
-    ByteBuf bytes = stream.alloc().directBuffer(message.bytes());
+    int length = message.bytes(); // The listener must not retain the frames.
+    ByteBuf bytes = stream.alloc().directBuffer(length);
     for (byte[] frame : message.frames()) {
       bytes.writeInt(frame.length).writeBytes(frame);
     }
@@ -346,18 +347,18 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 streamPool.remove(stream); // the peer may have rejected the stream
                 stream.close();
               }
-              onSent(message, written);
+              onSent(length, written);
             });
   }
 
-  private void onSent(Outbox.Message message, Future<?> outcome) {
+  private void onSent(int bytes, Future<?> outcome) {
     messagesInFlight--;
-    messageBytesInFlight -= message.bytes();
+    messageBytesInFlight -= bytes;
     if (outcome.isSuccess()) {
       context.counters().uniSent.increment();
-      context.counters().uniSentBytes.add(message.bytes());
+      context.counters().uniSentBytes.add(bytes);
     } else {
-      context.counters().countUniDropped(message.bytes());
+      context.counters().countUniDropped(bytes);
     }
     pump();
   }

@@ -264,9 +264,10 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     var stream = channel();
     var buffer = stream.alloc().directBuffer(FrameReader.PREFIX_BYTES + frame.length);
     buffer.writeInt(frame.length).writeBytes(frame);
+    int length = frame.length; // The listener must not retain the frame.
     stream
         .writeAndFlush(new DefaultQuicStreamFrame(buffer, fin))
-        .addListener(written -> onWritten(frame.length, written));
+        .addListener(written -> onWritten(length, written));
   }
 
   private void onWritten(int bytes, Future<?> written) {

@@ -10,6 +10,7 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.FrameCompressor;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Need;
@@ -65,6 +66,7 @@ public final class SyncSessions implements AutoCloseable {
   private final SnapshotReceiver snapshotReceiver;
   private final ContentGuard guard;
   private final Map<SyncId, Session> sessions = new ConcurrentHashMap<>();
+  private final LargeRowLimits largeRows = new LargeRowLimits();
   private final AtomicLong accepted = new AtomicLong();
 
   public SyncSessions(
@@ -269,6 +271,9 @@ public final class SyncSessions implements AutoCloseable {
         while (frame != null) {
           SyncMessage message = decode(frame);
           if (message instanceof SyncMessage.Changes changes) {
+            if (!largeRows.admit(id, changes.changeset().estimatedBytes())) {
+              return SyncEnd.BROKEN;
+            }
             credit.acquire(Effect.GrantSyncCredit.costOf(changes));
           }
           if (snapshotBytes > 0) {
@@ -285,6 +290,8 @@ public final class SyncSessions implements AutoCloseable {
         return SyncEnd.MALFORMED;
       } catch (IOException _) {
         return SyncEnd.BROKEN;
+      } finally {
+        largeRows.release(id);
       }
     }
 
@@ -365,7 +372,9 @@ public final class SyncSessions implements AutoCloseable {
 
     private void serve(BiStream open, List<Need> needs) throws IOException, InterruptedException {
       try (FrameCompressor compressor = open.acceptsCompression() ? new FrameCompressor() : null) {
-        store.read(needs, new ChangesetWriter(open, compressor, chunkSize));
+        store.read(needs, new ChangesetWriter(id, open, compressor, chunkSize));
+      } finally {
+        largeRows.release(id);
       }
       open.write(SyncCodec.encode(new SyncMessage.RequestDone()), WRITE_TIMEOUT);
       submit(new Input.SyncServed(id));
@@ -406,6 +415,7 @@ public final class SyncSessions implements AutoCloseable {
 
   /// Writes changesets to a peer's stream, throttled while clients are writing.
   private final class ChangesetWriter implements ChunkSink {
+    private final SyncId id;
     private final BiStream stream;
     private final @Nullable FrameCompressor compressor;
     private final ChunkSize chunkSize;
@@ -413,7 +423,9 @@ public final class SyncSessions implements AutoCloseable {
         new SyncThrottle(Runtime.getRuntime().availableProcessors());
     private long workingSince = System.nanoTime();
 
-    ChangesetWriter(BiStream stream, @Nullable FrameCompressor compressor, ChunkSize chunkSize) {
+    ChangesetWriter(
+        SyncId id, BiStream stream, @Nullable FrameCompressor compressor, ChunkSize chunkSize) {
+      this.id = id;
       this.stream = stream;
       this.compressor = compressor;
       this.chunkSize = chunkSize;
@@ -430,6 +442,9 @@ public final class SyncSessions implements AutoCloseable {
         return;
       }
       try {
+        if (!largeRows.admit(id, changeset.estimatedBytes())) {
+          throw new IOException("another session is sending large rows");
+        }
         byte[] frame = SyncCodec.encode(new SyncMessage.Changes(changeset));
         byte[] sent = compressor == null ? frame : compressor.compress(frame);
         long now = System.nanoTime();
