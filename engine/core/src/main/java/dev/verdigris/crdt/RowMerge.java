@@ -100,6 +100,11 @@ public final class RowMerge {
     rowChanged = false;
   }
 
+  /// Releases the written values, which may be large. The result can no longer be read.
+  public void end() {
+    Arrays.fill(written, 0, columns, null);
+  }
+
   /// Starts merging a row for which the replica has metadata. Load its sentinel and cells next.
   ///
   /// @param causalLength at least 1: odd if the row exists, even if it is deleted

@@ -136,6 +136,9 @@ public final class Merger {
       if (written || rows.merge(site, version, changes, columnOf, from, to, discards)) {
         changed.add(rows.table(), changes.subList(from, to));
       }
+      if (to >= tableUntil) {
+        rows.endMerge();
+      }
       from = to;
     }
   }

@@ -133,6 +133,11 @@ public final class TableRows implements RowMerge.TieBreak, RowPlacement {
     return true;
   }
 
+  /// Releases the values of the last merged row, so that not every table retains one.
+  void endMerge() {
+    row.end();
+  }
+
   /// See [NewRowRuns#endOfNewRows].
   int endOfNewRows(List<Change> changes, int[] columns, int from, int to) {
     return runs.endOfNewRows(changes, columns, from, to);
