@@ -39,7 +39,7 @@ public final class ChangesetCodec {
     var names = new NameTable();
     var rows = new WireWriter(CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     RowCodec.write(rows, names, changes, 0);
-    var out = new WireWriter(rows.size() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
+    var out = new WireWriter(rows.bufferedBytes() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     out.u8(STORED_VERSION);
     names.write(out);
     out.append(rows);

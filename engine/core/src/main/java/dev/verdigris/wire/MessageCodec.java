@@ -117,7 +117,7 @@ public final class MessageCodec {
     if (!push.epochs().isEmpty()) {
       EpochCodec.write(rumors, actors, push.epochs());
     }
-    var out = new WireWriter(rumors.size() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
+    var out = new WireWriter(rumors.bufferedBytes() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     out.u8(WireFormat.PUSH);
     SwimCodec.writeActor(out, push.sender());
     out.varint(push.cluster().packed());

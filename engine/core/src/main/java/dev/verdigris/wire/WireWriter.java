@@ -2,8 +2,11 @@ package dev.verdigris.wire;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /// A growable output buffer with a size limit.
 ///
@@ -14,6 +17,14 @@ final class WireWriter {
 
   private static final int VARINT_BYTES_MAX = 10;
 
+  /// Arrays of at least this size are copied only once, by [#toBytes].
+  static final int DEFERRED_BYTES_MIN = 256 << 10;
+
+  /// An array that belongs in front of `offset` in the buffer.
+  private record Deferred(int offset, byte[] bytes) {}
+
+  private final List<Deferred> deferred = new ArrayList<>();
+  private int deferredBytes;
   private final int bytesMax;
   private byte[] bytes;
   private int size;
@@ -27,14 +38,28 @@ final class WireWriter {
   }
 
   int size() {
+    return size + deferredBytes;
+  }
+
+  /// Returns the buffer space that [#append] needs for this writer.
+  int bufferedBytes() {
     return size;
   }
 
   byte[] toBytes() {
-    if (size > bytesMax) {
-      throw tooLarge(size);
+    if (size() > bytesMax) {
+      throw tooLarge(size());
     }
-    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+    if (deferred.isEmpty()) {
+      return Arrays.copyOf(bytes, size);
+    }
+    ByteBuffer all = ByteBuffer.allocate(size());
+    int from = 0;
+    for (Deferred each : deferred) {
+      all.put(bytes, from, each.offset() - from).put(each.bytes());
+      from = each.offset();
+    }
+    return all.put(bytes, from, size - from).array();
   }
 
   void u8(int value) {
@@ -94,7 +119,12 @@ final class WireWriter {
     rangesLeft -= count;
   }
 
+  /// @param from must not be modified before [#toBytes]
   void raw(byte[] from) {
+    if (from.length >= DEFERRED_BYTES_MIN) {
+      defer(size, from);
+      return;
+    }
     reserve(from.length);
     System.arraycopy(from, 0, bytes, size, from.length);
     size += from.length;
@@ -106,6 +136,9 @@ final class WireWriter {
   }
 
   void append(WireWriter other) {
+    for (Deferred each : other.deferred) {
+      defer(size + each.offset(), each.bytes());
+    }
     reserve(other.size);
     System.arraycopy(other.bytes, 0, bytes, size, other.size);
     size += other.size;
@@ -120,19 +153,36 @@ final class WireWriter {
   /// Ends a section by writing its length in front of it.
   void endSection(int start) {
     int length = size - start;
-    int lengthBytes = sizeOf(length);
+    int total = length;
+    int first = deferred.size();
+    while (first > 0 && deferred.get(first - 1).offset() >= start) {
+      total += deferred.get(--first).bytes().length;
+    }
+    int lengthBytes = sizeOf(total);
+    for (int i = first; i < deferred.size(); i++) {
+      Deferred moved = deferred.get(i);
+      deferred.set(i, new Deferred(moved.offset() + lengthBytes - 1, moved.bytes()));
+    }
     if (lengthBytes > 1) {
       reserve(lengthBytes - 1);
       System.arraycopy(bytes, start, bytes, start + lengthBytes - 1, length);
     }
     size = start - 1;
-    varint(length);
+    varint(total);
     size += length;
   }
 
   /// Returns the encoded size of `value` as a varint.
   static int sizeOf(long value) {
     return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
+  }
+
+  private void defer(int offset, byte[] from) {
+    if (from.length > bytesMax - size()) {
+      throw tooLarge((long) size() + from.length);
+    }
+    deferred.add(new Deferred(offset, from));
+    deferredBytes += from.length;
   }
 
   private void reserve(int count) {
