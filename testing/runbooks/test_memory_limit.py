@@ -2,14 +2,15 @@
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from threading import Event
 
 import pytest
 from pg8000.native import Connection, DatabaseError
 
 from harness.cluster import SERVICE, Cluster, join_token
-from harness.host import POSTGRES_PORT, Host
+from harness.host import POSTGRES_PORT, Host, StatusError
+from harness.waiting import await_true
 
 COLUMNS = 300
 PASSWORD = "only-for-this-test"
@@ -35,7 +36,21 @@ def within(host: Host, limit_mib: int, load: str) -> Iterator[None]:
             done.set()
     print(f"{load}: {peak.result()} of {limit_mib} MiB")
     assert peak.result() < limit_mib
-    assert host.lookup(SERVICE) == [host.ip]
+    assert host.ip in host.lookup(SERVICE)
+
+
+def write(host: Host, sql: str) -> None:
+    """Repeats a write only if the node stopped it to stay within its limit."""
+
+    def attempt() -> bool:
+        try:
+            host.execute(sql)
+        except (StatusError, OSError) as error:
+            assert "almost reached its memory limit" in str(error)
+            return False
+        return True
+
+    await_true("memory for a write", attempt)
 
 
 def try_connect(host: Host) -> Connection | None:
@@ -88,19 +103,24 @@ def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> No
             connection.close()
 
 
-def test_largest_rows_replicate_with_512_mib(cluster: Cluster) -> None:
-    hosts = cluster.create("a", "b", "c", "d")
+@pytest.mark.parametrize(("limit_mib", "size"), [(192, 3 << 20), (384, 8_380_000)])
+def test_largest_rows_replicate(cluster: Cluster, limit_mib: int, size: int) -> None:
+    hosts = cluster.create("a", "b", "c")
     cluster.stop()
-    for host in hosts:
-        host.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": "512"}
-        # The template would read the large rows.
-        (host.directory / "items.rhai").write_text("empty")
+    tables = [f"large{i}" for i in range(16)]
+    limits_mib = [2048, limit_mib, limit_mib]
+    schema = "".join(f"CREATE TABLE {t} (id INTEGER NOT NULL PRIMARY KEY, v BLOB);" for t in tables)
+    for host, limit in zip(hosts, limits_mib, strict=True):
+        host.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": str(limit)}
+        (host.directory / "schema/large.sql").write_text(schema)
     cluster.start(*hosts)
 
-    for i in range(16):
-        hosts[i % 2].execute(f"INSERT INTO items VALUES ({i}, hex(randomblob(3950000)))")
-
-    for host in hosts:
-        host.await_ready()
-    cluster.await_column("SELECT count(*) FROM items", [16])
+    rows = ", ".join(f"({i}, randomblob({size}))" for i in range(2))
+    with ExitStack() as stack:
+        for host, limit in zip(hosts, limits_mib, strict=True):
+            stack.enter_context(within(host, limit, "largest rows"))
+        for i, table in enumerate(tables):
+            write(hosts[i % 2], f"INSERT INTO {table} VALUES {rows}")
+        for table in tables:
+            cluster.await_column(f"SELECT length(v) FROM {table}", [size, size])
     cluster.await_healthy()

@@ -2,6 +2,7 @@ package dev.verdigris.net;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A bidirectional stream of frames to one peer. Each side finishes its own direction.
@@ -25,6 +26,10 @@ public interface BiStream extends AutoCloseable {
   ///     read again
   /// @throws IOException if the stream was closed or reset before the peer finished
   byte @Nullable [] read(Duration timeout) throws IOException, InterruptedException;
+
+  /// Resets the stream when `admission` rejects the size of an incoming frame, before the frame is
+  /// buffered. It is called on an event loop, so it must not block.
+  void setFrameAdmission(IntPredicate admission);
 
   /// Returns whether the peer accepts compressed frames.
   boolean acceptsCompression();

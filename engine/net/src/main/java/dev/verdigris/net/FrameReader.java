@@ -3,6 +3,7 @@ package dev.verdigris.net;
 import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /// Splits a stream into frames, each a four-byte big-endian length followed by that many bytes.
 ///
@@ -22,13 +23,17 @@ final class FrameReader {
 
   private final int frameBytesMax;
   private final ByteBudget budget;
+  private final IntPredicate filter;
+  private boolean skipping;
   private int prefix;
   private int prefixBytes;
   private int length;
   private byte[] body = EMPTY;
   private int filled;
 
-  FrameReader(int frameBytesMax, ByteBudget budget) {
+  /// @param filter receives the size of each frame, and returns false to skip the frame
+  FrameReader(int frameBytesMax, ByteBudget budget, IntPredicate filter) {
+    this.filter = filter;
     this.frameBytesMax = frameBytesMax;
     this.budget = budget;
   }
@@ -46,7 +51,11 @@ final class FrameReader {
         fill(in);
       }
       if (prefixBytes == PREFIX_BYTES && filled == length) {
-        sink.frame(complete());
+        if (skipping) {
+          discard();
+        } else {
+          sink.frame(complete());
+        }
       }
     }
   }
@@ -72,10 +81,16 @@ final class FrameReader {
           "frame of " + Integer.toUnsignedString(prefix) + " bytes, limit " + frameBytesMax);
     }
     length = prefix;
+    skipping = !filter.test(length);
   }
 
   private void fill(ByteBuf in) throws MalformedFrameException {
     int arriving = Math.min(in.readableBytes(), length - filled);
+    if (skipping) {
+      in.skipBytes(arriving);
+      filled += arriving;
+      return;
+    }
     if (filled + arriving > body.length) {
       int doubled = Math.max(2 * body.length, INITIAL_CAPACITY_BYTES);
       grow(Math.min(length, Math.max(doubled, filled + arriving)));

@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Connects one QUIC stream between an event loop, which must not block, and a thread that may.
@@ -33,12 +34,20 @@ import org.jspecify.annotations.Nullable;
 final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStream {
   private static final byte[] END = {};
 
+  /// A larger frame counts as buffered until the next call of [#read], so nothing is read ahead
+  /// while the caller processes it.
+  private static final int READ_AHEAD_FRAME_BYTES_MAX = 2 << 20;
+
   private final TransportContext context;
   private final InetSocketAddress remote;
 
   // Confined to the event loop.
   private final FrameReader reader;
   private boolean hasReadFin;
+  private boolean hasRejectedFrame;
+  private boolean lingering;
+
+  private volatile IntPredicate admission = _ -> true;
 
   // Set once by the event loop, before the stream is published.
   private @Nullable QuicStreamChannel channel;
@@ -48,6 +57,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   // Guarded by `lock`.
   private final ArrayDeque<byte[]> received = new ArrayDeque<>();
   private int receivedBytes;
+  private int heldBytes;
   private boolean readingPaused;
   private boolean peerFinished;
   private boolean finished;
@@ -57,7 +67,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   QuicBiStream(TransportContext context, InetSocketAddress remote, ByteBudget budget) {
     this.context = context;
     this.remote = remote;
-    this.reader = new FrameReader(context.limits().biFrameBytes(), budget);
+    this.reader = new FrameReader(context.limits().biFrameBytes(), budget, this::admit);
   }
 
   @Override
@@ -91,10 +101,10 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   @Override
   public byte @Nullable [] read(Duration timeout) throws IOException, InterruptedException {
     long nanos = timeout.toNanos();
-    boolean resume = false;
-    byte[] frame;
     lock.lockInterruptibly();
     try {
+      releaseReceived(heldBytes);
+      heldBytes = 0;
       while (received.isEmpty()) {
         if (peerFinished) {
           return null;
@@ -107,19 +117,26 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
         }
         nanos = changed.awaitNanos(nanos);
       }
-      frame = received.remove();
-      receivedBytes -= frame.length;
-      if (readingPaused && receivedBytes < context.limits().biBufferedBytes()) {
-        readingPaused = false;
-        resume = true;
-      }
+      byte[] frame = received.remove();
+      heldBytes = frame.length > READ_AHEAD_FRAME_BYTES_MAX ? frame.length : 0;
+      releaseReceived(frame.length - heldBytes);
+      return frame;
     } finally {
       lock.unlock();
     }
-    if (resume) {
+  }
+
+  private void releaseReceived(int bytes) {
+    receivedBytes -= bytes;
+    if (readingPaused && receivedBytes < context.limits().biBufferedBytes()) {
+      readingPaused = false;
       onLoop(() -> channel().read());
     }
-    return frame;
+  }
+
+  @Override
+  public void setFrameAdmission(IntPredicate next) {
+    admission = next;
   }
 
   @Override
@@ -193,7 +210,9 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     hasReadFin |= quicFrame.hasFin();
     try {
       reader.read(quicFrame.content(), this::onFrame);
-      if (quicFrame.hasFin() && !peerFinished()) {
+      if (hasRejectedFrame) {
+        abort("this node has no memory for a frame", CloseCode.ABANDONED);
+      } else if (quicFrame.hasFin() && !peerFinished()) {
         throw new MalformedFrameException(
             Reason.TRUNCATED, "bidirectional stream ended without an end marker");
       }
@@ -216,6 +235,8 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     }
     if (more) {
       ctx.read();
+    } else if (lingering && !peerFinished()) {
+      reset();
     }
   }
 
@@ -229,6 +250,12 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     fail("the stream to " + remote + " failed: " + cause.getMessage());
     ctx.close();
+  }
+
+  /// No frame may be delivered after one that was skipped.
+  private boolean admit(int frameBytes) {
+    hasRejectedFrame = hasRejectedFrame || !admission.test(frameBytes);
+    return !hasRejectedFrame;
   }
 
   private void onFrame(byte[] frame) throws MalformedFrameException {
@@ -251,7 +278,19 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   /// The library closes a stream when both FINs have been delivered. The local FIN is never
   /// delivered if the peer has stopped reading, and the library does not always report that.
+  ///
+  /// A stream whose receive buffer is full is reset, because it would never read the peer's FIN.
   private void linger() {
+    lingering = true;
+    lock.lock();
+    try {
+      if (readingPaused && !peerFinished) {
+        reset();
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
     var stream = channel();
     Future<?> end =
         stream

@@ -22,6 +22,12 @@ public interface TransportHandler {
   /// @throws MalformedFrameException if the frame is invalid; the rest of the stream is rejected
   void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException;
 
+  /// Returns false to skip a frame of a unidirectional stream without buffering it. Called on an
+  /// event loop, so it must not block.
+  default boolean acceptsUniFrame(int bytes) {
+    return true;
+  }
+
   /// Handles a bidirectional stream that a peer opened. Called on a new virtual thread, which may
   /// block and is interrupted at shutdown. When the method returns or throws, the stream is closed,
   /// and reset if it was not finished.

@@ -25,7 +25,11 @@ final class UniReader extends ChannelInboundHandlerAdapter {
     this.context = context;
     this.connection = connection;
     this.from = from;
-    this.frames = new FrameReader(context.limits().uniFrameBytes(), connection.budget());
+    this.frames =
+        new FrameReader(
+            context.limits().uniFrameBytes(),
+            connection.budget(),
+            context.handler()::acceptsUniFrame);
     this.acks = acks;
   }
 

@@ -276,6 +276,26 @@ class DeliveryTest {
   }
 
   @Test
+  void nothingIsDeliveredAfterARejectedFrame() throws Exception {
+    var server =
+        new Recorder(
+            stream -> {
+              stream.read(Nodes.TIMEOUT);
+              stream.write(bytes("one"), Nodes.TIMEOUT);
+              stream.write(bytes("too large"), Nodes.TIMEOUT);
+              stream.write(bytes("two"), Nodes.TIMEOUT);
+              stream.finish();
+            });
+    var address = nodes.start(Nodes.MUTUAL_TLS, server).localAddress();
+    try (var stream = nodes.start(Nodes.MUTUAL_TLS, senderEvents).openBi(address, Nodes.TIMEOUT)) {
+      stream.setFrameAdmission(size -> size <= 3);
+      stream.write(bytes("start"), Nodes.TIMEOUT);
+      assertThat(stream.read(Nodes.TIMEOUT)).isEqualTo(bytes("one"));
+      assertThatThrownBy(() -> stream.read(Nodes.TIMEOUT)).hasMessageContaining("no memory");
+    }
+  }
+
+  @Test
   void resetStreamFailsAtThePeer() throws Exception {
     var receiver =
         nodes.start(

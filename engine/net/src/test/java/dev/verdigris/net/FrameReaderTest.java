@@ -14,7 +14,7 @@ class FrameReaderTest {
   private static final int LIMIT_BYTES = 20_000;
 
   private final ByteBudget budget = new ByteBudget(LIMIT_BYTES);
-  private final FrameReader reader = new FrameReader(LIMIT_BYTES, budget);
+  private final FrameReader reader = new FrameReader(LIMIT_BYTES, budget, _ -> true);
   private final List<byte[]> frames = new ArrayList<>();
 
   @Test
@@ -39,6 +39,15 @@ class FrameReaderTest {
     }
     assertThat(reader.isInsideFrame()).isFalse();
     assertThat(budget.tryReserve(LIMIT_BYTES)).isTrue(); // all memory was released
+  }
+
+  @Test
+  void skipsFilteredFrameWithoutAllocating() throws Exception {
+    var filtering = new FrameReader(LIMIT_BYTES, new ByteBudget(1), bytes -> bytes == 1);
+    var stream = Unpooled.buffer().writeInt(5_000).writeZero(5_000).writeInt(1).writeByte(7);
+    filtering.read(stream.readSlice(3_000), frames::add);
+    filtering.read(stream, frames::add);
+    assertThat(frames).containsExactly(new byte[] {7});
   }
 
   @Test

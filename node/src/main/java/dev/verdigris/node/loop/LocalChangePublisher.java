@@ -1,7 +1,9 @@
 package dev.verdigris.node.loop;
 
+import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
@@ -118,14 +120,22 @@ public final class LocalChangePublisher {
     Objects.requireNonNull(store.get())
         .readVersion(
             job.version(),
-            changeset -> {
-              if (changeset instanceof Changeset.Full chunk
-                  && (!job.lastChunkOnly() || chunk.seqs().last().equals(chunk.lastSeq()))) {
-                try {
-                  inbox.putLocalChunk(chunk);
-                } catch (InterruptedException _) {
-                  Thread.currentThread().interrupt();
-                  throw new StoppedException();
+            new ChunkSink() {
+              @Override
+              public boolean wants(Changeset changeset) {
+                return !LargeRowLimits.isLarge(changeset.estimatedBytes());
+              }
+
+              @Override
+              public void accept(Changeset changeset) {
+                if (changeset instanceof Changeset.Full chunk
+                    && (!job.lastChunkOnly() || chunk.seqs().last().equals(chunk.lastSeq()))) {
+                  try {
+                    inbox.putLocalChunk(chunk);
+                  } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt();
+                    throw new StoppedException();
+                  }
                 }
               }
             });

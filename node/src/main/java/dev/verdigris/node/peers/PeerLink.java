@@ -10,6 +10,7 @@ import dev.verdigris.net.Unreachable;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.FrameCompressor;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.wire.Decoded;
@@ -62,8 +63,13 @@ public final class PeerLink implements TransportHandler {
   }
 
   @Override
+  public boolean acceptsUniFrame(int bytes) {
+    return !LargeRowLimits.isLarge(bytes);
+  }
+
+  @Override
   public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException {
-    if (isRejected(from)) {
+    if (isRejected(from) || LargeRowLimits.isLarge(FrameCompressor.decompressedBytes(frame))) {
       return;
     }
     Message message = receive(frame, false);

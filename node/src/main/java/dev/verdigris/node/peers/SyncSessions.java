@@ -1,7 +1,5 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.crr.types.ChunkSink;
-import dev.verdigris.model.Changeset;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.BiStream;
@@ -66,7 +64,7 @@ public final class SyncSessions implements AutoCloseable {
   private final SnapshotReceiver snapshotReceiver;
   private final ContentGuard guard;
   private final Map<SyncId, Session> sessions = new ConcurrentHashMap<>();
-  private final LargeRowLimits largeRows = new LargeRowLimits();
+  private final LargeRowLimits largeRows;
   private final AtomicLong accepted = new AtomicLong();
 
   public SyncSessions(
@@ -75,13 +73,15 @@ public final class SyncSessions implements AutoCloseable {
       Inbox inbox,
       SnapshotSender snapshotSender,
       SnapshotReceiver snapshotReceiver,
-      ContentGuard guard) {
+      ContentGuard guard,
+      LargeRowLimits largeRows) {
     this.transport = transport;
     this.store = store;
     this.inbox = inbox;
     this.snapshotSender = snapshotSender;
     this.snapshotReceiver = snapshotReceiver;
     this.guard = guard;
+    this.largeRows = largeRows;
   }
 
   public void open(SyncId id, NodeAddress to, SyncMessage.Start first) {
@@ -266,23 +266,12 @@ public final class SyncSessions implements AutoCloseable {
     }
 
     private SyncEnd read(BiStream open) throws InterruptedException {
-      try {
-        byte[] frame = open.read(READ_TIMEOUT);
-        while (frame != null) {
-          SyncMessage message = decode(frame);
-          if (message instanceof SyncMessage.Changes changes) {
-            if (!largeRows.admit(id, changes.changeset().estimatedBytes())) {
-              return SyncEnd.BROKEN;
-            }
-            credit.acquire(Effect.GrantSyncCredit.costOf(changes));
-          }
-          if (snapshotBytes > 0) {
-            message = readSnapshot(open, message);
-          }
-          if (message != null && !submit(new Input.SyncReceived(id, message))) {
-            return SyncEnd.DONE;
-          }
-          frame = open.read(READ_TIMEOUT);
+      try (LargeRowLimits.Transfer transfer = largeRows.startReceiving()) {
+        open.setFrameAdmission(transfer::admit);
+        while (receive(open, transfer)) {
+          // A large changeset takes all credit. Do not read another one before it is applied.
+          credit.acquire();
+          credit.release();
         }
         return SyncEnd.DONE;
       } catch (MalformedFrameException malformed) {
@@ -290,9 +279,27 @@ public final class SyncSessions implements AutoCloseable {
         return SyncEnd.MALFORMED;
       } catch (IOException _) {
         return SyncEnd.BROKEN;
-      } finally {
-        largeRows.release(id);
       }
+    }
+
+    /// Passes one message to the event loop. Returns false if the session has ended.
+    private boolean receive(BiStream open, LargeRowLimits.Transfer transfer)
+        throws MalformedFrameException, IOException, InterruptedException {
+      byte[] frame = open.read(READ_TIMEOUT);
+      if (frame == null) {
+        return false;
+      }
+      if (!transfer.admit(FrameCompressor.decompressedBytes(frame))) {
+        throw new IOException("another session is receiving large rows");
+      }
+      SyncMessage message = decode(frame);
+      if (message instanceof SyncMessage.Changes changes) {
+        credit.acquire(Effect.GrantSyncCredit.costOf(changes));
+      }
+      if (snapshotBytes > 0) {
+        message = readSnapshot(open, message);
+      }
+      return message == null || submit(new Input.SyncReceived(id, message));
     }
 
     /// Reads until the snapshot is complete or the peer reports that there is none.
@@ -371,10 +378,9 @@ public final class SyncSessions implements AutoCloseable {
     }
 
     private void serve(BiStream open, List<Need> needs) throws IOException, InterruptedException {
-      try (FrameCompressor compressor = open.acceptsCompression() ? new FrameCompressor() : null) {
-        store.read(needs, new ChangesetWriter(id, open, compressor, chunkSize));
-      } finally {
-        largeRows.release(id);
+      try (FrameCompressor compressor = open.acceptsCompression() ? new FrameCompressor() : null;
+          LargeRowLimits.Transfer transfer = largeRows.startSending()) {
+        store.read(needs, new ChangesetWriter(store, guard, transfer, open, compressor, chunkSize));
       }
       open.write(SyncCodec.encode(new SyncMessage.RequestDone()), WRITE_TIMEOUT);
       submit(new Input.SyncServed(id));
@@ -410,60 +416,6 @@ public final class SyncSessions implements AutoCloseable {
         writerThread.interrupt();
       }
       interruptReader();
-    }
-  }
-
-  /// Writes changesets to a peer's stream, throttled while clients are writing.
-  private final class ChangesetWriter implements ChunkSink {
-    private final SyncId id;
-    private final BiStream stream;
-    private final @Nullable FrameCompressor compressor;
-    private final ChunkSize chunkSize;
-    private final SyncThrottle throttle =
-        new SyncThrottle(Runtime.getRuntime().availableProcessors());
-    private long workingSince = System.nanoTime();
-
-    ChangesetWriter(
-        SyncId id, BiStream stream, @Nullable FrameCompressor compressor, ChunkSize chunkSize) {
-      this.id = id;
-      this.stream = stream;
-      this.compressor = compressor;
-      this.chunkSize = chunkSize;
-    }
-
-    @Override
-    public int chunkBytes() {
-      return chunkSize.bytes();
-    }
-
-    @Override
-    public void accept(Changeset changeset) {
-      if (guard.withholds(changeset)) {
-        return;
-      }
-      try {
-        if (!largeRows.admit(id, changeset.estimatedBytes())) {
-          throw new IOException("another session is sending large rows");
-        }
-        byte[] frame = SyncCodec.encode(new SyncMessage.Changes(changeset));
-        byte[] sent = compressor == null ? frame : compressor.compress(frame);
-        long now = System.nanoTime();
-        long pause = throttle.pauseAfter(now - workingSince, store.clientWrites(), now);
-        if (pause > 0) {
-          Thread.sleep(Duration.ofNanos(pause));
-        }
-        long sentSince = System.nanoTime();
-        stream.write(sent, WRITE_TIMEOUT);
-        workingSince = System.nanoTime();
-        if (changeset instanceof Changeset.Full full && !full.coversWholeTransaction()) {
-          chunkSize.recordWriteTime(workingSince - sentSince);
-        }
-      } catch (IOException failure) {
-        throw new UncheckedIOException(failure);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        throw new UncheckedIOException(new IOException("stopped"));
-      }
     }
   }
 

@@ -35,6 +35,7 @@ import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.node.transport.Certificates;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.node.transport.QueueSizes;
 import dev.verdigris.node.transport.TransportPreloader;
 import dev.verdigris.node.transport.Transports;
@@ -157,7 +158,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
             clock,
             acceptsSnapshots,
             termination::requestActorEnd);
-    verifier = new ReplicaVerifier(this, transport, clock);
+    var largeRows = new LargeRowLimits(QueueSizes.ofNode().heapBytes());
+    verifier = new ReplicaVerifier(this, transport, clock, largeRows);
     var sessions =
         resources.add(
             "sync sessions",
@@ -167,7 +169,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
                 inbox,
                 new SnapshotSender(database, store),
                 snapshotReceiver,
-                verifier));
+                verifier,
+                largeRows));
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, catchUp, termination::fail);

@@ -9,7 +9,6 @@ import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.node.transport.FrameCompressor;
-import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
@@ -115,9 +114,6 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   /// it, but may exceed the limit with a different sender and a different order of names. Its
   /// changes are then left to sync, which splits them into new chunks.
   private void push(NodeAddress to, Message.Push push) {
-    if (!LargeRowLimits.allows(push)) {
-      return;
-    }
     byte[] frame;
     try {
       frame = MessageCodec.encode(push);

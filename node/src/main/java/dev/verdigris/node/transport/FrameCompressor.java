@@ -41,9 +41,9 @@ public final class FrameCompressor implements AutoCloseable {
     }
   }
 
-  /// @return `frame` itself if it is small or compresses poorly
+  /// @return `frame` itself if it is small, compresses poorly, or is too large to copy
   public byte[] compress(byte[] frame) {
-    if (frame.length < FRAME_BYTES_MIN) {
+    if (frame.length < FRAME_BYTES_MIN || LargeRowLimits.isLarge(frame.length)) {
       return frame;
     }
     byte[] compressed = zstd.compress(frame);
@@ -78,6 +78,14 @@ public final class FrameCompressor implements AutoCloseable {
     return decompress(compressed, 0, Zstd.getFrameContentSize(compressed), bytesMax);
   }
 
+  /// Returns the size that the frame claims to have after [#decompress]. Thread-safe.
+  public static long decompressedBytes(byte[] frame) {
+    if (frame.length == 0 || frame[0] != WireFormat.COMPRESSED) {
+      return frame.length;
+    }
+    return frame.length == 1 ? 0 : Zstd.getFrameContentSize(frame, 1, frame.length - 1);
+  }
+
   /// Reverses [#compress]. Thread-safe.
   ///
   /// @param bytesMax the maximum decompressed size
@@ -87,7 +95,7 @@ public final class FrameCompressor implements AutoCloseable {
       return frame;
     }
     int compressedBytes = frame.length - 1;
-    long size = compressedBytes == 0 ? 0 : Zstd.getFrameContentSize(frame, 1, compressedBytes);
+    long size = decompressedBytes(frame);
     if (size / RATIO_MAX > compressedBytes) {
       throw new MalformedMessageException("declared size of a compressed frame", size);
     }

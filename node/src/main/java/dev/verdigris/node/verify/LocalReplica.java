@@ -5,6 +5,7 @@ import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.health.ProblemRegistry;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ContentVerification;
 import dev.verdigris.store.StoreException;
@@ -26,20 +27,31 @@ final class LocalReplica {
   /// The most rows that peers may have queued for a recheck. Further ones wait for the next pass.
   private static final int HINTS_MAX = 4_096;
 
+  private static final VerifyResponse BUSY =
+      new VerifyResponse.Failed(
+          VerifyResponse.Cause.REJECTED,
+          "a node with little memory is transferring large rows; try again later");
+
   private static final System.Logger LOG = System.getLogger(ReplicaVerifier.class.getName());
 
   private final ActorId actor;
   private final ContentVerification store;
   private final ProblemRegistry problems;
+  private final LargeRowLimits largeRows;
   private final Divergence divergence;
   private final Map<TableRef, Set<PackedKey>> hints = new TreeMap<>(); // guarded by this
   private final AtomicLong rowsCompared = new AtomicLong();
   private final AtomicLong rowsRepaired = new AtomicLong();
 
-  LocalReplica(ActorId actor, ContentVerification store, ProblemRegistry problems) {
+  LocalReplica(
+      ActorId actor,
+      ContentVerification store,
+      ProblemRegistry problems,
+      LargeRowLimits largeRows) {
     this.actor = actor;
     this.store = store;
     this.problems = problems;
+    this.largeRows = largeRows;
     divergence = new Divergence(store, problems);
   }
 
@@ -60,6 +72,9 @@ final class LocalReplica {
     if (request instanceof VerifyRequest.Recheck(var table, var keys)) {
       addHints(table, keys);
       return new VerifyResponse.Accepted();
+    }
+    if (request instanceof VerifyRequest.Fetch && largeRows.isBusy()) {
+      return BUSY;
     }
     try {
       VerifyResponse response = store.verify(request);

@@ -1,10 +1,13 @@
 package dev.verdigris.node.verify;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.verify.ReplicaAccess;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
+import dev.verdigris.wire.WireFormat;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,8 +69,15 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
   @Override
   public List<VerifyResponse> askAll(List<ActorId> nodes, VerifyRequest request)
       throws InterruptedException {
-    if (nodes.size() == 1) {
-      return List.of(ask(nodes.getFirst(), request));
+    // A small heap has no room for the frames of several large rows.
+    if (nodes.size() == 1
+        || (request instanceof VerifyRequest.Fetch
+            && LargeRowLimits.isLarge(WireFormat.VALUE_BYTES_MAX))) {
+      var responses = new ArrayList<VerifyResponse>();
+      for (ActorId node : nodes) {
+        responses.add(ask(node, request));
+      }
+      return responses;
     }
     List<Callable<VerifyResponse>> requests =
         nodes.stream().<Callable<VerifyResponse>>map(node -> () -> ask(node, request)).toList();

@@ -11,6 +11,7 @@ import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.peers.ContentGuard;
 import dev.verdigris.node.settings.VerifySettings;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncMessage;
@@ -82,11 +83,12 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   private long nextRecheckNanos = System.nanoTime();
 
   /// @param node only its store and its problems are used before [#start]
-  public ReplicaVerifier(Host node, QuicTransport transport, HybridClock clock) {
+  public ReplicaVerifier(
+      Host node, QuicTransport transport, HybridClock clock, LargeRowLimits largeRows) {
     this.node = node;
     this.transport = transport;
     this.clock = clock;
-    local = new LocalReplica(node.actor(), node.store(), node.problems());
+    local = new LocalReplica(node.actor(), node.store(), node.problems(), largeRows);
     server = new VerifyServer(local::performForPeer);
   }
 

@@ -7,6 +7,7 @@ import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
@@ -45,6 +46,7 @@ public final class TestSyncSessions {
           public boolean withholds(Changeset changeset) {
             return false;
           }
-        });
+        },
+        new LargeRowLimits(Long.MAX_VALUE));
   }
 }

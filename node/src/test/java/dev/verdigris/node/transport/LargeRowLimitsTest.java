@@ -2,7 +2,6 @@ package dev.verdigris.node.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.protocol.SyncId;
 import org.junit.jupiter.api.Test;
 
 class LargeRowLimitsTest {
@@ -10,17 +9,26 @@ class LargeRowLimitsTest {
 
   @Test
   void oneSessionPerDirectionTransfersLargeRows() {
-    var limits = new LargeRowLimits();
-    var first = new SyncId(SyncId.Role.SERVER, 1);
-    var second = new SyncId(SyncId.Role.SERVER, 2);
+    var limits = new LargeRowLimits(128 << 20);
+    var first = limits.startSending();
+    var second = limits.startSending();
 
-    assertThat(limits.admit(first, LARGE)).isTrue();
-    assertThat(limits.admit(second, LARGE)).isFalse();
-    assertThat(limits.admit(second, 3 << 20)).isTrue();
-    assertThat(limits.admit(first, LARGE)).isTrue();
-    assertThat(limits.admit(new SyncId(SyncId.Role.CLIENT, 1), LARGE)).isTrue();
+    assertThat(first.admit(LARGE)).isTrue();
+    assertThat(second.admit(LARGE)).isFalse();
+    assertThat(second.admit(2 << 20)).isTrue();
+    assertThat(first.admit(LARGE)).isTrue();
+    assertThat(limits.startReceiving().admit(LARGE)).isTrue();
 
-    limits.release(first);
-    assertThat(limits.admit(second, LARGE)).isTrue();
+    first.close();
+    assertThat(first.admit(LARGE)).as("a frame that arrives after the session").isFalse();
+    assertThat(second.admit(LARGE)).isTrue();
+  }
+
+  @Test
+  void smallestHeapsEitherSendOrReceive() {
+    var limits = new LargeRowLimits(64 << 20);
+
+    assertThat(limits.startSending().admit(LARGE)).isTrue();
+    assertThat(limits.startReceiving().admit(LARGE)).isFalse();
   }
 }

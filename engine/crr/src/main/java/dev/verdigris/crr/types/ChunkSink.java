@@ -17,13 +17,21 @@ public interface ChunkSink {
     return DEFAULT_CHUNK_BYTES;
   }
 
-  /// Returns a sink with the same chunk size that collects changesets in `page`.
+  /// Returns false to omit a changeset from its page. Called on the reader's thread, inside its
+  /// transaction, so it must not block.
+  default boolean wants(Changeset changeset) {
+    return true;
+  }
+
+  /// Returns a sink with the same chunk size that collects the wanted changesets in `page`.
   default ChunkSink into(Collection<? super Changeset> page) {
     int bytes = chunkBytes();
     return new ChunkSink() {
       @Override
       public void accept(Changeset changeset) {
-        page.add(changeset);
+        if (ChunkSink.this.wants(changeset)) {
+          page.add(changeset);
+        }
       }
 
       @Override
