@@ -40,13 +40,13 @@ def within(host: Host, limit_mib: int, load: str) -> Iterator[None]:
 
 
 def write(host: Host, sql: str) -> None:
-    """Repeats a write only if the node stopped it to stay within its limit."""
+    """Repeats a write while the node is short of memory, or restarts from a snapshot."""
 
     def attempt() -> bool:
         try:
             host.execute(sql)
-        except (StatusError, OSError) as error:
-            assert "almost reached its memory limit" in str(error)
+        except StatusError as error:
+            assert "almost reached its memory limit" in str(error) or "status 503" in str(error)
             return False
         return True
 
@@ -120,7 +120,7 @@ def test_largest_rows_replicate(cluster: Cluster, limit_mib: int, size: int) -> 
         for host, limit in zip(hosts, limits_mib, strict=True):
             stack.enter_context(within(host, limit, "largest rows"))
         for i, table in enumerate(tables):
-            write(hosts[i % 2], f"INSERT INTO {table} VALUES {rows}")
+            write(hosts[i % 2], f"INSERT OR IGNORE INTO {table} VALUES {rows}")
         for table in tables:
             cluster.await_column(f"SELECT length(v) FROM {table}", [size, size])
-    cluster.await_healthy()
+        cluster.await_healthy()

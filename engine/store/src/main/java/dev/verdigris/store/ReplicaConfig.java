@@ -1,5 +1,6 @@
 package dev.verdigris.store;
 
+import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.model.ActorId;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaConfig(
     Location location, @Nullable ActorId actorIfNew, int cacheKib, Durability durability) {
   /// The default is modest because a node shares its host with the application that uses it.
-  public static final int CACHE_KIB_DEFAULT = 16 * 1024;
+  public static final int CACHE_KIB_DEFAULT = MemoryPlan.PROCESS.scaleCacheKib(16 * 1024);
 
   public static final int CACHE_KIB_MIN = 64;
 

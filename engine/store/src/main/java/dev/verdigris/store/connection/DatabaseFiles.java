@@ -22,6 +22,9 @@ public final class DatabaseFiles {
   /// The page cache size while a whole file is rewritten.
   private static final int REWRITE_CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(64 * 1024);
 
+  /// A copy fills one cache for each of its two files, and visits most pages only once.
+  private static final int COPY_CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(2 * 1024);
+
   private DatabaseFiles() {}
 
   /// Runs `work` on a read-only connection. A node may be running on the file, and the file system
@@ -73,6 +76,7 @@ public final class DatabaseFiles {
         connection -> {
           connection.exec("PRAGMA query_only = OFF"); // It would prevent writing the copy.
           connection.exec("PRAGMA synchronous = " + synchronous);
+          Connections.setCacheSize(connection, COPY_CACHE_KIB);
           connection.stopWhen(shouldStop);
           try (Statement copy = connection.prepare("VACUUM INTO ?1")) {
             copy.bindText(1, target.toString()).run();
