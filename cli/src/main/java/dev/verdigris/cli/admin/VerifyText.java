@@ -101,11 +101,15 @@ final class VerifyText {
     }
     long repaired = number(report, "repaired");
     long unrepaired = number(report, "unrepaired");
+    long compared = peers.stream().filter(peer -> "compared".equals(peer.get("status"))).count();
+    if (compared == 0 && repaired + unrepaired == 0) {
+      return "No peer was fully compared, so there may be differences.";
+    }
     return "Compared %s in %s with %d of %s: %s."
         .formatted(
             count(number(report, "rows"), "row"),
             count(number(report, "tables"), "table"),
-            peers.stream().filter(peer -> "compared".equals(peer.get("status"))).count(),
+            compared,
             count(peers.size(), "peer"),
             repaired + unrepaired == 0
                 ? "no differences found"

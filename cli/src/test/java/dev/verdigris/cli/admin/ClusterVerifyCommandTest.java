@@ -91,6 +91,7 @@ class ClusterVerifyCommandTest {
             .contains("\"result\": \"repaired\"", "\"kind\": \"missing_row\"");
         assertThat(verify(0, "--json").out()).contains("\"result\": \"equal\"");
       }
+      assertThat(verify(4).out()).contains("No peer was fully compared");
     }
   }
 }
