@@ -27,6 +27,7 @@
     <module>engine/store</module>
     <module>engine/importer</module>
     <module>engine/live</module>
+    <module>engine/discovery</module>
     <module>server/backup</module>
     <module>server/pki</module>
     <module>server/console</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-discovery-engine</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

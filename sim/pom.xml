@@ -23,6 +23,10 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-store</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-discovery-engine</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

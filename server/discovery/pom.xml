@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-discovery</artifactId>
   <name>Verdigris discovery</name>
-  <description>Service discovery: the catalog, health checks, DNS, the Consul API and xDS.</description>
+  <description>Service discovery in the server: threads, probes, definition files, DNS, the Consul API and xDS.</description>
 
   <properties>
     <test.classes.at.a.time>4</test.classes.at.a.time>
@@ -58,6 +58,10 @@
     <dependency>
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-discovery-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.verdigris</groupId>

@@ -11,7 +11,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.definition.Names;
-import dev.verdigris.discovery.registry.DefinitionFiles;
+import dev.verdigris.discovery.runtime.DefinitionFiles;
 import dev.verdigris.node.files.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

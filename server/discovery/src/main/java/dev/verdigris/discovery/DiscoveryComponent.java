@@ -18,10 +18,11 @@ import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.registry.DefinitionFiles;
-import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistryCounters;
 import dev.verdigris.discovery.registry.RegistrySettings;
+import dev.verdigris.discovery.runtime.BugReporter;
+import dev.verdigris.discovery.runtime.DefinitionFiles;
+import dev.verdigris.discovery.runtime.RegistryService;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
@@ -53,8 +54,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private final DiscoveryConfig initial;
   private final MemoryAccount memory;
   private final MemoryCatalog catalog;
-  private final List<X509Certificate> authorities;
-  private final LocalRegistry registry;
+
+  private final RegistryService registry;
   private final DefinitionFiles files;
   private final List<FrontEnd<?>> frontEnds = new ArrayList<>();
   private final ShutdownStack created = new ShutdownStack();
@@ -98,14 +99,23 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     this.initial = config;
     String name = config.host().name();
     this.memory = MemoryPlan.PROCESS.open(MemoryUse.CATALOG, catalogBytesMax);
+    var bugs = new BugReporter();
     this.catalog =
         new MemoryCatalog(
             localNode(
                 node, name == null ? hostName() : name, config.host().datacenter(), config.host()),
+            System::currentTimeMillis,
+            bugs,
             memory);
-    this.authorities = readAuthorities(config.checkCaFile());
     this.registry =
-        new LocalRegistry(node, catalog, settings(node, authorities, config.limits()), shutdown);
+        new RegistryService(
+            node,
+            catalog,
+            settings(config.limits()),
+            DisabledDiscovery.registrationFile(node),
+            readAuthorities(config.checkCaFile()),
+            bugs,
+            shutdown);
     this.files = new DefinitionFiles(registry, node.problems(), node.scheduler());
   }
 
@@ -147,11 +157,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     }
   }
 
-  private static RegistrySettings settings(
-      NodeContext node, List<X509Certificate> authorities, DiscoveryConfig.Limits limits) {
+  private static RegistrySettings settings(DiscoveryConfig.Limits limits) {
     return new RegistrySettings(
-        DisabledDiscovery.registrationFile(node),
-        authorities,
         limits.servicesMax(),
         limits.checksMax(),
         limits.removeAfter(),
@@ -163,7 +170,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     return catalog;
   }
 
-  LocalRegistry registry() {
+  RegistryService registry() {
     return registry;
   }
 
@@ -199,7 +206,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     }
     catalog.setLocalNode(
         localNode(node, catalog.localNode().name(), initial.host().datacenter(), config.host()));
-    registry.reconfigure(settings(node, authorities, config.limits()));
+    registry.reconfigure(settings(config.limits()));
     files.configure(config.services(), config.servicePaths());
     for (FrontEnd<?> each : frontEnds) {
       each.reload(config);

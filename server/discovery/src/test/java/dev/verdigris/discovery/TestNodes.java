@@ -10,7 +10,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.model.Check;
-import dev.verdigris.discovery.registry.LocalRegistry;
+import dev.verdigris.discovery.runtime.RegistryService;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.NodeSupervisor;
 import dev.verdigris.node.settings.GossipSettings;
@@ -182,7 +182,7 @@ final class TestNodes implements AutoCloseable {
       return requireNonNull(component).catalog();
     }
 
-    LocalRegistry registry() {
+    RegistryService registry() {
       return requireNonNull(component).registry();
     }
 

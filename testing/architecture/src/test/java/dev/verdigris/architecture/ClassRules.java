@@ -37,12 +37,12 @@ final class ClassRules {
   private static final List<ClassRule> CLASS_RULES =
       List.of(
           new ClassRule(
-              ClassRules::isInCore,
+              ClassRules::isSimulated,
               Pattern.compile(
                   "java/lang/(?:Thread\\w*|Runtime|Process\\w*"
                       + "|InheritableThreadLocal|ScopedValue)(?:\\$.*)?"
                       + "|java/util/Timer\\w*"),
-              "core has no threads; return an Effect for the driver to execute."),
+              "Simulated code has no threads; return an Effect, or use a TaskQueue."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("java/util/concurrent/(?!atomic/|locks/).*"),
@@ -99,13 +99,13 @@ final class ClassRules {
               Pattern.compile("java/lang/Runtime\\.maxMemory .*"),
               "Take a share of the memory from MemoryPlan, so that the total stays bounded."),
           new MemberRule(
-              ClassRules::isInCore,
+              ClassRules::isSimulated,
               Pattern.compile(
                   "java/lang/System\\.(?:nanoTime|currentTimeMillis) .*"
                       + "|java/time/\\w+\\.now .*"),
               "Take the time as a Moment parameter."),
           new MemberRule(
-              ClassRules::isInCore,
+              ClassRules::isSimulated,
               Pattern.compile(
                   "java/lang/(?:Strict)?Math\\.random .*"
                       + "|java/util/UUID\\.randomUUID .*"
@@ -169,6 +169,11 @@ final class ClassRules {
 
   private static boolean isInCore(Bytecode bytecode) {
     return bytecode.module().equals("engine/core");
+  }
+
+  /// Returns whether the simulator must be able to replay a class from a seed.
+  private static boolean isSimulated(Bytecode bytecode) {
+    return isInCore(bytecode) || bytecode.module().equals("engine/discovery");
   }
 
   private static String signature(Bytecode.Member member) {

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.admin;
 
 import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
@@ -13,9 +14,9 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.regions.Failover;
-import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
+import dev.verdigris.discovery.runtime.RegistryService;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +26,9 @@ import java.util.stream.Stream;
 /// Executes a [ServiceRequest]. Thread-safe.
 public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   private final Catalog catalog;
-  private final LocalRegistry registry;
+  private final RegistryService registry;
 
-  public ServiceCommands(Catalog catalog, LocalRegistry registry) {
+  public ServiceCommands(Catalog catalog, RegistryService registry) {
     this.catalog = catalog;
     this.registry = registry;
   }

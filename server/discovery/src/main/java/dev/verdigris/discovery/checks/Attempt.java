@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.checks;
 
+import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.discovery.model.Status;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.checks;
 import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.net.EventLoops;
 import io.netty.channel.EventLoop;

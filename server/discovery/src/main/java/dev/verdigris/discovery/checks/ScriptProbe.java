@@ -2,6 +2,7 @@ package dev.verdigris.discovery.checks;
 
 import dev.verdigris.discovery.definition.DefinitionLimits;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.discovery.model.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.verdigris.discovery.frontend;
 
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.registry.DefinitionFiles;
 import dev.verdigris.discovery.registry.Registry;
+import dev.verdigris.discovery.runtime.DefinitionFiles;
 
 /// What a front end may use. Valid for the lifetime of one actor, and thread-safe.
 public record DiscoveryContext(

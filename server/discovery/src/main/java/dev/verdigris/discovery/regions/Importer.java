@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps [Catalog#regions] equal to the imported rows. Not thread-safe.
 final class Importer {
   private final Catalog local;
+  private final Consumer<Throwable> onBug;
   private final long bytesMax;
   private final Map<String, RemoteRegion> regions = new HashMap<>();
 
@@ -20,7 +22,8 @@ final class Importer {
   private final Set<String> failingOver = new HashSet<>();
 
   /// @param bytesMax the memory for all regions. Each gets an equal part, so none displaces another
-  Importer(Catalog local, long bytesMax) {
+  Importer(Catalog local, long bytesMax, Consumer<Throwable> onBug) {
+    this.onBug = onBug;
     this.bytesMax = bytesMax;
     this.local = local;
   }
@@ -56,7 +59,7 @@ final class Importer {
   }
 
   private RemoteRegion region(String name) {
-    return regions.computeIfAbsent(name, _ -> new RemoteRegion(name, this::onChange));
+    return regions.computeIfAbsent(name, _ -> new RemoteRegion(name, this::onChange, onBug));
   }
 
   private void onChange(ServiceView remote) {

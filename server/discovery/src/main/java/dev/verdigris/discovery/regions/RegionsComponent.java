@@ -1,11 +1,14 @@
 package dev.verdigris.discovery.regions;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Topic;
-import dev.verdigris.discovery.concurrent.Worker;
+import dev.verdigris.discovery.environment.TaskQueue;
+import dev.verdigris.discovery.runtime.BugReporter;
+import dev.verdigris.discovery.runtime.Worker;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.jsontree.JsonTree;
@@ -25,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -45,21 +47,22 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private final String actor;
   private final Importer importer;
   private final MemoryAccount memory = MemoryPlan.PROCESS.open(MemoryUse.CATALOG);
-  private final Worker worker = new Worker("discovery-regions");
+  private final BugReporter bugs = new BugReporter();
+  private final Worker worker = new Worker("discovery-regions", bugs);
   private final Runnable wake = worker.coalescing(this::refresh);
   private final Map<String, EventStream> updates = new HashMap<>();
   private RegionsConfig config;
   private @Nullable CatalogReader reader;
   private @Nullable Exporter exporter;
   private Catalog.@Nullable Watch watch;
-  private @Nullable Future<?> timer;
+  private TaskQueue.@Nullable Timer timer;
 
   RegionsComponent(NodeContext node, Catalog catalog, RegionsConfig config, long importedBytesMax) {
     this.node = node;
     this.catalog = catalog;
     this.config = config;
     this.actor = node.actor().toString();
-    this.importer = new Importer(catalog, importedBytesMax);
+    this.importer = new Importer(catalog, importedBytesMax, bugs);
   }
 
   /// Imports before the other front ends start, so that they never deny a stored region.
@@ -123,6 +126,11 @@ final class RegionsComponent implements Component<RegionsConfig> {
       reset();
       wakeAfter(RETRY_DELAY);
     }
+  }
+
+  @Override
+  public List<HealthProblem> healthProblems() {
+    return bugs.problems();
   }
 
   /// Returns the keys of a table that were touched since the last call, by their first column.
@@ -202,7 +210,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
 
   private <T> T read(Function<RegionRows, T> work) {
     if (reader == null) {
-      reader = new CatalogReader(node.store());
+      reader = new CatalogReader(node.store().openReader());
     }
     return reader.read(rows -> work.apply(new RegionRows(rows)));
   }
@@ -219,7 +227,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
 
   private void wakeAfter(@Nullable Duration delay) {
     if (timer != null) {
-      timer.cancel(false);
+      timer.cancel();
     }
     timer = delay == null ? null : worker.schedule(delay, wake);
   }

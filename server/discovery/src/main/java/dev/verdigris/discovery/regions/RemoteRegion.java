@@ -36,10 +36,10 @@ final class RemoteRegion {
   private long bytes;
   private boolean isComplete;
 
-  RemoteRegion(String name, Consumer<ServiceView> onChange) {
+  RemoteRegion(String name, Consumer<ServiceView> onChange, Consumer<Throwable> onBug) {
     this.name = name;
     this.onChange = onChange;
-    catalog = new MemoryCatalog(node("", ""));
+    catalog = new MemoryCatalog(node("", ""), System::currentTimeMillis, onBug);
     catalog.markReady();
   }
 

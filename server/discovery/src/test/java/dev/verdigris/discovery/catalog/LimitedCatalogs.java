@@ -5,15 +5,20 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
 import java.util.List;
+import org.assertj.core.api.Assertions;
 
 /// Creates catalogs with a memory limit, and exceeds it.
 public final class LimitedCatalogs {
-  static final int BYTES_MAX = 100_000;
+  private static final int BYTES_MAX = 100_000;
 
   private LimitedCatalogs() {}
 
   public static MemoryCatalog create(Node localNode) {
-    return new MemoryCatalog(localNode, MemoryPlan.PROCESS.open(MemoryUse.CATALOG, BYTES_MAX));
+    return new MemoryCatalog(
+        localNode,
+        System::currentTimeMillis,
+        Assertions::fail,
+        MemoryPlan.PROCESS.open(MemoryUse.CATALOG, BYTES_MAX));
   }
 
   /// Makes a service incomplete, with an instance that is too large.

@@ -20,7 +20,9 @@ class ExporterTest {
   private static final RegionsConfig CONFIG = new RegionsConfig(List.of("web", "db*"), 5);
   private static final List<String> IDS = IntStream.range(0, 100).mapToObj(i -> "w" + i).toList();
 
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final MemoryCatalog catalog =
+      new MemoryCatalog(
+          Node.of("a", "10.0.0.1"), System::currentTimeMillis, Throwable::printStackTrace);
   private final Exporter exporter = new Exporter(catalog, CONFIG, 0);
   private long nowNanos;
 

@@ -13,7 +13,7 @@ public final class TestRegions {
   /// Returns a region with one node `host`, which has these instances.
   public static Catalog region(String name, String address, Service... services) {
     var host = new Node("host", name, address, name, Map.of(), Map.of());
-    var catalog = new MemoryCatalog(host);
+    var catalog = new MemoryCatalog(host, System::currentTimeMillis, Throwable::printStackTrace);
     catalog.edit(
         edit -> {
           edit.putNode(host);

@@ -37,7 +37,9 @@ class XdsListenerTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final MemoryCatalog catalog =
+      new MemoryCatalog(
+          Node.of("a", "10.0.0.1"), System::currentTimeMillis, Throwable::printStackTrace);
   private final Scheduler scheduler = new Scheduler();
   private final XdsStats stats = new XdsStats();
   private final List<ManagedChannel> channels = new ArrayList<>();

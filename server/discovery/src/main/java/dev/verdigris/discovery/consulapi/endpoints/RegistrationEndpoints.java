@@ -49,7 +49,9 @@ record RegistrationEndpoints(
   private Reply registerService(Request request) {
     boolean replaceChecks = request.flag("replace-existing-checks");
     return agentWrite(
-        () -> registry.register(Definitions.parseService(request.body()), replaceChecks));
+        () ->
+            registry.register(
+                Definitions.parseService(JsonBody.parse(request.body())), replaceChecks));
   }
 
   private Reply deregisterService(Request request) {
@@ -79,7 +81,8 @@ record RegistrationEndpoints(
   }
 
   private Reply registerCheck(Request request) {
-    return agentWrite(() -> registry.registerCheck(Definitions.parseCheck(request.body())));
+    return agentWrite(
+        () -> registry.registerCheck(Definitions.check(JsonBody.parse(request.body()))));
   }
 
   private Reply deregisterCheck(Request request) {
@@ -96,7 +99,8 @@ record RegistrationEndpoints(
   private Reply updateCheck(Request request) {
     String id = request.argument("a check ID");
     try {
-      CatalogRequests.CheckUpdate update = CatalogRequests.parseCheckUpdate(request.body());
+      CatalogRequests.CheckUpdate update =
+          CatalogRequests.parseCheckUpdate(JsonBody.parse(request.body()));
       return updateTtl(id, update.status(), update.output());
     } catch (InvalidDefinitionException invalid) {
       return rejection(invalid);
@@ -126,7 +130,8 @@ record RegistrationEndpoints(
         TRUE,
         () -> {
           CatalogRequests.Registration entry =
-              CatalogRequests.parseRegistration(request.body(), datacenter, request::countIgnored);
+              CatalogRequests.parseRegistration(
+                  JsonBody.parse(request.body()), datacenter, request::countIgnored);
           reader.requireKnown(entry.node().datacenter());
           registry.registerExternal(
               entry.node(), entry.keepNode(), entry.service(), entry.checks());
@@ -140,7 +145,8 @@ record RegistrationEndpoints(
         TRUE,
         () -> {
           CatalogRequests.Deregistration target =
-              CatalogRequests.parseDeregistration(request.body(), requested, request::countIgnored);
+              CatalogRequests.parseDeregistration(
+                  JsonBody.parse(request.body()), requested, request::countIgnored);
           reader.requireKnown(target.datacenter());
           var node = catalog.node(target.node());
           if (node == null

@@ -3,7 +3,6 @@ package dev.verdigris.discovery.consulapi.endpoints;
 import dev.verdigris.discovery.consulapi.http.ApiException;
 import dev.verdigris.discovery.consulapi.kv.KeyRange;
 import dev.verdigris.discovery.consulapi.kv.KvChange;
-import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import java.util.Base64;
 import java.util.List;
@@ -18,7 +17,7 @@ final class Transactions {
 
   static List<KvChange> parse(byte[] body) {
     try {
-      if (!(Definitions.parseJson(body) instanceof List<?> operations)) {
+      if (!(JsonBody.parse(body) instanceof List<?> operations)) {
         throw ApiException.badRequest("the body must be a list of operations");
       } else if (operations.size() > OPERATIONS_MAX) {
         throw new ApiException(

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class RegionReadsTest {
-  private final MemoryCatalog catalog = new MemoryCatalog(Node.of("a", "10.0.0.1"));
+  private final MemoryCatalog catalog =
+      new MemoryCatalog(
+          Node.of("a", "10.0.0.1"), System::currentTimeMillis, Throwable::printStackTrace);
   private final Catalog eu = region("eu", "10.5.0.1", Service.of("web-eu", "web", "", 80));
   private final Catalog asia = region("asia", "10.6.0.1", Service.of("web-asia", "web", "", 80));
   private TestListener listener;

@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.verdigris</groupId>
+    <artifactId>verdigris</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>verdigris-discovery-engine</artifactId>
+  <name>Verdigris discovery engine</name>
+  <description>The rules of service discovery: the catalog, registrations and health, without threads, sockets or clocks.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+  </dependencies>
+</project>

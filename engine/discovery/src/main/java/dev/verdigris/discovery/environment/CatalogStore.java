@@ -1,0 +1,51 @@
+package dev.verdigris.discovery.environment;
+
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.sqlite.Connection;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The node's database and its file of registrations.
+public interface CatalogStore {
+  /// A transaction on the catalog's tables.
+  interface Transaction<T> {
+    /// @throws Exception to roll back
+    T run(CatalogRows rows) throws Exception;
+  }
+
+  /// The keys of the rows that local and remote transactions touch. Confined to one task queue.
+  interface Changes extends AutoCloseable {
+    /// Returns the changes since the last call, or null if some were lost, for example because one
+    /// transaction touched too many rows. The caller must then subscribe again and read everything.
+    @Nullable Batch take();
+
+    @Override
+    void close();
+  }
+
+  /// @param keys the touched rows of the catalog's own tables
+  /// @param importedNodes the nodes whose rows in the tables of Consul sync were touched
+  record Batch(Set<CatalogKey> keys, Set<String> importedNodes) {}
+
+  /// Opens a read connection, which the caller closes.
+  Connection openReader();
+
+  /// Opens the database that stores this node's registrations, which the caller closes.
+  Connection openRegistrations() throws IOException;
+
+  /// Starts a transaction, and returns at once. The result fails with a
+  /// [dev.verdigris.store.StoreException] if the writer is busy for longer than `timeout`.
+  <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction);
+
+  /// Does the same as [#write] for the local table of failed nodes and unreachable instances.
+  CompletableFuture<Boolean> replaceDownNodes(Map<String, Long> sinceMillis);
+
+  /// @param wake called on any thread when [Changes#take] has more to return
+  /// @throws IOException if the node cannot follow the tables now
+  Changes subscribe(boolean includesImported, Runnable wake) throws IOException;
+}

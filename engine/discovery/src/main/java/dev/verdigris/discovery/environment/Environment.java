@@ -1,0 +1,75 @@
+package dev.verdigris.discovery.environment;
+
+import dev.verdigris.health.HealthPacket;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.swim.MemberView;
+import dev.verdigris.time.Moment;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// One actor of a node, as discovery sees it.
+public interface Environment {
+  /// Returns a logger under the name by which operators filter the server's log.
+  static System.Logger logger(Class<?> owner) {
+    return System.getLogger("dev.verdigris.agent." + owner.getSimpleName());
+  }
+
+  ActorId actor();
+
+  /// Returns the address at which peers reach this node.
+  NodeAddress gossipAddress();
+
+  Moment now();
+
+  /// Returns the time of the host's clock, which may be wrong or jump.
+  long unixMillis();
+
+  /// Returns the time of the hybrid logical clock.
+  long hybridMillis();
+
+  /// Returns a generator for use by one task queue.
+  RandomGenerator newRandom();
+
+  TaskQueue newQueue(String name);
+
+  CatalogStore store();
+
+  Probes probes();
+
+  /// Returns all known members, including those that are down.
+  List<MemberView> members();
+
+  /// Returns the local health score of the membership protocol, from 0 (healthy) to 8.
+  int localHealthScore();
+
+  /// Passes this node's identity and the members to `initial`, and then each later change of the
+  /// membership to `listener`. Neither may block.
+  void followMembership(BiConsumer<Identity, List<MemberView>> initial, Consumer<Event> listener);
+
+  /// Returns whether this node has applied everything that its peers had when it met them.
+  boolean isCaughtUp();
+
+  /// Returns whether this node is caught up, or has stopped waiting for peers.
+  boolean isReady();
+
+  /// Runs `listener` when [#isReady] is true, and again when [#isCaughtUp] is.
+  void followCatchUp(Runnable listener);
+
+  /// Sends a datagram, best effort.
+  void sendHealth(NodeAddress to, HealthPacket packet);
+
+  /// Sets the receiver of datagrams, which must not block.
+  void setHealthReceiver(Consumer<HealthPacket> receiver);
+
+  /// Raises the problem that another node has this node's name, or clears it if `message` is null.
+  void reportNameConflict(@Nullable String message);
+
+  /// Reports an unexpected exception. It makes the node unhealthy, or stops it.
+  void reportBug(Throwable failure);
+}

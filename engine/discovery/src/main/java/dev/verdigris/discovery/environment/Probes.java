@@ -1,0 +1,22 @@
+package dev.verdigris.discovery.environment;
+
+import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.model.ProbeResult;
+import java.util.function.Consumer;
+
+/// Tests instances. Results arrive on any thread, and their consumers must not block.
+public interface Probes {
+  /// Runs a check of this node now, and then at its interval.
+  ///
+  /// @return an action that stops the probe. A result may still arrive afterwards
+  Runnable start(Probe.Periodic probe, Consumer<ProbeResult> onResult);
+
+  /// Returns false if this node must not connect to a host on behalf of another node.
+  ///
+  /// @param isOwnerOnLoopback whether that node gossips on loopback, and so shares this node's host
+  boolean mayProbe(String host, boolean isOwnerOnLoopback);
+
+  /// Reports within [dev.verdigris.health.HealthProtocol#PROBE_TIMEOUT] whether a port of another
+  /// node's instance accepts a connection.
+  void testPort(String host, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult);
+}

@@ -1,0 +1,100 @@
+package dev.verdigris.discovery.health;
+
+import dev.verdigris.discovery.catalog.CatalogEditor;
+import dev.verdigris.discovery.environment.Probes;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.InstanceDirectory;
+import dev.verdigris.model.ActorId;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Relates the catalog, which knows nodes by name, to the health protocol, which knows actors. It
+/// reads the edit in progress, so the protocol judges a new row before any client sees it.
+final class OwnerDirectory implements InstanceDirectory {
+  private final Supplier<CatalogEditor> editor;
+  private final Probes probes;
+  private final Map<String, ActorId> owners = new HashMap<>();
+
+  /// An actor has a second name only while it is being renamed, or if a user forges a row.
+  private final Map<ActorId, List<String>> names = new HashMap<>();
+
+  OwnerDirectory(Supplier<CatalogEditor> editor, Probes probes) {
+    this.probes = probes;
+    this.editor = editor;
+  }
+
+  /// @return the previous owner
+  @Nullable ActorId setOwner(String name, @Nullable ActorId owner) {
+    ActorId before = owner == null ? owners.remove(name) : owners.put(name, owner);
+    if (before != null && !before.equals(owner)) {
+      names.computeIfPresent(before, (_, all) -> all.remove(name) && all.isEmpty() ? null : all);
+    }
+    if (owner != null && !owner.equals(before)) {
+      names.computeIfAbsent(owner, _ -> new ArrayList<>(1)).add(name);
+    }
+    return before;
+  }
+
+  @Nullable ActorId ownerOf(String name) {
+    return owners.get(name);
+  }
+
+  Set<ActorId> owners() {
+    return names.keySet();
+  }
+
+  List<String> namesOf(ActorId owner) {
+    return names.getOrDefault(owner, List.of());
+  }
+
+  /// Returns the name of an actor's node, or else its ID, under which the catalog has nothing.
+  String nameOf(ActorId owner) {
+    List<String> all = names.get(owner);
+    return all == null ? owner.toUuidString() : all.getFirst();
+  }
+
+  /// Returns the unresolved address and the port of an instance, or null if it has no port.
+  @Nullable InetSocketAddress endpointOf(ActorId owner, String instance) {
+    Node node = editor.get().node(nameOf(owner));
+    Service service = editor.get().servicesOf(nameOf(owner)).get(instance);
+    return node == null || service == null || service.port() == 0
+        ? null
+        : InetSocketAddress.createUnresolved(
+            service.address().isEmpty() ? node.address() : service.address(), service.port());
+  }
+
+  @Override
+  public boolean isOwner(ActorId actor) {
+    return names.containsKey(actor);
+  }
+
+  @Override
+  public Set<String> instancesOf(ActorId owner) {
+    return isOwner(owner) ? editor.get().servicesOf(nameOf(owner)).keySet() : Set.of();
+  }
+
+  @Override
+  public Set<String> remotelyProbed(ActorId owner) {
+    return isOwner(owner) ? editor.get().remotelyProbed(nameOf(owner)) : Set.of();
+  }
+
+  @Override
+  public boolean isPassing(ActorId owner, String instance) {
+    return instancesOf(owner).contains(instance)
+        && editor.get().reportedStatus(nameOf(owner), instance) != Status.CRITICAL;
+  }
+
+  @Override
+  public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
+    InetSocketAddress endpoint = endpointOf(owner, instance);
+    return endpoint != null && probes.mayProbe(endpoint.getHostString(), isOwnerOnLoopback);
+  }
+}

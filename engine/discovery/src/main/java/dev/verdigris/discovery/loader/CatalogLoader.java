@@ -1,0 +1,309 @@
+package dev.verdigris.discovery.loader;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.environment.Problem;
+import dev.verdigris.discovery.environment.TaskQueue;
+import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogReader;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.swim.MemberView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Fills the catalog once this node has caught up, and then applies each change of the tables to
+/// it. The public methods are thread-safe.
+public final class CatalogLoader implements AutoCloseable {
+  private static final System.Logger LOG = Environment.logger(CatalogLoader.class);
+
+  /// The interval at which round-trip times are refreshed and a failed load is retried.
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /// How long a node that has caught up waits to hear of the catalog's nodes. A new node learns the
+  /// members gradually, and would otherwise report the missing ones as failed.
+  private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
+
+  /// A catalog that does not fit is loaded again after this time, plus 20 times that of its last load.
+  private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
+
+  /// The local health score (0 to 8) from which this node distrusts its own verdicts.
+  private static final int FAILING_PROBES_SCORE = 6;
+
+  /// Receives events on the loader's thread. The methods must not block.
+  public interface Listener {
+    /// The catalog is complete, or has been read again because changes were lost.
+    void loaded();
+
+    /// Rows under this node's name were written, by this node or by another.
+    void ownRowsTouched(List<CatalogKey> keys);
+
+    /// The set of active members has changed.
+    void membershipChanged();
+  }
+
+  private final Environment node;
+  private final MemoryCatalog catalog;
+  private final TaskQueue worker;
+  private final Runnable wakeForRows;
+  private final Runnable wakeForMembers;
+  private final HealthTracker health;
+  private final Map<String, ActorId> owners = new HashMap<>();
+
+  private final Listener listener;
+  private volatile Map<ActorId, NodeAddress> activeAddresses = Map.of();
+  private volatile @Nullable Problem failure;
+  private volatile @Nullable Problem overflow;
+
+  private @Nullable CatalogReader reader;
+  private CatalogStore.@Nullable Changes changes;
+  private Map<ActorId, MemberView> members = Map.of();
+  private Set<ActorId> knownActors = Set.of();
+  private Map<String, Long> storedDownNodes = Map.of();
+  private boolean hasImportedTables;
+  private boolean isAnnounced;
+  private long firstLoadNanos;
+  private long reloadAtNanos;
+
+  public CatalogLoader(
+      Environment node, MemoryCatalog catalog, HealthTracker health, Listener listener) {
+    this.health = health;
+    this.node = node;
+    this.catalog = catalog;
+    this.listener = listener;
+    worker = node.newQueue("discovery-catalog");
+    wakeForRows = worker.coalescing(() -> guarded(this::applyTableChanges));
+    wakeForMembers = worker.coalescing(() -> guarded(this::poll));
+  }
+
+  public void start() {
+    worker.run(
+        () -> {
+          reader = new CatalogReader(node.store().openReader());
+          storedDownNodes = reader.read(CatalogRows::downNodes);
+        });
+    node.followMembership(
+        (_, _) -> {},
+        event -> {
+          if (event instanceof Event.MemberUp || event instanceof Event.MemberDown) {
+            wakeForMembers.run();
+          }
+        });
+    node.followCatchUp(wakeForMembers);
+    worker.repeat(POLL_INTERVAL, wakeForMembers);
+  }
+
+  public MembershipView membership() {
+    var failures = health.failures();
+    return new MembershipView(
+        activeAddresses, failures.downSince(), failures.isIsolated() || !node.isCaughtUp());
+  }
+
+  /// Returns why the catalog cannot follow the tables, or null if it can.
+  public @Nullable Problem failure() {
+    return failure == null ? overflow : failure;
+  }
+
+  /// The result completes when the catalog shows the committed state of these rows.
+  public CompletableFuture<Void> refresh(Collection<CatalogKey> keys) {
+    return CompletableFuture.runAsync(
+        () -> {
+          if (changes != null) {
+            guarded(() -> edit(importer -> importer.load(keys, Set.of())));
+          }
+        },
+        worker);
+  }
+
+  /// The result completes when the catalog shows the changes that the store has reported so far.
+  public CompletableFuture<Void> whenLoaded() {
+    return CompletableFuture.runAsync(() -> guarded(this::applyTableChanges), worker);
+  }
+
+  /// After any failure, keys may have been lost, so everything is read again.
+  private void guarded(Runnable work) {
+    try {
+      work.run();
+    } catch (SqliteException | StoreException | UncheckedIOException problem) {
+      if (failure == null) {
+        LOG.log(Level.ERROR, "cannot read the catalog, will retry reason={0}", problem.toString());
+        failure =
+            new Problem(
+                node.unixMillis(), "the discovery catalog cannot be read: " + problem.getMessage());
+      }
+      unsubscribe();
+    } catch (RuntimeException bug) {
+      unsubscribe();
+      throw bug;
+    }
+  }
+
+  private void poll() {
+    if (!hasCurrentData()) {
+      return;
+    }
+    readMembers();
+    boolean hasTables = reader().read(CatalogRows::hasImportedTables);
+    long now = node.now().nanos();
+    if (changes == null
+        || hasTables != hasImportedTables
+        || (overflow != null && now - reloadAtNanos > 0)) {
+      hasImportedTables = hasTables;
+      loadAll();
+      reloadAtNanos = now + RELOAD_DELAY.toNanos() + 20 * (node.now().nanos() - now);
+    }
+    if (catalog.isComplete(Topic.Listing.ALL)) {
+      overflow = null;
+    } else if (overflow == null) {
+      overflow = new Problem(node.unixMillis(), Catalog.INCOMPLETE);
+      LOG.log(Level.ERROR, "lookups of some services fail reason={0}", Catalog.INCOMPLETE);
+    }
+    updateRoundTrips();
+    if (!isAnnounced
+        && (node.now().nanos() - firstLoadNanos > MEMBERS_WAIT_MAX.toNanos() || knowsAllOwners())) {
+      isAnnounced = true;
+      health.startServing(storedDownNodes);
+      listener.loaded();
+    }
+  }
+
+  /// A node that finds no peer may serve what it stored in an earlier run, but not an empty catalog.
+  private boolean hasCurrentData() {
+    return firstLoadNanos != 0
+        || node.isCaughtUp()
+        || (node.isReady() && reader().read(rows -> rows.node(catalog.localNode().name()) != null));
+  }
+
+  private boolean knowsAllOwners() {
+    return owners.entrySet().stream()
+        .allMatch(
+            each ->
+                each.getKey().equals(catalog.localNode().name())
+                    || knownActors.contains(each.getValue())
+                    || storedDownNodes.containsKey(each.getKey()));
+  }
+
+  private void readMembers() {
+    List<MemberView> all = node.members();
+    int score = node.localHealthScore();
+    var active = new HashMap<ActorId, MemberView>();
+    var addresses = new HashMap<ActorId, NodeAddress>();
+    var known = new HashSet<ActorId>();
+    for (MemberView each : all) {
+      ActorId actor = each.identity().actor();
+      known.add(actor);
+      if (each.liveness().isActive() && !actor.equals(node.actor())) {
+        active.put(actor, each);
+        addresses.put(actor, each.identity().address());
+      }
+    }
+    members = active;
+    knownActors = known;
+    health.setDistrustsSelf(
+        !node.isCaughtUp() || (score >= FAILING_PROBES_SCORE && !active.isEmpty()));
+    if (!addresses.equals(activeAddresses)) {
+      activeAddresses = addresses;
+      listener.membershipChanged();
+    }
+  }
+
+  private void loadAll() {
+    unsubscribe();
+    try {
+      changes = node.store().subscribe(hasImportedTables, wakeForRows);
+    } catch (IOException problem) {
+      throw new UncheckedIOException(problem.getMessage(), problem);
+    }
+    edit(RowImporter::loadAll);
+    failure = null;
+    if (firstLoadNanos == 0) {
+      firstLoadNanos = node.now().nanos() | 1;
+    } else if (isAnnounced) {
+      listener.loaded();
+    }
+    wakeForRows.run();
+  }
+
+  private void applyTableChanges() {
+    if (changes == null) {
+      return;
+    }
+    CatalogStore.Batch batch = changes.take();
+    if (batch == null) {
+      unsubscribe();
+      wakeForMembers.run();
+    } else if (!batch.keys().isEmpty() || !batch.importedNodes().isEmpty()) {
+      edit(importer -> importer.load(batch.keys(), batch.importedNodes()));
+      String self = catalog.localNode().name();
+      List<CatalogKey> own = batch.keys().stream().filter(key -> key.node().equals(self)).toList();
+      if (!own.isEmpty()) {
+        listener.ownRowsTouched(own);
+      }
+    }
+  }
+
+  private void edit(Consumer<RowImporter> work) {
+    reader()
+        .read(
+            rows -> {
+              work.accept(new RowImporter(rows, catalog, health, owners, hasImportedTables));
+              return true;
+            });
+  }
+
+  private void updateRoundTrips() {
+    var roundTrips = new HashMap<String, Long>();
+    owners.forEach(
+        (name, actor) -> {
+          MemberView member = members.get(actor);
+          if (member != null && !member.roundTrips().isEmpty()) {
+            // Queuing only adds to a sample, so the minimum is the best measure of distance.
+            roundTrips.put(name, Math.max(1, Collections.min(member.roundTrips()).toNanos()));
+          }
+        });
+    catalog.setRoundTrips(roundTrips);
+  }
+
+  private CatalogReader reader() {
+    return Objects.requireNonNull(reader);
+  }
+
+  private void unsubscribe() {
+    if (changes != null) {
+      changes.close();
+      changes = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    worker.close(
+        () -> {
+          unsubscribe();
+          if (reader != null) {
+            reader.close();
+          }
+        });
+  }
+}

@@ -1,0 +1,263 @@
+package dev.verdigris.discovery.registry;
+
+import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.loader.CatalogLoader;
+import dev.verdigris.discovery.loader.MembershipView;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.registry.RegistryException.Reason;
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.discovery.tables.CheckRow;
+import dev.verdigris.discovery.tables.NodeRow;
+import dev.verdigris.discovery.tables.Origin;
+import dev.verdigris.discovery.tables.ServiceRow;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The few writes to rows that this node does not own: deregistration requests, external nodes, and
+/// the removal of failed nodes. Each validates and writes in one transaction. Its result completes when
+/// the catalog shows the change, or fails with a [RegistryException]. Thread-safe.
+public final class ForeignRows {
+  private static final System.Logger LOG = Environment.logger(ForeignRows.class);
+
+  private final Environment node;
+  private final Catalog catalog;
+  private final CatalogLoader loader;
+
+  /// The last removal of failed nodes. Confined to the registry's thread.
+  private CompletableFuture<Void> removal = CompletableFuture.completedFuture(null);
+
+  ForeignRows(Environment node, Catalog catalog, CatalogLoader loader) {
+    this.node = node;
+    this.catalog = catalog;
+    this.loader = loader;
+  }
+
+  public CompletableFuture<Void> deregister(String host, String id) {
+    return transact(
+        rows -> {
+          NodeRow owner = rows.node(host);
+          ServiceRow service = rows.service(host, id);
+          if (owner == null || service == null) {
+            throw catalog.instance(host, id) != null
+                ? imported("service " + id)
+                : new RegistryException(
+                    Reason.NOT_FOUND, "node " + host + " has no service with the ID " + id);
+          }
+          if (owner.owner() == null) {
+            rows.deleteService(host, id);
+            rows.checksOf(host, id).forEach(row -> rows.deleteCheck(host, row.check().id()));
+          } else if (service.origin() == Origin.FILE && isAlive(host)) {
+            throw Registrations.definedInFile("service " + id, host);
+          } else {
+            rows.putDeregistration(host, service.service(), node.hybridMillis());
+          }
+          return List.of(CatalogKey.ofService(host, id));
+        });
+  }
+
+  public CompletableFuture<Void> registerExternal(
+      Node host, boolean keepNode, @Nullable Service service, List<Check> checks) {
+    String name = host.name();
+
+    NodeView namesake = catalog.node(name);
+    if (namesake != null && !namesake.name().equals(name)) {
+      return CompletableFuture.failedFuture(
+          new RegistryException(
+              Reason.INVALID,
+              "node " + name + " already exists as " + namesake.name() + "; use that spelling"));
+    }
+    return transact(
+        rows -> {
+          NodeRow stored = requireExternal(rows, name);
+          var keys = new ArrayList<CatalogKey>();
+          var wanted = new NodeRow(host, null);
+          if (stored == null || (!keepNode && !stored.equals(wanted))) {
+            rows.put(wanted);
+            keys.add(CatalogKey.ofNode(name));
+          }
+          if (service != null) {
+            var row = new ServiceRow(service, Origin.EXTERNAL);
+            if (!row.equals(rows.service(name, service.id()))) {
+              rows.put(name, row);
+              keys.add(CatalogKey.ofService(name, service.id()));
+            }
+          }
+          for (Check check : checks) {
+            putExternalCheck(rows, name, check);
+            keys.add(CatalogKey.ofCheck(name, check.id()));
+          }
+          return keys;
+        });
+  }
+
+  private void putExternalCheck(CatalogRows rows, String host, Check check)
+      throws RegistryException {
+    if (!check.serviceId().isEmpty() && rows.service(host, check.serviceId()) == null) {
+      throw new RegistryException(
+          Reason.INVALID,
+          "check " + check.id() + " refers to the unknown service " + check.serviceId());
+    }
+    CheckRow stored = rows.check(host, check.id());
+    var row =
+        new CheckRow(
+            new Check(
+                check.id(),
+                check.name(),
+                check.serviceId(),
+                check.type(),
+                check.status(),
+                CheckState.clean(check.output()),
+                CheckState.clean(check.notes()),
+                stored != null && stored.check().status() == check.status()
+                    ? stored.check().changedAtMillis()
+                    : node.unixMillis(),
+                check.definition()),
+            Origin.EXTERNAL,
+            check.definition());
+    if (!row.equals(stored)) {
+      rows.put(host, row);
+    }
+  }
+
+  /// Stores the result of an external check, unless the check has been removed or redefined.
+  public CompletableFuture<Void> updateExternalCheck(
+      String host, Check probed, Status status, String output) {
+    return transact(
+        rows -> {
+          requireExternal(rows, host);
+          CheckRow stored = rows.check(host, probed.id());
+          if (stored != null && stored.check().definition().equals(probed.definition())) {
+            putExternalCheck(rows, host, stored.check().withState(status, output, 0));
+          }
+          return List.of(CatalogKey.ofCheck(host, probed.id()));
+        });
+  }
+
+  public CompletableFuture<Void> deregisterExternalCheck(String host, String id) {
+    return transact(
+        rows -> {
+          requireExternal(rows, host);
+          if (rows.check(host, id) == null) {
+            throw new RegistryException(
+                Reason.NOT_FOUND, "node " + host + " has no check with the ID " + id);
+          }
+          rows.deleteCheck(host, id);
+          return List.of(CatalogKey.ofCheck(host, id));
+        });
+  }
+
+  public CompletableFuture<Void> deregisterNode(String host) {
+    return transact(
+        rows -> {
+          if (rows.node(host) == null) {
+            throw catalog.node(host) != null
+                ? imported("node " + host)
+                : new RegistryException(Reason.NOT_FOUND, "there is no node named " + host);
+          }
+          if (isAlive(host)) {
+            throw new RegistryException(
+                Reason.INVALID,
+                "node " + host + " is running and would write its rows again; stop it first");
+          }
+          rows.deleteNode(host);
+          return List.of(CatalogKey.ofNode(host));
+        });
+  }
+
+  /// Deletes the nodes that have been down for `age`. To avoid duplicate writes, only the live node
+  /// with the first name does this. A node that is isolated deletes nothing.
+  void removeFailedNodes(Duration age) {
+    MembershipView membership = loader.membership();
+    long limit = node.unixMillis() - age.toMillis();
+    List<String> expired =
+        membership.downSince().entrySet().stream()
+            .filter(each -> each.getValue() <= limit)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (expired.isEmpty() || !removal.isDone() || membership.isIsolated() || !isFirstLiveNode()) {
+      return;
+    }
+    removal =
+        CompletableFuture.allOf(
+            expired.stream().map(this::removeFailedNode).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> removeFailedNode(String name) {
+    return deregisterNode(name)
+        .whenComplete(
+            (_, problem) -> {
+              if (problem == null) {
+                LOG.log(Level.INFO, "removed a failed node from the catalog name={0}", name);
+              } else {
+                LOG.log(
+                    Level.DEBUG, "cannot remove a failed node reason={0}", problem.getMessage());
+              }
+            });
+  }
+
+  private boolean isFirstLiveNode() {
+    return catalog.nodes().stream()
+        .filter(each -> each.liveness() == NodeLiveness.ALIVE)
+        .limit(1)
+        .anyMatch(each -> each.name().equals(catalog.localNode().name()));
+  }
+
+  private boolean isAlive(String host) {
+    NodeView view = catalog.node(host);
+    return view != null && view.liveness() == NodeLiveness.ALIVE;
+  }
+
+  private static @Nullable NodeRow requireExternal(CatalogRows rows, String host)
+      throws RegistryException {
+    NodeRow stored = rows.node(host);
+    if (stored != null && stored.owner() != null) {
+      throw new RegistryException(
+          Reason.INVALID,
+          "node "
+              + host
+              + " runs Verdigris and writes its own rows; send the request to its agent API");
+    }
+    return stored;
+  }
+
+  private static RegistryException imported(String subject) {
+    return new RegistryException(
+        Reason.INVALID, subject + " is imported by Consul sync; deregister it in Consul");
+  }
+
+  /// @param work returns the keys that it has touched
+  private CompletableFuture<Void> transact(CatalogStore.Transaction<List<CatalogKey>> work) {
+    if (!catalog.isReady()) {
+      return CompletableFuture.failedFuture(
+          new RegistryException(
+              Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again"));
+    }
+    return node.store()
+        .write(Publisher.WRITE_TIMEOUT, work)
+        .thenCompose(loader::refresh)
+        .exceptionallyCompose(
+            failure -> {
+              Throwable cause = RowWriter.causeOf(failure);
+              return CompletableFuture.failedFuture(
+                  cause instanceof StoreException || cause instanceof SqliteException
+                      ? new RegistryException(
+                          Reason.UNAVAILABLE, "cannot write to the catalog: " + cause.getMessage())
+                      : cause);
+            });
+  }
+}

@@ -1,0 +1,235 @@
+package dev.verdigris.discovery.registry;
+
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.loader.CatalogLoader;
+import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogReader;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.discovery.tables.CheckRow;
+import dev.verdigris.discovery.tables.NodeRow;
+import dev.verdigris.discovery.tables.Origin;
+import dev.verdigris.discovery.tables.ServiceRow;
+import dev.verdigris.model.NodeAddress;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the rows under this node's name equal to its [Registrations], and writes only those that
+/// differ. The same comparison publishes a change, and repairs rows that were lost, deleted by a
+/// peer or edited with SQL. Confined to the registry's thread.
+///
+/// The `actor` column of the node's row decides who owns a name. A node writes only while that
+/// actor is its own or is down, so two nodes with one name never overwrite each other in turn.
+final class Publisher {
+  private static final System.Logger LOG = Environment.logger(Publisher.class);
+
+  static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
+
+  /// After this time, another owner of the name is a different host, and not this node's previous
+  /// actor whose failure has yet to be detected. Its registrations are then never restored here.
+  private static final Duration TAKEOVER_WAIT_MAX = Duration.ofSeconds(30);
+
+  private final Environment node;
+  private final MemoryCatalog catalog;
+  private final CatalogLoader loader;
+  private final CatalogReader reader;
+  private final Registrations registrations;
+  private final Set<CatalogKey> outdated;
+  private final String name;
+  private final long startedAtMillis;
+  private boolean comparesAll = true;
+  private boolean hasPublished;
+  private @Nullable Long conflictSinceNanos;
+
+  /// The writes of one transaction, and the keys that they touch.
+  record Plan(List<Consumer<CatalogRows>> writes, Set<CatalogKey> keys) {
+    private void add(CatalogKey key, Consumer<CatalogRows> write) {
+      keys.add(key);
+      writes.add(write);
+    }
+  }
+
+  /// @param outdated the keys to compare, which the caller and `registrations` add to
+  Publisher(
+      Environment node,
+      MemoryCatalog catalog,
+      CatalogLoader loader,
+      CatalogReader reader,
+      Registrations registrations,
+      Set<CatalogKey> outdated) {
+    this.node = node;
+    this.catalog = catalog;
+    this.loader = loader;
+    this.reader = reader;
+    this.registrations = registrations;
+    this.outdated = outdated;
+    this.name = catalog.localNode().name();
+    this.startedAtMillis = node.hybridMillis();
+  }
+
+  /// Makes the next publication compare every row.
+  void invalidateAll() {
+    comparesAll = true;
+  }
+
+  boolean hasConflict() {
+    return conflictSinceNanos != null;
+  }
+
+  /// Finds the rows that differ; none if another node owns the name. The caller must [#write] the
+  /// plan before it makes the next, or else call [#invalidateAll].
+  Plan plan() {
+    Plan plan = reader.read(this::plan);
+    outdated.clear();
+    if (!hasConflict()) {
+      comparesAll = false;
+      hasPublished = true;
+      registrations.forgetEarlierStates();
+    }
+    return plan;
+  }
+
+  /// Starts to execute a plan in one transaction.
+  CompletableFuture<Boolean> write(Plan plan) {
+    return plan.writes().isEmpty()
+        ? CompletableFuture.completedFuture(true)
+        : node.store()
+            .write(
+                WRITE_TIMEOUT,
+                rows -> {
+                  plan.writes().forEach(write -> write.accept(rows));
+                  return true;
+                });
+  }
+
+  private Plan plan(CatalogRows rows) {
+    var plan = new Plan(new ArrayList<>(), new HashSet<>());
+    NodeRow stored = rows.node(name);
+    NodeView namesake = stored == null ? catalog.node(name) : null; // lookups ignore case
+    if (isOwnedByAnother(namesake == null ? stored : rows.node(namesake.name()))) {
+      return plan;
+    }
+    var wanted = new NodeRow(catalog.localNode(), node.actor());
+    if (!wanted.equals(stored)) {
+      comparesAll = true;
+      plan.add(CatalogKey.ofNode(name), target -> target.put(wanted));
+    }
+    if (comparesAll) {
+      planAll(rows, stored, plan);
+    }
+    for (CatalogKey key : List.copyOf(outdated)) {
+      if (key.kind() == CatalogKey.Kind.SERVICE) {
+        planService(rows, key, plan);
+      }
+    }
+    // Planning an instance may deregister it, which outdates its checks.
+    for (CatalogKey key : outdated) {
+      if (key.kind() == CatalogKey.Kind.CHECK) {
+        planCheck(rows, key, plan);
+      }
+    }
+    return plan;
+  }
+
+  private void planAll(CatalogRows rows, @Nullable NodeRow stored, Plan plan) {
+    List<ServiceRow> services = rows.services(name);
+    List<CheckRow> checks = rows.checks(name);
+    if (stored != null && !stored.node().address().equals(catalog.localNode().address())) {
+      registrations.markComplete(); // the rows are those of another host
+    } else if (registrations.needsRestore()) {
+      registrations.restore(services, checks);
+    }
+    services.forEach(row -> outdated.add(CatalogKey.ofService(name, row.service().id())));
+    checks.forEach(row -> outdated.add(CatalogKey.ofCheck(name, row.check().id())));
+    rows.deregistrations(name).forEach(id -> outdated.add(CatalogKey.ofService(name, id)));
+    registrations.keys().forEach(outdated::add);
+    for (NodeRow row : rows.nodes()) {
+      String formerName = row.node().name();
+      if (node.actor().equals(row.owner()) && !formerName.equals(name)) {
+        plan.add(CatalogKey.ofNode(formerName), target -> target.deleteNode(formerName));
+      }
+    }
+  }
+
+  private void planService(CatalogRows rows, CatalogKey key, Plan plan) {
+    String id = key.id();
+    Long requestedAt = rows.deregistration(name, id);
+    if (requestedAt != null) {
+      Registrations.Registered current = registrations.service(id);
+      if (current != null
+          && rows.isDeregistrationOf(name, current.row().service())
+          && shouldObey(current, requestedAt)) {
+        LOG.log(Level.INFO, "deregistering a service at the request of a peer service={0}", id);
+        registrations.remove(id);
+      }
+      plan.add(key, target -> target.deleteDeregistration(name, id));
+    }
+    Registrations.Registered wanted = registrations.service(id);
+    ServiceRow stored = rows.service(name, id);
+    if (wanted == null && stored != null) {
+      plan.add(key, target -> target.deleteService(name, id));
+    } else if (wanted != null && !wanted.row().equals(stored)) {
+      plan.add(key, target -> target.put(name, wanted.row()));
+    }
+  }
+
+  /// A request does not apply to a later registration, even an identical one, which writes no row.
+  /// One that a client makes before the first publication counts as later, whatever the clocks say.
+  private boolean shouldObey(Registrations.Registered service, long requestedAtMillis) {
+    long registeredAt = service.registeredAtMillis();
+    return service.row().origin() == Origin.API
+        && registeredAt <= requestedAtMillis
+        && (hasPublished || registeredAt < startedAtMillis);
+  }
+
+  private void planCheck(CatalogRows rows, CatalogKey key, Plan plan) {
+    CheckRow wanted = registrations.checkRow(key.id());
+    if (!Objects.equals(wanted, rows.check(name, key.id()))) {
+      plan.add(
+          key,
+          wanted == null
+              ? target -> target.deleteCheck(name, key.id())
+              : target -> target.put(name, wanted));
+    }
+  }
+
+  private boolean isOwnedByAnother(@Nullable NodeRow stored) {
+    NodeAddress other =
+        stored == null || stored.owner() == null
+            ? null
+            : loader.membership().active().get(stored.owner());
+    if (other == null || other.equals(node.gossipAddress())) {
+      if (hasConflict()) {
+        node.reportNameConflict(null);
+        LOG.log(Level.INFO, "the node name is no longer in use elsewhere name={0}", name);
+      }
+      conflictSinceNanos = null;
+      return false;
+    }
+    if (conflictSinceNanos == null) {
+      conflictSinceNanos = node.now().nanos();
+      LOG.log(
+          Level.ERROR,
+          "another node has the same node name, so this node publishes no services name={0}"
+              + " other={1}",
+          name,
+          other);
+    } else if (node.now().nanos() - conflictSinceNanos > TAKEOVER_WAIT_MAX.toNanos()) {
+      registrations.markComplete();
+    }
+    node.reportNameConflict(
+        "the node at %s already has the name %s, so this node publishes no services; set a different discovery.node_name"
+            .formatted(other, name));
+    comparesAll = true;
+    return true;
+  }
+}

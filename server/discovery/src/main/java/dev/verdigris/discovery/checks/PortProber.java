@@ -1,0 +1,97 @@
+package dev.verdigris.discovery.checks;
+
+import dev.verdigris.health.HealthProtocol;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/// Opens a TCP connection to an instance of another node, and closes it without sending anything.
+/// Each attempt has its own virtual thread. Thread-safe.
+public final class PortProber {
+  /// Twice what the protocol starts within one timeout. Only hanging name lookups reach this limit,
+  /// at which an attempt is skipped.
+  private static final int ATTEMPTS_MAX = 2_048;
+
+  private final Semaphore slots = new Semaphore(ATTEMPTS_MAX);
+
+  /// Returns false if a host is known not to be probed. The addresses of a name are checked again
+  /// when it is resolved.
+  public static boolean mayProbe(String host, boolean isOwnerOnLoopback) {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    return literal != null
+        ? isAllowed(literal, isOwnerOnLoopback)
+        : !isOwnerOnLoopback || host.equalsIgnoreCase("localhost");
+  }
+
+  /// A link-local or loopback address means something else on each host, such as a cloud's metadata
+  /// service, and the wildcard address leads to loopback. A cluster on loopback is a trial on one
+  /// machine, whose instances often have invented addresses, so its probes stay on that machine.
+  private static boolean isAllowed(InetAddress address, boolean isOwnerOnLoopback) {
+    if (address.isLinkLocalAddress()
+        || address.isAnyLocalAddress()
+        || address.isMulticastAddress()) {
+      return false;
+    }
+    return address.isLoopbackAddress()
+        ? isOwnerOnLoopback
+        : !isOwnerOnLoopback || isOfThisMachine(address);
+  }
+
+  private static boolean isOfThisMachine(InetAddress address) {
+    try {
+      return NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException _) {
+      return false;
+    }
+  }
+
+  /// @param onResult receives whether the connection was accepted, on another thread
+  public void probe(
+      InetSocketAddress endpoint, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
+    if (slots.tryAcquire()) {
+
+      Thread.ofVirtual()
+          .name("peer-probe")
+          .start(
+              () -> {
+                try {
+                  onResult.accept(connects(endpoint, isOwnerOnLoopback));
+                } finally {
+                  slots.release();
+                }
+              });
+    }
+  }
+
+  /// Tries the addresses of a name in order, each for its share of the timeout.
+  private static boolean connects(InetSocketAddress endpoint, boolean isOwnerOnLoopback) {
+    List<InetAddress> addresses;
+    try {
+      addresses =
+          Arrays.stream(InetAddress.getAllByName(endpoint.getHostString()))
+              .filter(each -> isAllowed(each, isOwnerOnLoopback))
+              .toList();
+    } catch (IOException _) {
+      return false;
+    }
+    for (InetAddress each : addresses) {
+      int timeoutMillis = (int) HealthProtocol.PROBE_TIMEOUT.toMillis() / addresses.size();
+      try (var socket = new Socket(Proxy.NO_PROXY)) {
+        socket.connect(new InetSocketAddress(each, endpoint.getPort()), Math.max(1, timeoutMillis));
+        return true;
+      } catch (IOException _) {
+        // The next address may work.
+      }
+    }
+    return false;
+  }
+}

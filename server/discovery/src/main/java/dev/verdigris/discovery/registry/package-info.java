@@ -1,7 +1,0 @@
-/// Changes to the catalog: what this node has registered, and the rows that it publishes for that.
-///
-/// Start with [Registry], which any thread may call.
-@NullMarked
-package dev.verdigris.discovery.registry;
-
-import org.jspecify.annotations.NullMarked;

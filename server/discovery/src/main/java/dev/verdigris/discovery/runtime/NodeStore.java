@@ -1,0 +1,93 @@
+package dev.verdigris.discovery.runtime;
+
+import dev.verdigris.agent.users.UserRequest.Changes;
+import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.live.SubscriptionRejectedException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.postgres.transaction.Transaction;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ReplicaConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/// The [CatalogStore] of a real node. Each write waits on a virtual thread of its own.
+record NodeStore(NodeContext node, Path registrationFile) implements CatalogStore {
+  @Override
+  public Connection openReader() {
+    return node.store().openReader();
+  }
+
+  @Override
+  public Connection openRegistrations() throws IOException {
+    if (!Files.exists(registrationFile)
+        && registrationFile.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.createFile(
+          registrationFile,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    boolean isSynced = node.settings().storage().durability() == ReplicaConfig.Durability.FULL;
+    Connection connection = Connection.open(registrationFile, OpenMode.READ_WRITE_CREATE);
+    try {
+      connection.exec("PRAGMA locking_mode = EXCLUSIVE");
+      connection.exec("PRAGMA journal_mode = WAL");
+      connection.exec("PRAGMA synchronous = " + (isSynced ? "FULL" : "NORMAL"));
+      return connection;
+    } catch (RuntimeException failure) {
+      connection.close();
+      throw failure;
+    }
+  }
+
+  @Override
+  public <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction) {
+    return inBackground(
+        () ->
+            node.store()
+                .<T, Exception>transact(
+                    Deadline.after(timeout),
+                    session -> transaction.run(new CatalogRows(session::prepare)))
+                .value());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> replaceDownNodes(Map<String, Long> sinceMillis) {
+    return inBackground(
+        () -> {
+          node.store().replaceDownNodes(sinceMillis);
+          return true;
+        });
+  }
+
+  private static <T> CompletableFuture<T> inBackground(Callable<T> work) {
+    var result = new CompletableFuture<T>();
+    Thread.ofVirtual()
+        .name("discovery-rows")
+        .start(
+            () -> {
+              try {
+                result.complete(work.call());
+              } catch (Exception failure) {
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
+  }
+
+  @Override
+  public Changes subscribe(boolean includesImported, Runnable wake) throws IOException {
+    try {
+      return new TableChanges(node.liveQueries(), includesImported, wake);
+    } catch (SubscriptionRejectedException rejected) {
+      throw new IOException(rejected.getMessage(), rejected);
+    }
+  }
+}
