@@ -34,7 +34,7 @@ record ExplanationPrinter(PrintWriter out, Instant now) {
                 instance.get("node"),
                 ServiceCommand.address(instance),
                 Boolean.TRUE.equals(instance.get("returned")) ? "returned" : "left out",
-                instance.get("reason"));
+                instance.get("reason") + evidence(instance));
     out.print(TerminalText.visible(heading) + "\n");
     RowPrinter table = Format.TABLE.printer(out, true);
     table.columns(List.of("observer", "subject", "result", "since", "detail"));
@@ -49,6 +49,13 @@ record ExplanationPrinter(PrintWriter out, Instant now) {
               TerminalText.truncate(detail, DETAIL_COLUMNS_MAX)));
     }
     table.end();
+  }
+
+  /// A node of release 0.3.0 reports no rank.
+  private static String evidence(Map<?, ?> instance) {
+    return instance.get("evidence") instanceof String rank && !rank.equals("none")
+        ? " (evidence: " + rank + ")"
+        : "";
   }
 
   /// Recent times are relative, because the question is usually what has just happened.

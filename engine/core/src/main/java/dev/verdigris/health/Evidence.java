@@ -9,11 +9,13 @@ import java.util.List;
 
 /// What the probers of an instance have found, taken together.
 enum Evidence {
-  /// No prober reaches the instance, but not all have reported, or there are none.
+  /// No prober confirms the instance, but not all have reported, or there are none.
   INCOMPLETE,
-  /// At least one prober reaches the instance.
-  REACHABLE,
-  /// No prober reaches the instance.
+  /// At least one prober confirms that the instance works.
+  CONFIRMED,
+  /// No prober confirms the instance, and at least one has seen it fail a check.
+  FAILING,
+  /// No prober reaches the instance, or can confirm it any more.
   UNREACHABLE,
   /// No prober reaches the instance or its owner.
   LOST;
@@ -27,20 +29,25 @@ enum Evidence {
     int trusted = 0;
     int failed = 0;
     int lost = 0;
+    boolean isFailing = false;
     for (ActorId prober : probers) {
       HealthLog log = gossip.logOf(prober);
       Observation seen = log == null ? null : log.observation(owner, instance);
       Finding finding = seen == null ? Finding.WITHDRAWN : seen.finding();
-      if (finding == Finding.REACHABLE) {
-        return REACHABLE;
+      if (finding == Finding.CONFIRMED) {
+        return CONFIRMED;
       }
       if (prober.equals(ring.self().actor())
           || now.isAfter(ring.enteredAt(prober).plus(PROBATION))) {
         trusted++;
         failed += finding == Finding.WITHDRAWN ? 0 : 1;
         lost += finding == Finding.LOST ? 1 : 0;
+        isFailing |= finding == Finding.FAILING;
       }
     }
-    return trusted == 0 || failed < trusted ? INCOMPLETE : lost == trusted ? LOST : UNREACHABLE;
+    if (trusted == 0 || failed < trusted) {
+      return INCOMPLETE;
+    }
+    return isFailing ? FAILING : lost == trusted ? LOST : UNREACHABLE;
   }
 }

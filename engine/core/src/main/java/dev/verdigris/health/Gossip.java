@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +51,15 @@ final class Gossip {
   private static final int LOGS_PER_BUCKET = 8;
   private static final int REPAIRS_PER_ROUND_MAX = 16;
 
+  /// Receives each entry that arrives and each observation that expires, and then the source without an
+  /// entry once for the log as a whole.
+  interface Listener {
+    void accept(ActorId source, @Nullable HealthEntry entry, Moment now);
+  }
+
   private final Ring ring;
   private final Consumer<HealthEffect> out;
-  private final BiConsumer<ActorId, @Nullable HealthEntry> onChange;
+  private final Listener onChange;
   private final NavigableMap<ActorId, HealthLog> logs = new TreeMap<>();
   private final HealthLog own;
 
@@ -66,13 +71,7 @@ final class Gossip {
   /// When the datagrams announced so far would have been sent at the average rate.
   private Moment paidUntil;
 
-  /// @param onChange receives the source of each entry that arrives or expires, and then the source
-  ///     without an entry once for the log as a whole
-  Gossip(
-      Ring ring,
-      Consumer<HealthEffect> out,
-      BiConsumer<ActorId, @Nullable HealthEntry> onChange,
-      Moment now) {
+  Gossip(Ring ring, Consumer<HealthEffect> out, Listener onChange, Moment now) {
     this.ring = ring;
     this.out = out;
     this.onChange = onChange;
@@ -141,7 +140,7 @@ final class Gossip {
       HealthLog replaced = log;
       log = new HealthLog(source, delta.head().run(), now);
       logs.put(source, log);
-      reportRemoved(replaced);
+      reportRemoved(replaced, now);
       out.accept(new HealthEffect.AnnouncementsStarted(source));
     }
     log.highest = Math.max(log.highest, delta.head().sequence());
@@ -149,12 +148,12 @@ final class Gossip {
       for (Numbered each : delta.entries()) {
         if (each.sequence() > log.sequence) {
           log.put(each.sequence(), each.entry(), now);
-          onChange.accept(source, each.entry());
+          onChange.accept(source, each.entry(), now);
         }
       }
       log.sequence = delta.through();
       markIfCurrent(log, now);
-      onChange.accept(source, null);
+      onChange.accept(source, null, now);
     }
     if (log.isComplete()) {
       incomplete.remove(source);
@@ -164,14 +163,14 @@ final class Gossip {
   }
 
   /// Reports the end of the observations in a log that is no longer used.
-  private void reportRemoved(@Nullable HealthLog log) {
+  private void reportRemoved(@Nullable HealthLog log, Moment now) {
     if (log != null) {
-      log.after(0).forEach(each -> reportRemoved(log.source, each.entry()));
+      log.after(0).forEach(each -> reportRemoved(log.source, each.entry(), now));
     }
   }
 
-  private void reportRemoved(ActorId source, HealthEntry entry) {
-    onChange.accept(source, entry instanceof HealthEntry.Observation ? entry : null);
+  private void reportRemoved(ActorId source, HealthEntry entry, Moment now) {
+    onChange.accept(source, entry instanceof HealthEntry.Observation ? entry : null, now);
   }
 
   boolean hasIncompleteLogs() {
@@ -294,7 +293,7 @@ final class Gossip {
     var forgotten = new ArrayList<HealthLog>();
     Duration keptMax = LINGER.multipliedBy(2);
     for (HealthLog log : logs.values()) {
-      log.expire(now, entry -> reportRemoved(log.source, entry));
+      log.expire(now, entry -> reportRemoved(log.source, entry, now));
       if (isCurrent(log, ring.find(log.source))) {
         log.keptSince = now;
       } else if (log != own && now.isAfter(log.keptSince.plus(keptMax))) {
@@ -305,11 +304,31 @@ final class Gossip {
       logs.remove(log.source);
       incomplete.remove(log.source);
       ring.place(log.source, false, now);
-      reportRemoved(log);
+      reportRemoved(log, now);
       if (ring.find(log.source) != null) {
         out.accept(new HealthEffect.AnnouncementsEnded(log.source));
       }
     }
+  }
+
+  /// Shortens all logs in proportion if they take more than `bytesMax` together.
+  ///
+  /// @return the estimated heap that they take now
+  long trim(long bytesMax) {
+    long total = bytes();
+    if (total <= bytesMax) {
+      return total;
+    }
+    logs.values().forEach(log -> log.trim((long) ((double) log.bytes() * bytesMax / total)));
+    return bytes();
+  }
+
+  private long bytes() {
+    long total = 0;
+    for (HealthLog log : logs.values()) {
+      total += log.bytes();
+    }
+    return total;
   }
 
   void send(Identity to, HealthPacket.Body body) {

@@ -8,14 +8,28 @@ import dev.verdigris.model.NodeAddress;
 public sealed interface HealthEffect {
   record Send(NodeAddress to, HealthPacket packet) implements HealthEffect {}
 
-  /// Opens a TCP connection to an instance, and closes it again. The result goes to
-  /// [HealthProtocol#onProbeResult] within [HealthProtocol#PROBE_TIMEOUT].
+  /// Tests whether an instance accepts a TCP connection. The result goes to
+  /// [HealthProtocol#onPortTested] within [HealthProtocol#PROBE_TIMEOUT].
   ///
   /// @param isOwnerOnLoopback see [InstanceDirectory#isProbeable]
-  record Probe(ActorId owner, String instance, boolean isOwnerOnLoopback) implements HealthEffect {}
+  record TestPort(ActorId owner, String instance, boolean isOwnerOnLoopback)
+      implements HealthEffect {}
 
-  /// A peer has announced the status of one of its checks.
-  record CheckChanged(ActorId owner, HealthEntry.CheckResult result) implements HealthEffect {}
+  /// Runs a check of an instance once. The driver must pass this object and the outcome to
+  /// [HealthProtocol#onCheckRun].
+  ///
+  /// @param index the check's position in the instance's [ProbePlan]
+  /// @param isThorough whether a TCP check passes only if the application accepts the connection
+  record RunCheck(
+      ActorId owner, String instance, int index, boolean isThorough, boolean isOwnerOnLoopback)
+      implements HealthEffect {}
+
+  /// A peer has announced a change to its instances or checks.
+  record Announced(ActorId owner, HealthEntry.Change change) implements HealthEffect {}
+
+  /// A peer asks this node to remove one of its instances.
+  record DeregistrationRequested(HealthEntry.DeregistrationRequest request)
+      implements HealthEffect {}
 
   /// A run of a peer that this node did not know has begun to announce. Its entries follow.
   record AnnouncementsStarted(ActorId owner) implements HealthEffect {}

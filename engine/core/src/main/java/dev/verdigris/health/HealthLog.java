@@ -1,8 +1,12 @@
 package dev.verdigris.health;
 
 import dev.verdigris.health.HealthEntry.CheckResult;
+import dev.verdigris.health.HealthEntry.DeregistrationRequest;
+import dev.verdigris.health.HealthEntry.Maintenance;
 import dev.verdigris.health.HealthEntry.Observation;
 import dev.verdigris.health.HealthEntry.Presence;
+import dev.verdigris.health.HealthEntry.Registration;
+import dev.verdigris.health.HealthEntry.Restart;
 import dev.verdigris.health.HealthEntry.Unchecked;
 import dev.verdigris.health.HealthPacket.Head;
 import dev.verdigris.health.HealthPacket.Numbered;
@@ -26,7 +30,14 @@ final class HealthLog {
   /// Beyond this many entries, the oldest expires early.
   static final int ENTRIES_MAX = 65_536;
 
-  private record InstanceKey(@Nullable ActorId observedOwner, String instance) {}
+  /// The heap that an entry takes in addition to its encoded size.
+  private static final int ENTRY_OVERHEAD_BYTES = 160;
+
+  /// What an entry other than a check result is about.
+  ///
+  /// @param owner null for an instance of the log's source
+  private record Subject(
+      Class<? extends HealthEntry> kind, @Nullable ActorId owner, String instance) {}
 
   private record Stored(long sequence, HealthEntry entry, Moment at) {}
 
@@ -48,6 +59,7 @@ final class HealthLog {
   private final LinkedHashMap<Object, Stored> entries = new LinkedHashMap<>();
   private final Set<String> unchecked = new LinkedHashSet<>();
   private @Nullable Stored presence;
+  private long bytes;
 
   HealthLog(ActorId source, long run, Moment now) {
     this.source = source;
@@ -80,23 +92,48 @@ final class HealthLog {
   }
 
   @Nullable Observation observation(ActorId owner, String instance) {
-    Stored stored = entries.get(new InstanceKey(owner, instance));
+    Stored stored = entries.get(new Subject(Observation.class, owner, instance));
     return stored == null ? null : (Observation) stored.entry;
+  }
+
+  boolean announcesRestart() {
+    return entries.containsKey(new Subject(Restart.class, null, ""));
+  }
+
+  /// Returns the estimated heap that the entries take.
+  long bytes() {
+    return bytes;
   }
 
   /// Adds an entry whose number is above all that are stored.
   void put(long number, HealthEntry entry, Moment now) {
     var stored = new Stored(number, entry, now);
-    switch (entry) {
-      case Presence _ -> presence = stored;
-      case CheckResult result -> entries.putLast(result.checkId(), stored);
-      case Observation seen ->
-          entries.putLast(new InstanceKey(seen.owner(), seen.instance()), stored);
-      case Unchecked(var instance, var isUnchecked) -> {
-        entries.putLast(new InstanceKey(null, instance), stored);
-        var _ = isUnchecked ? unchecked.add(instance) : unchecked.remove(instance);
-      }
+    if (entry instanceof Presence) {
+      presence = stored;
+      return;
     }
+    bytes += bytesOf(stored) - bytesOf(entries.putLast(keyOf(entry), stored));
+    if (entry instanceof Unchecked(var instance, var isUnchecked)) {
+      var _ = isUnchecked ? unchecked.add(instance) : unchecked.remove(instance);
+    }
+  }
+
+  private static Object keyOf(HealthEntry entry) {
+    return switch (entry) {
+      case Presence _ -> Presence.class;
+      case CheckResult result -> result.checkId();
+      case Maintenance each -> new Subject(Maintenance.class, null, each.instance());
+      case Registration each -> new Subject(Registration.class, null, each.instance());
+      case Restart each -> new Subject(Restart.class, null, each.instance());
+      case Unchecked each -> new Subject(Unchecked.class, null, each.instance());
+      case Observation each -> new Subject(Observation.class, each.owner(), each.instance());
+      case DeregistrationRequest each ->
+          new Subject(DeregistrationRequest.class, each.owner(), each.instance());
+    };
+  }
+
+  private static long bytesOf(@Nullable Stored stored) {
+    return stored == null ? 0 : ENTRY_OVERHEAD_BYTES + stored.entry.sizeBytes();
   }
 
   /// Returns the entries with a number above `number`, in order.
@@ -127,10 +164,23 @@ final class HealthLog {
         return;
       }
       oldest.remove();
+      bytes -= bytesOf(each);
       if (each.entry instanceof Unchecked gone) {
         unchecked.remove(gone.instance());
       }
       removed.accept(each.entry);
+    }
+  }
+
+  /// Removes the oldest entries that rows can stand in for, until the log takes at most `bytesMax`.
+  void trim(long bytesMax) {
+    for (Iterator<Stored> oldest = entries.values().iterator();
+        bytes > bytesMax && oldest.hasNext(); ) {
+      Stored each = oldest.next();
+      if (each.entry instanceof HealthEntry.Change) {
+        oldest.remove();
+        bytes -= bytesOf(each);
+      }
     }
   }
 }

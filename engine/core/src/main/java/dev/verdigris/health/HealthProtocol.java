@@ -12,6 +12,7 @@ import dev.verdigris.time.WallClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The driver reports what happens through the `on…` and `announce…` methods. After each batch of
 /// such calls, and whenever the returned time has come, it calls [#poll].
 public final class HealthProtocol {
-  /// The time after which a [HealthEffect.Probe] has failed. It equals the shortest suspicion
+  /// The time after which a [HealthEffect.TestPort] has failed. It equals the shortest suspicion
   /// timeout, so an instance behind a firewall is not dropped before its owner could be down.
   public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -52,6 +53,7 @@ public final class HealthProtocol {
   private final Ring ring;
   private final Gossip gossip;
   private final PeerProber prober;
+  private final LocalProber localProber;
   private final Supervisor supervisor;
   private final RandomGenerator random;
   private final Consumer<HealthEffect> out;
@@ -75,8 +77,10 @@ public final class HealthProtocol {
     ring = new Ring(self, now);
     gossip = new Gossip(ring, out, this::onLogChanged, now);
     prober =
-        new PeerProber(gossip, out, () -> clock.unixNanos() / 1_000_000, this::onCatalogChanged);
-    supervisor = new Supervisor(ring, gossip, prober, directory, settings, out);
+        new PeerProber(
+            gossip, directory::planOf, out, () -> clock.unixNanos() / 1_000_000, this::onFinding);
+    localProber = new LocalProber(gossip, directory, out, this::markOutdated);
+    supervisor = new Supervisor(ring, gossip, prober, localProber, directory, settings, out);
     nextRound = now;
     nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
     nextRepeat = now.plus(REPEAT_INTERVAL);
@@ -87,9 +91,35 @@ public final class HealthProtocol {
     supervisor.configure(settings);
   }
 
-  /// Announces the status of one of this node's checks, whose ID must [fit][HealthEntry#canCarry].
-  public void announceResult(CheckResult result, Moment now) {
-    gossip.append(result.truncated(), now);
+  /// Announces a change of this node. Its ID must [fit][HealthEntry#canCarry].
+  public void announce(HealthEntry.Change change, Moment now) {
+    gossip.append(shorten(change), now);
+  }
+
+  /// Returns a change with as much of its text as is announced.
+  public static HealthEntry.Change shorten(HealthEntry.Change change) {
+    return switch (change) {
+      case CheckResult(var id, var status, var at, var output) ->
+          new CheckResult(id, status, at, HealthEntry.truncate(output, id));
+      case HealthEntry.Maintenance(var id, var isOn, var at, var reason) ->
+          new HealthEntry.Maintenance(id, isOn, at, HealthEntry.truncate(reason, id));
+      case HealthEntry.Registration registration -> registration;
+    };
+  }
+
+  /// Announces that this node is stopping on purpose.
+  ///
+  /// @param usual for how long peers may keep an instance by its open port
+  /// @param shorter the instances for which that time is shorter
+  public void announceRestart(Duration usual, Map<String, Duration> shorter, Moment now) {
+    shorter.forEach((id, time) -> gossip.append(new HealthEntry.Restart(id, time.toMillis()), now));
+    gossip.append(new HealthEntry.Restart("", usual.toMillis()), now);
+  }
+
+  /// Asks another node to remove an instance. If that node is silent, all nodes drop the instance.
+  public void requestDeregistration(HealthEntry.DeregistrationRequest request, Moment now) {
+    gossip.append(request, now);
+    supervisor.onDeregistrationRequested(request.owner(), request.instance(), now);
   }
 
   /// Announces whether an instance of this node still has a status from before this start. Announce
@@ -117,6 +147,10 @@ public final class HealthProtocol {
       ring.put(member, true);
       gossip.place(member.actor(), now);
       supervisor.onSuspected(member, now);
+    } else if (event instanceof Event.MemberReachedIndirectly(var member)) {
+      if (gossip.logOf(member.actor()) != null) { // others answer no ping
+        localProber.watch(member);
+      }
     } else if (event instanceof Event.MemberDown(var member, var reason)) {
       ring.remove(member.actor());
       supervisor.onDown(member, reason, now);
@@ -146,24 +180,53 @@ public final class HealthProtocol {
       case HealthPacket.Digest digest -> gossip.onDigest(sender, digest, now);
       case HealthPacket.Heads heads -> gossip.onHeads(sender, heads, now);
       case HealthPacket.Ping _ -> gossip.send(sender, new HealthPacket.Pong());
-      case HealthPacket.Pong _ -> prober.onPong(sender.actor(), now);
+      case HealthPacket.Pong _ -> {
+        prober.onPong(sender.actor(), now);
+        localProber.unwatch(sender.actor(), now);
+      }
     }
   }
 
-  private void onLogChanged(ActorId source, @Nullable HealthEntry entry) {
-    if (entry instanceof CheckResult result) {
-      out.accept(new HealthEffect.CheckChanged(source, result));
+  private void onLogChanged(ActorId source, @Nullable HealthEntry entry, Moment now) {
+    if (entry instanceof HealthEntry.Change change) {
+      out.accept(new HealthEffect.Announced(source, change));
     }
-    supervisor.markOutdated(entry instanceof Observation seen ? seen.owner() : source);
+    if (entry instanceof HealthEntry.Registration registration) {
+      supervisor.onRegistration(source, registration.instance(), now);
+    } else if (entry instanceof HealthEntry.Restart restart) {
+      supervisor.onRestartAnnounced(source, restart, now);
+    } else if (entry instanceof HealthEntry.DeregistrationRequest request) {
+      if (request.owner().equals(ring.self().actor())) {
+        out.accept(new HealthEffect.DeregistrationRequested(request));
+      } else {
+        supervisor.onDeregistrationRequested(request.owner(), request.instance(), now);
+      }
+    }
+    markOutdated(entry instanceof Observation seen ? seen.owner() : source);
   }
 
-  public void onProbeResult(ActorId owner, String instance, boolean isConnected, Moment now) {
-    prober.onResult(owner, instance, isConnected, now);
+  private void onFinding(Observation seen, Moment now) {
+    gossip.append(seen, now);
+    markOutdated(seen.owner());
+  }
+
+  private void markOutdated(ActorId owner) {
+    supervisor.markOutdated(owner);
+  }
+
+  public void onPortTested(HealthEffect.TestPort test, boolean isOpen, Moment now) {
+    prober.onPortTested(test.owner(), test.instance(), isOpen, now);
+    localProber.onPortTested(test.owner(), test.instance(), isOpen, now);
+  }
+
+  public void onCheckRun(HealthEffect.RunCheck run, ProbePlan.Outcome outcome, Moment now) {
+    prober.onCheckRun(run, outcome, now);
   }
 
   /// Reports that the directory's entries for an owner may have changed.
-  public void onCatalogChanged(ActorId owner) {
-    supervisor.markOutdated(owner);
+  public void onCatalogChanged(ActorId owner, Moment now) {
+    prober.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
+    markOutdated(owner);
   }
 
   /// Reports that a node of the catalog has another owner, or none if `after` is null.
@@ -194,7 +257,7 @@ public final class HealthProtocol {
   private void tick(Moment now) {
     nextTick = now.plus(TICK);
     gossip.expire(now);
-    supervisor.sweep();
+    supervisor.sweep(now);
     gossip.sendDigest(ring.sample(random), now);
     gossip.sendDigest(ring.sampleOffRing(random), now);
     if (!nextRepeat.isAfter(now)) {
@@ -204,7 +267,11 @@ public final class HealthProtocol {
   }
 
   private boolean needsRounds(Moment now) {
-    return supervisor.isBusy() || prober.isBusy() || gossip.hasIncompleteLogs() || isSearching(now);
+    return supervisor.isBusy()
+        || prober.isBusy()
+        || localProber.isBusy()
+        || gossip.hasIncompleteLogs()
+        || isSearching(now);
   }
 
   private boolean isSearching(Moment now) {
@@ -216,6 +283,8 @@ public final class HealthProtocol {
     supervisor.markPendingOutdated();
     supervisor.judgeOutdated(now);
     prober.runRound(now);
+    localProber.runRound(now);
+    supervisor.judgeOutdated(now);
     gossip.requestMissing();
     ActorId awaited = supervisor.nextAwaited();
     if (awaited != null) {
@@ -230,16 +299,29 @@ public final class HealthProtocol {
     return supervisor.statusOf(owner);
   }
 
-  /// Returns the results that an owner has announced recently.
-  public List<CheckResult> resultsOf(ActorId owner) {
+  /// Returns the changes that an owner has announced recently, in order.
+  public List<HealthEntry.Change> changesOf(ActorId owner) {
     HealthLog log = gossip.logOf(owner);
-    var results = new ArrayList<CheckResult>();
+    var changes = new ArrayList<HealthEntry.Change>();
     for (var each : log == null ? List.<HealthPacket.Numbered>of() : log.after(0)) {
-      if (each.entry() instanceof CheckResult result) {
-        results.add(result);
+      if (each.entry() instanceof HealthEntry.Change change) {
+        changes.add(change);
       }
     }
-    return results;
+    return changes;
+  }
+
+  /// Lets announced changes expire early if the logs take more than `bytesMax` of the heap. Their rows
+  /// then stand in for them.
+  ///
+  /// @return the estimated heap that the logs take now
+  public long trimLogs(long bytesMax) {
+    return gossip.trim(bytesMax);
+  }
+
+  /// Returns whether a member takes part in this protocol.
+  public boolean isAnnouncing(ActorId member) {
+    return gossip.logOf(member) != null;
   }
 
   /// Returns the findings of the peers that are responsible for probing an instance.

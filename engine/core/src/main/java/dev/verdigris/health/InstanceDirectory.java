@@ -17,8 +17,17 @@ public interface InstanceDirectory {
   /// Returns whether the instance exists, and its owner last reported no critical check for it.
   boolean isPassing(ActorId owner, String instance);
 
+  /// Returns whether an owner runs a release that shares no checks and announces no restart.
+  boolean keepsByPort(ActorId owner);
+
+  /// Returns whether the instance exists, and lets peers keep it while its owner is down.
+  boolean mayOutliveOwner(ActorId owner, String instance);
+
   /// Returns whether the instance has an address and a port to which a peer may connect.
   ///
   /// @param isOwnerOnLoopback whether the owner gossips on loopback, and so shares this node's host
   boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback);
+
+  /// Returns how to test an instance that [is probeable][#isProbeable].
+  ProbePlan planOf(ActorId owner, String instance);
 }

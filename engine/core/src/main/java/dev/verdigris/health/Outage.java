@@ -11,15 +11,24 @@ import org.jspecify.annotations.Nullable;
 
 /// The time from the first doubt about an owner until it supervises all its instances again.
 ///
-/// An instance is *kept* while something backs it: at first that the owner is merely suspected, and
-/// then that a peer reaches it. Once it is *dropped*, no evidence from peers brings it back.
+/// An instance that passed when the outage began is *kept*. It is in the answers while something backs
+/// it: at first that the owner is merely suspected, and then that a peer confirms it. Otherwise it is
+/// left out until a peer does. Once it is *dropped*, no evidence from peers brings it back.
 final class Outage {
-  /// How long an instance stays in the answers without backing, while probers take over.
+  /// How long an instance stays in the answers after its last backing, while probers take over.
   static final Duration GRACE = Duration.ofSeconds(3);
 
-  /// After this time without backing, an instance is dropped. Until then it is only left out,
+  /// After this time without any finding, an instance is dropped. Until then it is only left out,
   /// because the evidence may be late or this node's view of the ring may be wrong.
   static final Duration UNBACKED_MAX = Duration.ofSeconds(30);
+
+  /// For how long after the first suspicion an open port stands in for checks that peers cannot run.
+  /// An agent that is paused for less costs no traffic.
+  static final Duration PAUSE_MAX = Duration.ofSeconds(4);
+
+  /// @param until when the instance leaves the answers
+  /// @param heardAt when it was last backed, or its probers reported that it fails
+  record Backing(Moment until, Moment heardAt) {}
 
   /// The owner's generation before the outage; null if this node did not see it begin.
   @Nullable Timestamp generation;
@@ -35,10 +44,12 @@ final class Outage {
   /// Whether the owner supervises again, so that only its unchecked instances remain affected.
   boolean isEnding;
 
-  /// When each kept instance was last backed.
-  final Map<String, Moment> kept = new LinkedHashMap<>();
+  final Map<String, Backing> kept = new LinkedHashMap<>();
 
   final Set<String> dropped = new LinkedHashSet<>();
+
+  /// Whether this node saw the outage begin, so that [#since] is its real start.
+  private boolean isWitnessed = true;
 
   Outage(@Nullable Timestamp generation, Moment now) {
     this.generation = generation;
@@ -49,6 +60,7 @@ final class Outage {
   static Outage unwitnessed(Moment now) {
     var outage = new Outage(null, now);
     outage.downAt = now;
+    outage.isWitnessed = false;
     return outage;
   }
 
@@ -56,7 +68,31 @@ final class Outage {
     return downAt != null && !downAt.isAfter(now);
   }
 
-  /// Decides whether a passing instance stays in the answers.
+  /// Returns whether an open port may still stand in for the checks of an instance.
+  ///
+  /// @param restart the deadlines of an announced restart, by the keys of [HealthEntry.Restart]
+  boolean acceptsOpenPort(String instance, Map<String, Moment> restart, Moment now) {
+    Moment usual = restart.get("");
+    Moment deadline = usual == null ? since.plus(PAUSE_MAX) : restart.getOrDefault(instance, usual);
+    return isEnding || (isWitnessed && deadline.isAfter(now));
+  }
+
+  /// Keeps an instance in the answers for the [#GRACE] period.
+  void back(String instance, Moment now) {
+    kept.put(instance, new Backing(now.plus(GRACE), now));
+  }
+
+  boolean isBacked(String instance, Moment now) {
+    Backing backing = kept.get(instance);
+    return backing != null && backing.until.isAfter(now);
+  }
+
+  void drop(String instance) {
+    kept.remove(instance);
+    dropped.add(instance);
+  }
+
+  /// Decides whether a passing instance is in the answers.
   ///
   /// @param isBacked whether anything other than the probers speaks for the instance
   /// @param mayOutliveOwner false if peers cannot probe it, or have kept it for long enough
@@ -66,23 +102,24 @@ final class Outage {
       return false;
     }
     boolean isDown = isDown(now);
-    if (evidence == Evidence.REACHABLE || isBacked || !isDown) {
-      kept.put(instance, now);
+    if (evidence == Evidence.CONFIRMED || (isBacked && evidence != Evidence.FAILING)) {
+      back(instance, now);
+    } else if (evidence == Evidence.FAILING || (!isDown && !isBacked(instance, now))) {
+      kept.put(instance, new Backing(now, now));
     }
-    Moment backedAt = kept.get(instance);
-    if (backedAt == null) {
+    Backing backing = kept.get(instance);
+    if (backing == null) {
       return false;
     }
     if (evidence == Evidence.LOST
         || (isDown
             && (evidence == Evidence.UNREACHABLE
                 || !mayOutliveOwner
-                || now.isAfter(backedAt.plus(UNBACKED_MAX))))) {
-      kept.remove(instance);
-      dropped.add(instance);
+                || now.isAfter(backing.heardAt.plus(UNBACKED_MAX))))) {
+      drop(instance);
       return false;
     }
-    return backedAt.plus(GRACE).isAfter(now);
+    return !isDown || backing.until.isAfter(now);
   }
 
   /// Returns the owner's instances to its own checks, except for those that it has not checked
@@ -92,7 +129,7 @@ final class Outage {
     dropped.clear();
     for (String instance : unchecked) {
       switch (status.verdictOf(instance)) {
-        case SUPERVISED, UNSUPERVISED -> kept.put(instance, now);
+        case SUPERVISED, UNSUPERVISED, UNREACHABLE_FROM_HERE -> back(instance, now);
         case DROPPED, LAST_KNOWN, UNREACHABLE -> dropped.add(instance);
       }
     }
@@ -100,5 +137,6 @@ final class Outage {
     since = now;
     downAt = null;
     isEnding = true;
+    isWitnessed = true;
   }
 }

@@ -24,14 +24,16 @@ public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
   public enum Verdict {
     /// Its own checks decide.
     SUPERVISED,
-    /// Its owner is down, but it passed and still accepts connections.
+    /// Its owner is down, but it passed, and a peer confirms that it works.
     UNSUPERVISED,
-    /// Its owner is silent, and no peer reaches it.
+    /// Its owner is silent, and no peer confirms that it works.
     DROPPED,
-    /// As `DROPPED`, but this node is isolated. It is returned if its service has no other instance.
+    /// As `DROPPED`, but this node has been isolated for a short time. It is the last resort.
     LAST_KNOWN,
     /// It asks for probes from outside, and they all fail.
-    UNREACHABLE
+    UNREACHABLE,
+    /// Other nodes may reach it, but this one reaches neither it nor its owner.
+    UNREACHABLE_FROM_HERE
   }
 
   public OwnerStatus {

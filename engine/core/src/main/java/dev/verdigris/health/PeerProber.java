@@ -2,29 +2,38 @@ package dev.verdigris.health;
 
 import dev.verdigris.health.HealthEntry.Finding;
 import dev.verdigris.health.HealthEntry.Observation;
+import dev.verdigris.health.ProbePlan.Outcome;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Probes the instances that are assigned to this node, and announces each change of a finding.
+/// Probes the instances that are assigned to this node, and reports each change of a finding.
 ///
-/// A reachable instance gets one connection per second. Until one succeeds, each round starts
-/// another, because TCP itself would repeat a lost SYN only after a second. Attempts and pings are
-/// counted, not timed, so a pause of this node produces no finding.
+/// An open port is tested once per second. Until a test succeeds, each round starts another, because
+/// TCP itself would repeat a lost SYN only after a second. Attempts and pings are counted, not timed, so
+/// a pause of this node produces no finding. An instance's checks run only while its port is open, so
+/// a dead host occupies none of the driver's slots.
 final class PeerProber {
   /// At 30 % loss in each direction, this many attempts all fail once in 200 times.
   static final int ATTEMPTS = 8;
 
   /// At this limit, the remaining instances wait for the next round, and likewise the pings.
   static final int PROBES_PER_ROUND_MAX = 128;
+
+  /// At this many checks in progress, further ones wait.
+  static final int CHECKS_RUNNING_MAX = 512;
 
   /// At this limit, further instances are not probed.
   static final int TARGETS_MAX = 16_384;
@@ -37,12 +46,27 @@ final class PeerProber {
   /// @param probed the instances to probe
   /// @param settled the instances that are no longer probed, but whose findings still hold
   /// @param suspect the owner's identity, if pings must establish whether it is silent
+  /// @param supervision what the owner's state means for the evidence
+  /// @param acceptsOpenPort whether an open port may stand in for checks that this node cannot run
   record Assignment(
       Set<String> probed,
       Set<String> settled,
       @Nullable Identity suspect,
-      boolean isOwnerDown,
+      Supervision supervision,
+      Predicate<String> acceptsOpenPort,
       boolean isOwnerOnLoopback) {}
+
+  /// The state of an owner, as far as it matters to its probers.
+  enum Supervision {
+    /// The owner runs its checks, or has just returned to do so.
+    ACTIVE,
+    /// The owner is suspected, or is a member again but has not announced itself.
+    IN_DOUBT,
+    /// The owner has announced a restart, whose time has not passed.
+    RESTARTING,
+    /// The owner is down, and its whole host may hang.
+    DOWN
+  }
 
   /// The probes of one owner's instances.
   private static final class Duty {
@@ -65,34 +89,51 @@ final class PeerProber {
     int attempts;
     boolean isActive;
     boolean isQueued;
+    ProbePlan plan;
+    List<CheckRun> checks = List.of();
 
-    /// Null until the first result.
+    /// Whether the port is open; null until the first result.
     @Nullable Boolean isReachable;
 
     @Nullable Observation announced;
 
-    Target(Duty duty, String instance, Moment now) {
+    Target(Duty duty, String instance, ProbePlan plan, Moment now) {
       this.duty = duty;
       this.instance = instance;
+      this.plan = plan;
       dueAt = now;
+      reset(now);
+    }
+
+    /// Discards all results.
+    void reset(Moment now) {
+      isReachable = null;
+      attempts = 0;
+      dueAt = now;
+      checks = plan.checks().stream().map(each -> new CheckRun(each, now)).toList();
     }
   }
 
   private final Gossip gossip;
+  private final BiFunction<ActorId, String, ProbePlan> plans;
   private final Consumer<HealthEffect> out;
   private final LongSupplier unixMillis;
-  private final Consumer<ActorId> onFinding;
+  private final BiConsumer<Observation, Moment> onFinding;
   private final Map<ActorId, Duty> duties = new LinkedHashMap<>();
   private final ArrayDeque<Target> queue = new ArrayDeque<>();
   private int targetCount;
+  private int checksRunning;
 
-  /// @param onFinding receives the owner of each instance whose finding has changed
+  /// @param plans returns how to test an instance of an owner
+  /// @param onFinding receives each finding that has changed
   PeerProber(
       Gossip gossip,
+      BiFunction<ActorId, String, ProbePlan> plans,
       Consumer<HealthEffect> out,
       LongSupplier unixMillis,
-      Consumer<ActorId> onFinding) {
+      BiConsumer<Observation, Moment> onFinding) {
     this.gossip = gossip;
+    this.plans = plans;
     this.out = out;
     this.unixMillis = unixMillis;
     this.onFinding = onFinding;
@@ -108,11 +149,16 @@ final class PeerProber {
     if (duty == null) {
       return;
     }
+    if (duty.assignment.supervision() == Supervision.ACTIVE
+        && assignment.supervision() != Supervision.ACTIVE) {
+      // A pass from before the outage may be a whole interval old.
+      duty.targets.values().forEach(target -> target.checks.forEach(check -> check.discard(now)));
+    }
     duty.assignment = assignment;
     duty.unansweredPings = assignment.suspect() == null ? 0 : duty.unansweredPings;
     for (String instance : probed) {
       if (!duty.targets.containsKey(instance) && targetCount < TARGETS_MAX) {
-        duty.targets.put(instance, new Target(duty, instance, now));
+        duty.targets.put(instance, new Target(duty, instance, plans.apply(owner, instance), now));
         targetCount++;
       }
     }
@@ -137,6 +183,37 @@ final class PeerProber {
     }
   }
 
+  /// Starts again with the instances of an owner whose definitions have changed. During an outage,
+  /// only another endpoint counts, so that the rules stay those under which the owner stopped.
+  ///
+  /// @param isProbeable selects the instances that still have a plan
+  void onCatalogChanged(ActorId owner, Predicate<String> isProbeable, Moment now) {
+    Duty duty = duties.get(owner);
+    for (Target target : duty == null ? List.<Target>of() : duty.targets.values()) {
+      ProbePlan plan =
+          isProbeable.test(target.instance) ? plans.apply(owner, target.instance) : target.plan;
+      if (target.duty.assignment.supervision() == Supervision.ACTIVE
+          ? !plan.equals(target.plan)
+          : plan.endpointHash() != target.plan.endpointHash()) {
+        target.plan = plan;
+        target.reset(now);
+      }
+    }
+  }
+
+  /// Returns this node's latest finding on an instance.
+  Finding findingOn(ActorId owner, String instance) {
+    Target target = find(owner, instance);
+    return target == null || target.announced == null
+        ? Finding.WITHDRAWN
+        : target.announced.finding();
+  }
+
+  private @Nullable Target find(ActorId owner, String instance) {
+    Duty duty = duties.get(owner);
+    return duty == null ? null : duty.targets.get(instance);
+  }
+
   /// Returns the owners for which this node probes or has findings.
   Set<ActorId> owners() {
     return duties.keySet();
@@ -152,6 +229,7 @@ final class PeerProber {
     for (int left = queue.size(); left > 0 && started < PROBES_PER_ROUND_MAX; left--) {
       Target target = queue.remove();
       target.isQueued = target.isActive && queue.add(target);
+      startChecks(target, now);
       if (!target.isActive || target.dueAt.isAfter(now)) {
         continue;
       }
@@ -161,7 +239,7 @@ final class PeerProber {
         target.dueAt = now.plus(UNREACHABLE_INTERVAL);
       }
       out.accept(
-          new HealthEffect.Probe(
+          new HealthEffect.TestPort(
               target.duty.owner, target.instance, target.duty.assignment.isOwnerOnLoopback()));
     }
     int pings = 0;
@@ -174,6 +252,38 @@ final class PeerProber {
     }
   }
 
+  private void startChecks(Target target, Moment now) {
+    if (!target.isActive || !Boolean.TRUE.equals(target.isReachable)) {
+      return;
+    }
+    Assignment assignment = target.duty.assignment;
+    boolean mayHang = assignment.supervision() == Supervision.DOWN;
+    for (int i = 0; i < target.checks.size() && checksRunning < CHECKS_RUNNING_MAX; i++) {
+      CheckRun check = target.checks.get(i);
+      if (check.isDue(mayHang, now)) {
+        var run =
+            new HealthEffect.RunCheck(
+                target.duty.owner,
+                target.instance,
+                i,
+                check.needsThoroughRun(mayHang),
+                assignment.isOwnerOnLoopback());
+        check.start(run);
+        checksRunning++;
+        out.accept(run);
+      }
+    }
+  }
+
+  void onCheckRun(HealthEffect.RunCheck run, Outcome outcome, Moment now) {
+    checksRunning--;
+    Target target = find(run.owner(), run.instance());
+    if (target != null) {
+      target.checks.forEach(check -> check.finish(run, outcome, now));
+      report(target, now);
+    }
+  }
+
   void onPong(ActorId owner, Moment now) {
     Duty duty = duties.get(owner);
     if (duty != null) {
@@ -182,48 +292,73 @@ final class PeerProber {
     }
   }
 
-  void onResult(ActorId owner, String instance, boolean isConnected, Moment now) {
-    Duty duty = duties.get(owner);
-    Target target = duty == null ? null : duty.targets.get(instance);
+  void onPortTested(ActorId owner, String instance, boolean isOpen, Moment now) {
+    Target target = find(owner, instance);
     if (target == null || !target.isActive) {
       return;
     }
-    if (isConnected) {
+    if (isOpen) {
       target.attempts = 0;
       target.dueAt = now.plus(REACHABLE_INTERVAL);
+    } else if (target.attempts == ATTEMPTS) {
+      target.checks.forEach(check -> check.discard(now));
+    } else {
+      return;
     }
-    if (isConnected || target.attempts == ATTEMPTS) {
-      target.isReachable = isConnected;
-      report(target, now);
-    }
+    target.isReachable = isOpen;
+    startChecks(target, now);
+    report(target, now);
   }
 
   private void report(Target target, Moment now) {
-    if (target.isReachable == null) {
-      return;
-    }
-    boolean isSilent =
-        target.duty.assignment.isOwnerDown() || target.duty.unansweredPings >= ATTEMPTS;
-    Finding finding =
-        target.isReachable ? Finding.REACHABLE : isSilent ? Finding.LOST : Finding.UNREACHABLE;
-    Finding before = target.announced == null ? null : target.announced.finding();
+    Finding before = target.announced == null ? Finding.WITHDRAWN : target.announced.finding();
+    Finding finding = findingOf(target, before);
     if (before == Finding.LOST && finding == Finding.UNREACHABLE) {
       // The owner is back, so the failures from before say nothing about the instance.
-      target.isReachable = null;
-      target.attempts = 0;
-      target.dueAt = now;
+      target.reset(now);
       announce(target, Finding.WITHDRAWN, now);
     } else if (before != finding) {
       announce(target, finding, now);
     }
   }
 
+  private static Finding findingOf(Target target, Finding before) {
+    Assignment assignment = target.duty.assignment;
+    Supervision supervision = assignment.supervision();
+    if (target.isReachable == null) {
+      return Finding.WITHDRAWN;
+    } else if (!target.isReachable) {
+      boolean isSilent =
+          supervision == Supervision.DOWN
+              || supervision == Supervision.RESTARTING
+              || target.duty.unansweredPings >= ATTEMPTS;
+      return isSilent ? Finding.LOST : Finding.UNREACHABLE;
+    }
+    boolean isPending = false;
+    boolean isComplete = target.plan.isComplete();
+    for (CheckRun check : target.checks) {
+      if (check.outcome() == Outcome.FAILED) {
+        return Finding.FAILING;
+      }
+      isPending |= check.outcome() == null;
+      isComplete &= check.outcome() != Outcome.INCONCLUSIVE;
+    }
+    boolean acceptsOpenPort = assignment.acceptsOpenPort().test(target.instance);
+    if (!isComplete && !acceptsOpenPort) {
+      return Finding.UNREACHABLE;
+    }
+    // A first result may be slow, which must cost nothing when the owner has stopped on purpose.
+    boolean mayWait =
+        supervision == Supervision.RESTARTING
+            || (supervision == Supervision.ACTIVE && before == Finding.CONFIRMED);
+    return isPending && !(mayWait && acceptsOpenPort) ? Finding.WITHDRAWN : Finding.CONFIRMED;
+  }
+
   private void announce(Target target, Finding finding, Moment now) {
     var observation =
         new Observation(target.duty.owner, target.instance, finding, unixMillis.getAsLong());
     target.announced = observation;
-    gossip.append(observation, now);
-    onFinding.accept(target.duty.owner);
+    onFinding.accept(observation, now);
   }
 
   /// Announces all findings again, so that they do not expire.
@@ -231,7 +366,7 @@ final class PeerProber {
     for (Duty duty : duties.values()) {
       for (Target target : duty.targets.values()) {
         if (target.announced != null) {
-          gossip.append(target.announced, now);
+          onFinding.accept(target.announced, now);
         }
       }
     }

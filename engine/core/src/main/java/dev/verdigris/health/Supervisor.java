@@ -3,6 +3,7 @@ package dev.verdigris.health;
 import dev.verdigris.health.HealthEntry.Presence;
 import dev.verdigris.health.OwnerStatus.Agent;
 import dev.verdigris.health.OwnerStatus.Verdict;
+import dev.verdigris.health.PeerProber.Supervision;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -32,12 +33,25 @@ final class Supervisor {
   /// The same for an owner that has never announced, and probably runs an earlier release.
   static final Duration FIRST_ANNOUNCEMENT_WAIT = Duration.ofSeconds(1);
 
+  /// How long an isolated node returns last known instances, unless peers keep instances for longer.
+  static final Duration LAST_KNOWN_MAX = Duration.ofMinutes(10);
+
+  /// How long a request to deregister an instance waits for an outage of its owner. An owner that is
+  /// up has obeyed or rejected it by then.
+  private static final Duration REQUEST_WAIT = Duration.ofSeconds(30);
+
   /// What this node knows about one member or owner, which may be this node itself.
   private static final class Owner {
     final ActorId actor;
 
     /// The instances that ask for probes from outside, and fail them.
     final Set<String> unreachable = new HashSet<>();
+
+    /// The deadlines of an announced restart. During an outage, they outlive the log that had them.
+    final Map<String, Moment> restart = new LinkedHashMap<>();
+
+    /// The instances that another node has asked this owner to deregister, with the time of receipt.
+    final Map<String, Moment> deregistering = new LinkedHashMap<>();
 
     /// Null until the membership reports it.
     @Nullable Identity identity;
@@ -62,6 +76,7 @@ final class Supervisor {
   private final Ring ring;
   private final Gossip gossip;
   private final PeerProber prober;
+  private final LocalProber localProber;
   private final InstanceDirectory directory;
   private final Consumer<HealthEffect> out;
   private final IsolationDetector isolation = new IsolationDetector();
@@ -82,6 +97,7 @@ final class Supervisor {
       Ring ring,
       Gossip gossip,
       PeerProber prober,
+      LocalProber localProber,
       InstanceDirectory directory,
       HealthProtocol.Settings settings,
       Consumer<HealthEffect> out) {
@@ -89,6 +105,7 @@ final class Supervisor {
     this.ring = ring;
     this.gossip = gossip;
     this.prober = prober;
+    this.localProber = localProber;
     this.directory = directory;
     this.settings = settings;
     this.out = out;
@@ -136,12 +153,34 @@ final class Supervisor {
       judge(owner, now); // the instances that pass now are kept
       boolean isDoubted = reason == Event.DownReason.REPORTED && !owner.isSuspected;
       outage.downAt = isDoubted ? now.plus(DOUBT_PERIOD) : now;
+      if (!owner.isSuspected || directory.keepsByPort(owner.actor)) { // probers have had no time
+        List.copyOf(outage.kept.keySet()).forEach(id -> outage.back(id, now));
+      }
     }
     if (reason == Event.DownReason.LEFT || reason == Event.DownReason.OTHER_CLUSTER) {
       isolation.removeLost(owner.actor);
     }
     owner.identity = member;
     owner.isSuspected = false;
+  }
+
+  void onRestartAnnounced(ActorId actor, HealthEntry.Restart entry, Moment now) {
+    long millis = Math.clamp(entry.keepMillis(), 0, settings.unsupervisedMax().toMillis());
+    Owner owner = owner(actor, now);
+    Moment since = unsupervisedSince(actor);
+    owner.restart.putIfAbsent(
+        entry.instance(), (since == null ? now : since).plus(Duration.ofMillis(millis)));
+  }
+
+  /// Drops an instance if its owner is, or soon turns out to be, unable to deregister it.
+  void onDeregistrationRequested(ActorId actor, String instance, Moment now) {
+    if (directory.instancesOf(actor).contains(instance)) {
+      owner(actor, now).deregistering.put(instance, now);
+    }
+  }
+
+  void onRegistration(ActorId actor, String instance, Moment now) {
+    owner(actor, now).deregistering.remove(instance);
   }
 
   private static Outage beginOutage(Owner owner, Moment now) {
@@ -221,7 +260,7 @@ final class Supervisor {
 
   /// Forgets the actors that are neither members nor owners, and revisits the verdicts that change
   /// slowly with time.
-  void sweep() {
+  void sweep(Moment now) {
     owners
         .keySet()
         .removeIf(
@@ -229,7 +268,15 @@ final class Supervisor {
                 ring.find(actor) == null
                     && !directory.isOwner(actor)
                     && !pending.contains(actor)
+                    && !localProber.isTesting(actor)
                     && !prober.owners().contains(actor));
+    for (Owner owner : owners.values()) {
+      if (owner.outage == null) {
+        owner.deregistering.values().removeIf(at -> now.isAfter(at.plus(REQUEST_WAIT)));
+      } else if (owner.status.agent() == Agent.UNREACHABLE && !isLastKnown(owner, now)) {
+        outdated.add(owner.actor);
+      }
+    }
     outdated.addAll(prober.owners());
     outdated.addAll(remotelyProbed);
   }
@@ -258,6 +305,11 @@ final class Supervisor {
     boolean hasLeft = owner.hasLeft;
     endOutageIfSupervising(owner, log, now);
     Outage outage = owner.outage;
+    if (outage == null
+        && owner.restart.containsKey("")
+        && (log == null || !log.announcesRestart())) {
+      owner.restart.clear(); // the restart was too fast for this node to notice
+    }
     Set<String> remote = directory.remotelyProbed(owner.actor);
     List<ActorId> probers =
         outage == null && remote.isEmpty() ? List.of() : ring.probersOf(owner.actor);
@@ -269,8 +321,11 @@ final class Supervisor {
       outage.kept.clear();
     } else if (outage != null) {
       judgeUnsupervised(owner, outage, probers, verdicts, now);
-      probed.addAll(
-          settings.unsupervisedMax().isZero() ? Collections.emptySet() : outage.kept.keySet());
+      if (!settings.unsupervisedMax().isZero()) {
+        outage.kept.keySet().stream()
+            .filter(id -> directory.mayOutliveOwner(owner.actor, id))
+            .forEach(probed::add);
+      }
     }
     judgeRemotelyProbed(owner, remote, probers, verdicts, now);
     remote.stream()
@@ -286,16 +341,63 @@ final class Supervisor {
                 ? outage.dropped
                 : Collections.emptySet(),
             owner.isSuspected && owner.hasAnnounced && !isDown ? owner.identity : null,
-            isDown && outage != null && outage.returnedAt == null,
+            supervisionOf(owner, isDown, now),
+            id -> outage == null || outage.acceptsOpenPort(id, owner.restart, now),
             owner.isOnLoopback()),
         now);
+    judgeFromHere(owner, isDown, verdicts, now);
     setMember(remotelyProbed, owner.actor, !remote.isEmpty());
     setMember(
         pending,
         owner.actor,
         outage != null
             && (!outage.kept.isEmpty() || (!isSelf && (!isDown || outage.returnedAt != null))));
-    publish(owner, isDown, verdicts);
+    publish(owner, isDown, verdicts, now);
+  }
+
+  private static Supervision supervisionOf(Owner owner, boolean isDown, Moment now) {
+    Outage outage = owner.outage;
+    if (outage == null || outage.isEnding) {
+      return Supervision.ACTIVE;
+    } else if (owner.restart.containsKey("") && outage.acceptsOpenPort("", owner.restart, now)) {
+      return Supervision.RESTARTING;
+    }
+    return isDown && outage.returnedAt == null ? Supervision.DOWN : Supervision.IN_DOUBT;
+  }
+
+  /// Leaves out the instances that would be returned, but that this node cannot connect to.
+  private void judgeFromHere(
+      Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
+    ActorId actor = owner.actor;
+    if (!localProber.isTesting(actor)) {
+      return;
+    }
+    var tested = new LinkedHashSet<String>();
+    for (String id : directory.instancesOf(actor)) {
+      if ((verdicts.containsKey(id) ? verdicts.get(id) == Verdict.UNSUPERVISED : !isDown)
+          && directory.isPassing(actor, id)
+          && isProbeable(actor, id)) {
+        tested.add(id);
+      }
+    }
+    if (isolation.isCutOffFrom(actor)
+        || (tested.isEmpty() && ring.find(actor) == null)
+        || !directory.isOwner(actor)) {
+      localProber.unwatch(actor, now);
+      return;
+    }
+    localProber.assign(actor, tested, now);
+    tested.stream()
+        .filter(id -> localProber.isUnreachable(actor, id))
+        .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
+  }
+
+  /// Returns whether this node lost an owner in its own isolation, and not too long ago.
+  private boolean isLastKnown(Owner owner, Moment now) {
+    Duration limit = Collections.max(List.of(LAST_KNOWN_MAX, settings.unsupervisedMax()));
+    return isolation.isCutOffFrom(owner.actor)
+        && owner.outage != null
+        && owner.outage.since.plus(limit).isAfter(now);
   }
 
   private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
@@ -344,6 +446,8 @@ final class Supervisor {
         return;
       }
       outage.end(unchecked, owner.status, member.generation(), now);
+      owner.restart.clear();
+      owner.deregistering.clear();
     }
     outage.kept.keySet().retainAll(unchecked);
     outage.dropped.retainAll(unchecked);
@@ -365,7 +469,7 @@ final class Supervisor {
     Set<String> affected =
         (isSelf || outage.isEnding) && log != null ? log.unchecked() : directory.instancesOf(actor);
     boolean isDown = outage.isDown(now) && !isSelf;
-    boolean isCutOff = isolation.isCutOffFrom(actor);
+    boolean isCutOff = isLastKnown(owner, now);
     boolean isProbing = !settings.unsupervisedMax().isZero();
     // Probers withdraw when they see the owner return, which this node may see later.
     boolean isReturning =
@@ -380,17 +484,24 @@ final class Supervisor {
         outage.kept.remove(id);
         continue;
       }
+      boolean isDeregistered = owner.deregistering.containsKey(id);
+      if (isDeregistered) {
+        outage.drop(id);
+      }
       Evidence evidence =
           isProbing ? Evidence.of(actor, id, probers, ring, gossip, now) : Evidence.INCOMPLETE;
       boolean mayOutliveOwner =
-          (isSelf || !isExpired(outage, now))
-              && (evidence == Evidence.REACHABLE || isSelf || isProbeable(actor, id));
-      boolean isBacked = outage.kept.containsKey(id) ? isReturning : isCutOff;
+          isSelf
+              || (!isExpired(outage, now)
+                  && directory.mayOutliveOwner(actor, id)
+                  && (evidence == Evidence.CONFIRMED || isProbeable(actor, id)));
+      boolean isBacked =
+          outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : isCutOff;
       if (outage.keeps(id, evidence, isBacked, mayOutliveOwner, now)) {
         if (isDown) {
           verdicts.put(id, Verdict.UNSUPERVISED);
         }
-      } else if (isCutOff) {
+      } else if (isCutOff && evidence != Evidence.FAILING && !isDeregistered) {
         verdicts.put(id, isProbing ? Verdict.LAST_KNOWN : Verdict.UNSUPERVISED);
       } else if (!isDown) {
         verdicts.put(id, Verdict.DROPPED);
@@ -413,8 +524,8 @@ final class Supervisor {
     owner.unreachable.retainAll(probers.isEmpty() ? Collections.emptySet() : remote);
     for (String id : remote) {
       switch (Evidence.of(owner.actor, id, probers, ring, gossip, now)) {
-        case REACHABLE -> owner.unreachable.remove(id);
-        case UNREACHABLE -> {
+        case CONFIRMED -> owner.unreachable.remove(id);
+        case FAILING, UNREACHABLE -> {
           if (unsupervisedSince(owner.actor) == null) {
             owner.unreachable.add(id);
           }
@@ -427,10 +538,9 @@ final class Supervisor {
     }
   }
 
-  private void publish(Owner owner, boolean isDown, Map<String, Verdict> verdicts) {
+  private void publish(Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
     boolean isUnreachable =
-        isolation.isCutOffFrom(owner.actor)
-            && (isDown || verdicts.containsValue(Verdict.LAST_KNOWN));
+        isLastKnown(owner, now) && (isDown || verdicts.containsValue(Verdict.LAST_KNOWN));
     if (isUnreachable && !isDown) { // the default verdict changes with the agent's state
       directory
           .instancesOf(owner.actor)

@@ -2,8 +2,9 @@
 /// the answers while their owner is unreachable.
 ///
 /// Start with [HealthProtocol]. [Gossip] replicates one in-memory log per node, [Supervisor] judges
-/// instances from those logs and the membership, and [PeerProber] runs this node's share of the
-/// probes. The classes are deterministic, perform no I/O, and belong to one thread. See
+/// instances from those logs and the membership, [PeerProber] runs this node's share of the probes,
+/// and [LocalProber] tests what only this node cannot reach. The classes are deterministic, perform no
+/// I/O, and belong to one thread. See `docs/adr/0102-return-instances-on-evidence.md` and
 /// `docs/adr/0089-announce-health-and-probe-from-peers.md`.
 @NullMarked
 package dev.verdigris.health;

@@ -23,6 +23,9 @@ public sealed interface Event {
   /// A suspected member has refuted the suspicion.
   record MemberCleared(Identity member) implements Event {}
 
+  /// A member has answered a probe of this node only through a helper.
+  record MemberReachedIndirectly(Identity member) implements Event {}
+
   record MemberDown(Identity member, DownReason reason) implements Event {}
 
   /// Why this node considers a member down.

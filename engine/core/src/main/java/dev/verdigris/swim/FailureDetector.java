@@ -3,6 +3,7 @@ package dev.verdigris.swim;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Effect.StartTimer;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Event.DownReason;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
@@ -93,6 +94,8 @@ final class FailureDetector {
       if (round.isFailed()) {
         penalty += round.localHealthPenalty();
         suspect(round.pinged, now, out);
+      } else if (round.isAnsweredOnlyIndirectly()) {
+        out.accept(new Effect.EmitEvent(new Event.MemberReachedIndirectly(round.pinged.member())));
       }
     }
     // Any timely response shows that this node is not slow. Silent helpers have then failed too.

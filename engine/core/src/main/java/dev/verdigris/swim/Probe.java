@@ -176,6 +176,10 @@ final class Probe {
       return directAck || indirectAck;
     }
 
+    boolean isAnsweredOnlyIndirectly() {
+      return indirectAck && !directAck;
+    }
+
     boolean hasHelperAck() {
       return !acknowledgedHelpers.isEmpty();
     }

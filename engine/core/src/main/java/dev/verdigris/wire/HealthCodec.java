@@ -33,7 +33,10 @@ public final class HealthCodec {
   private static final int OBSERVATION = 4;
 
   private static final List<CheckStatus> STATUSES = List.of(CheckStatus.values());
-  private static final List<Finding> FINDINGS = List.of(Finding.values());
+
+  /// [Finding#FAILING] is the first of these with one more byte, which release 0.3.0 ignores.
+  private static final List<Finding> FINDINGS =
+      List.of(Finding.WITHDRAWN, Finding.CONFIRMED, Finding.UNREACHABLE, Finding.LOST);
 
   private HealthCodec() {}
 
@@ -115,9 +118,16 @@ public final class HealthCodec {
         out.u8(OBSERVATION);
         SwimCodec.writeActor(out, owner);
         writeText(out, instance);
-        out.u8(FINDINGS.indexOf(finding));
+        out.u8(FINDINGS.indexOf(finding == Finding.FAILING ? Finding.WITHDRAWN : finding));
         out.signed(at);
+        if (finding == Finding.FAILING) {
+          out.u8(1);
+        }
       }
+      case HealthEntry.Maintenance each -> writeEntry(out, ReservedCheckIds.wrap(each));
+      case HealthEntry.Registration each -> writeEntry(out, ReservedCheckIds.wrap(each));
+      case HealthEntry.Restart each -> writeEntry(out, ReservedCheckIds.wrap(each));
+      case HealthEntry.DeregistrationRequest each -> writeEntry(out, ReservedCheckIds.wrap(each));
     }
   }
 
@@ -214,14 +224,22 @@ public final class HealthCodec {
       case PRESENCE ->
           new HealthEntry.Presence(new Timestamp(in.fixed64("generation")), in.u8("flag") != 0);
       case CHECK_RESULT ->
-          new HealthEntry.CheckResult(
-              readText(in), readConstant(in, STATUSES), in.signed("time"), readText(in));
+          ReservedCheckIds.unwrap(
+              new HealthEntry.CheckResult(
+                  readText(in), readConstant(in, STATUSES), in.signed("time"), readText(in)));
       case UNCHECKED -> new HealthEntry.Unchecked(readText(in), in.u8("flag") != 0);
-      case OBSERVATION ->
-          new HealthEntry.Observation(
-              SwimCodec.readActor(in), readText(in), readConstant(in, FINDINGS), in.signed("time"));
+      case OBSERVATION -> readObservation(in);
       default -> null;
     };
+  }
+
+  private static HealthEntry readObservation(WireReader in) throws MalformedMessageException {
+    ActorId owner = SwimCodec.readActor(in);
+    String instance = readText(in);
+    Finding finding = readConstant(in, FINDINGS);
+    long at = in.signed("time");
+    boolean isFailing = in.remaining() > 0 && in.u8("flag") != 0;
+    return new HealthEntry.Observation(owner, instance, isFailing ? Finding.FAILING : finding, at);
   }
 
   private static <T> T readConstant(WireReader in, List<T> constants)

@@ -110,70 +110,84 @@ class GossipTest implements InstanceDirectory {
   void flappingCheckIsLimitedToTheDatagramRateAndEndsWithItsLastResult() {
     datagrams = 0;
     for (int i = 1; i <= 2_000; i++) {
-      node(1).announceResult(result("c", i), now);
+      node(1).announce(result("c", i), now);
       run(STEP);
     }
     run(Duration.ofMillis(20));
 
     assertThat(datagrams / 2).as("to each peer in 10 s").isBetween(1_000, 1_200);
-    assertThat(node(2).resultsOf(actor(1))).containsExactly(result("c", 2_000));
+    assertThat(node(2).changesOf(actor(1))).containsExactly(result("c", 2_000));
   }
 
   @Test
   void peerSuppliesALargeLogAfterItsSourceHasDied() {
     deaf = Set.of(actor(3));
     for (int i = 0; i < 3_000; i++) {
-      node(1).announceResult(result("check " + i, 1), now);
+      node(1).announce(result("check " + i, 1), now);
     }
     run(Duration.ofSeconds(2));
     running.remove(actor(1));
-    assertThat(node(3).resultsOf(actor(1))).isEmpty();
+    assertThat(node(3).changesOf(actor(1))).isEmpty();
 
     deaf = Set.of();
     run(Duration.ofSeconds(10));
 
-    assertThat(node(3).resultsOf(actor(1))).hasSize(3_000);
+    assertThat(node(3).changesOf(actor(1))).hasSize(3_000);
+  }
+
+  @Test
+  void logsBeyondTheirMemoryLoseTheOldestResultsFirst() {
+    for (int i = 0; i < 1_000; i++) {
+      node(1).announce(result("check " + i, 1), now);
+    }
+    run(Duration.ofSeconds(3));
+    long bytes = node(2).trimLogs(Long.MAX_VALUE);
+
+    assertThat(bytes).isGreaterThan(100_000);
+    assertThat(node(2).trimLogs(bytes / 2)).isBetween(bytes / 3, bytes / 2);
+    assertThat(node(2).changesOf(actor(1)))
+        .contains(result("check 999", 1))
+        .doesNotContain(result("check 0", 1));
   }
 
   @Test
   void longestIdAndOutputFitInADatagram() {
     String id = "\u20ac".repeat(300);
     node(1)
-        .announceResult(
-            new CheckResult(id, CheckStatus.WARNING, 1, "a" + "\u20ac".repeat(4_000)), now);
+        .announce(new CheckResult(id, CheckStatus.WARNING, 1, "a" + "\u20ac".repeat(4_000)), now);
     run(STEP);
 
-    assertThat(node(2).resultsOf(actor(1)))
-        .containsExactly(new CheckResult(id, CheckStatus.WARNING, 1, "a" + "\u20ac".repeat(19)));
+    assertThat(node(2).changesOf(actor(1)))
+        .containsExactly(new CheckResult(id, CheckStatus.WARNING, 1, "a" + "\u20ac".repeat(3)));
   }
 
   @Test
   void runThatStartsWithAnEarlierClockStillReplacesThePreviousOne() {
-    node(1).announceResult(result("old", 1), now);
+    node(1).announce(result("old", 1), now);
     run(STEP);
 
     start(1, 500);
-    node(1).announceResult(result("new", 1), now);
+    node(1).announce(result("new", 1), now);
     run(Duration.ofSeconds(3));
 
-    assertThat(node(2).resultsOf(actor(1))).containsExactly(result("new", 1));
+    assertThat(node(2).changesOf(actor(1))).containsExactly(result("new", 1));
   }
 
   @Test
   void entriesExpireAndAnIdleNodeSendsOneDatagramPerSecond() {
-    node(1).announceResult(result("c", 1), now);
+    node(1).announce(result("c", 1), now);
     run(HealthLog.RETENTION.plusSeconds(2));
     datagrams = 0;
 
     run(Duration.ofSeconds(10));
 
-    assertThat(node(2).resultsOf(actor(1))).isEmpty();
+    assertThat(node(2).changesOf(actor(1))).isEmpty();
     assertThat(datagrams).isEqualTo(30);
   }
 
   @Test
   void announcementsOfADowngradedNodeAreDiscarded() {
-    node(1).announceResult(result("c", 1), now);
+    node(1).announce(result("c", 1), now);
     run(STEP);
     running.remove(actor(1));
 
@@ -185,7 +199,7 @@ class GossipTest implements InstanceDirectory {
     assertThat(otherEffects)
         .filteredOn(new HealthEffect.AnnouncementsEnded(actor(1))::equals)
         .hasSize(2);
-    assertThat(node(2).resultsOf(actor(1))).isEmpty();
+    assertThat(node(2).changesOf(actor(1))).isEmpty();
   }
 
   @Test
@@ -194,11 +208,11 @@ class GossipTest implements InstanceDirectory {
     node(1)
         .onMembership(
             new Event.Rejoined(self.withGeneration(self.generation(), new ClusterId(7))), now);
-    node(1).announceResult(result("c", 1), now);
+    node(1).announce(result("c", 1), now);
 
     run(Duration.ofSeconds(3));
 
-    assertThat(node(2).resultsOf(actor(1))).isEmpty();
+    assertThat(node(2).changesOf(actor(1))).isEmpty();
   }
 
   @Override
@@ -224,5 +238,20 @@ class GossipTest implements InstanceDirectory {
   @Override
   public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
     return false;
+  }
+
+  @Override
+  public boolean keepsByPort(ActorId owner) {
+    return false;
+  }
+
+  @Override
+  public boolean mayOutliveOwner(ActorId owner, String instance) {
+    return true;
+  }
+
+  @Override
+  public ProbePlan planOf(ActorId owner, String instance) {
+    return new ProbePlan(1, List.of(), true);
   }
 }

@@ -13,6 +13,7 @@ import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -90,6 +91,46 @@ class HealthCodecTest {
         }
       }
     }
+  }
+
+  static Stream<Arguments> entriesThatOlderRelaysKeep() {
+    return Stream.of(
+        Arguments.of(new HealthEntry.Maintenance("", true, 5, "why"), "_node_maintenance"),
+        Arguments.of(new HealthEntry.Maintenance("w", false, 5, ""), "_service_maintenance:w"),
+        Arguments.of(new HealthEntry.Registration("w", false, 0), "_deregistration\nw"),
+        Arguments.of(new HealthEntry.Registration("w", true, Long.MIN_VALUE), "_deregistration\nw"),
+        Arguments.of(new HealthEntry.Restart("w", 30_000), "_restart\nw"),
+        Arguments.of(
+            new HealthEntry.DeregistrationRequest(TWO, "w", -1, Long.MAX_VALUE),
+            "_request\n" + TWO.toUuidString() + "w"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("entriesThatOlderRelaysKeep")
+  void entryTravelsAsACheckResultWithAReservedId(HealthEntry entry, String id) throws Exception {
+    byte[] encoded = HealthCodec.encode(packetOf(entry));
+
+    assertThat(new String(encoded, StandardCharsets.ISO_8859_1))
+        .contains("\2" + (char) id.length() + id);
+    assertThat(encoded.length - HealthCodec.encode(packetOf()).length)
+        .isLessThanOrEqualTo(entry.sizeBytes());
+    assertThat(HealthCodec.decode(encoded)).isEqualTo(packetOf(entry));
+  }
+
+  @Test
+  void failingFindingIsAWithdrawnOneWithAnExtraByte() throws Exception {
+    HealthPacket packet =
+        packetOf(new HealthEntry.Observation(TWO, "w", HealthEntry.Finding.FAILING, 6));
+    byte[] encoded = HealthCodec.encode(packet);
+
+    assertThat(HexFormat.of().formatHex(encoded)).endsWith("0177" + "00" + "0c" + "01");
+    assertThat(HealthCodec.decode(encoded)).isEqualTo(packet);
+  }
+
+  private static HealthPacket packetOf(HealthEntry... entries) {
+    var numbered = Stream.of(entries).map(each -> new Numbered(1, each)).toList();
+    var delta = new HealthPacket.Delta(new Head(ONE, 7, 1), 0, 1, numbered);
+    return new HealthPacket(SENDER, TWO, new HealthPacket.Updates(List.of(delta), null));
   }
 
   @Test

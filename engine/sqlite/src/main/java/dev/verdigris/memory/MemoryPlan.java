@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The limit is the heap, plus [#RUNTIME_BYTES], plus the rest, of which half is for SQLite's
 /// statements, a quarter for its page cache, and an eighth each for compiled SQL and network buffers.
-/// Of the heap, the catalog and the Consul API own half. The other [uses][MemoryUse] share a quarter,
-/// and borrow what those two leave unused. The last quarter is for replication queues, small objects
+/// Of the heap, the catalog and the Consul API own half, and the health logs a sixteenth. The other
+/// [uses][MemoryUse] share what those three leave of three quarters. The last quarter is for replication queues, small objects
 /// and garbage collection.
 public final class MemoryPlan {
   /// The environment variable that sets the limit. The launcher derives the heap size from it.
@@ -66,7 +66,7 @@ public final class MemoryPlan {
       // This is nearly all of the serial collector's old generation.
       case TRANSACTIONS -> (heapBytes - (8 << 20)) / 8 * 5;
       case LIVE_RESULTS, SESSIONS -> heapBytes / 4;
-      case LIVE_EVENTS -> heapBytes / 16;
+      case LIVE_EVENTS, HEALTH_LOGS -> heapBytes / 16;
       case STATEMENTS -> Math.min(heapBytes, nativeBytes() / 2);
       // The JVM limits direct buffers to the heap size, and Netty's pool needs some slack.
       case NETWORK -> Math.min(heapBytes / 2, nativeBytes() / 8);
@@ -148,7 +148,7 @@ public final class MemoryPlan {
   synchronized long availableBytes(MemoryUse use) {
     long available = limitBytes(use) - usedBytes(use);
     return switch (use) {
-      case CATALOG, CONSUL_API, STATEMENTS, NETWORK, SQL_CACHE -> available;
+      case CATALOG, CONSUL_API, HEALTH_LOGS, STATEMENTS, NETWORK, SQL_CACHE -> available;
       case REQUESTS, TRANSACTIONS, LIVE_RESULTS, LIVE_EVENTS, SESSIONS ->
           Math.min(available, heapBytes / 4 * 3 - reservedHeapBytes);
     };

@@ -8,6 +8,8 @@ public enum MemoryUse {
   CATALOG,
   /// The bodies that the Consul API is receiving or sending.
   CONSUL_API,
+  /// The recent announcements of all nodes' health checks.
+  HEALTH_LOGS,
   /// Large requests and unsent responses of the HTTP API.
   REQUESTS,
   /// The keys of the rows that a large local transaction has changed.

@@ -134,8 +134,8 @@ public interface NodeContext {
   void addMergeListener(MergeListener listener);
 
   /// Adds a listener for [Event.MemberUp], [Event.MemberSuspected], [Event.MemberCleared],
-  /// [Event.MemberDown] and [Event.Rejoined], for the rest of this actor's lifetime. It runs on the
-  /// event loop and must not block.
+  /// [Event.MemberReachedIndirectly], [Event.MemberDown] and [Event.Rejoined], for the rest of this
+  /// actor's lifetime. It runs on the event loop and must not block.
   void addMembershipListener(Consumer<Event> listener);
 
   /// Returns the time of the hybrid logical clock.

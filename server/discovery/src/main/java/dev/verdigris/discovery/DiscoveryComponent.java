@@ -163,7 +163,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
         limits.checksMax(),
         limits.removeAfter(),
         limits.deregisterAfterMin(),
-        limits.unsupervisedMax());
+        limits.unsupervisedMax(),
+        limits.restartMax());
   }
 
   Catalog catalog() {
@@ -249,12 +250,12 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
                 () -> registry.membership().downSince().size()),
             Metric.gauge(
                 "verdigris_discovery_unsupervised_instances",
-                "Instances that are returned because peers reach them, although their node is"
+                "Instances that are returned because peers confirm them, although their node is"
                     + " down.",
                 () -> registry.health().failures().unsupervisedInstances()),
             Metric.counter(
                 "verdigris_discovery_peer_probes_total",
-                "Connections that this node has attempted to the instances of other nodes.",
+                "Port tests and checks that this node has run on the instances of other nodes.",
                 registry.health()::probes),
             Metric.counter(
                 "verdigris_discovery_health_packets_dropped_total",

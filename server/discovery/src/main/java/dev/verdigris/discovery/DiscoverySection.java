@@ -52,6 +52,10 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
       Key.of("discovery.keep_unsupervised_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
           .orElse(DiscoveryConfig.Limits.UNSUPERVISED_DEFAULT)
           .reloadable();
+  private static final Key<Duration> KEEP_RESTARTING =
+      Key.of("discovery.keep_restarting_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
+          .orElse(DiscoveryConfig.Limits.RESTART_DEFAULT)
+          .reloadable();
   private static final Key<Long> MAX_SERVICES = limit("discovery.max_services");
   private static final Key<Long> MAX_CHECKS = limit("discovery.max_checks");
 
@@ -105,6 +109,7 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
                 CHECK_CA_FILE,
                 REMOVE_AFTER,
                 KEEP_UNSUPERVISED,
+                KEEP_RESTARTING,
                 MAX_SERVICES,
                 MAX_CHECKS));
     keys.addAll(ServicesSection.keys());
@@ -137,7 +142,8 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
             values.get(MAX_CHECKS).intValue(),
             values.get(REMOVE_AFTER),
             DEREGISTER_AFTER_MIN,
-            values.get(KEEP_UNSUPERVISED)),
+            values.get(KEEP_UNSUPERVISED),
+            values.get(KEEP_RESTARTING)),
         Map.copyOf(frontEnds));
   }
 

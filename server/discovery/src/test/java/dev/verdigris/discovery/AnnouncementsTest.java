@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +123,43 @@ class AnnouncementsTest {
         () ->
             assertThat(requireNonNull(a.catalog().instance("b", "plain")).service().port())
                 .isEqualTo(2));
+  }
+
+  @Test
+  void resultOfANewAddressDoesNotReviveTheRowOfTheOldOne() throws Exception {
+    b.registry().updateTtl(CHECK, Status.CRITICAL, "");
+    a.expect("web", "b/web=critical");
+    var seen = new CopyOnWriteArrayList<String>();
+    a.catalog().watch(new Topic.OfService("web"), () -> seen.addAll(a.instances("web")));
+    stallWriters();
+
+    inBackground(
+        () -> {
+          b.register(
+              "{'name':'web','port':2,'checks':[{'id':'%s','ttl':'1h'},{'id':'new','ttl':'1h','status':'passing'}]}",
+              CHECK);
+          return true;
+        });
+    eventually(() -> assertThat(b.registry().counters().checks()).isEqualTo(2));
+    b.registry().updateTtl(CHECK, Status.PASSING, "");
+
+    assertThat(b.instances("web")).isEmpty();
+    a.expect("web");
+    assertThat(seen).doesNotContain("b/web=passing");
+    release.complete(true);
+    a.expect("web", "b/web=passing");
+    assertThat(requireNonNull(a.catalog().instance("b", "web")).service().port()).isEqualTo(2);
+  }
+
+  @Test
+  void deregistrationAtAnotherNodeTakesEffectWhileBothWritersAreStalled() throws Exception {
+    stallWriters();
+
+    a.registry().deregister("b", "web");
+
+    assertThat(a.instances("web")).isEmpty();
+    eventually(() -> assertThat(b.registry().counters().services()).isZero());
+    assertThat(a.query(STATUS)).containsExactly("passing");
   }
 
   @Test

@@ -83,6 +83,38 @@ class OwnershipTest {
   }
 
   @Test
+  void ownerRepairsARowThatNamesAnotherLiveNodeAsItsActor() throws Exception {
+    TestNode b = nodes.add("b").start();
+    String actor = "SELECT actor FROM discovery_nodes WHERE name = 'b'";
+    eventually(() -> assertThat(a.query(actor)).containsExactly(b.context().actor().toString()));
+
+    b.execute(
+        "UPDATE discovery_nodes SET actor = '%s' WHERE name = 'b'".formatted(a.context().actor()));
+    b.register("{'name':'web'}");
+
+    a.expect("web", "b/web=passing");
+    eventually(() -> assertThat(a.query(actor)).containsExactly(b.context().actor().toString()));
+  }
+
+  @Test
+  void unexpectedExceptionInATaskMakesTheNodeUnhealthy() {
+    assertThat(a.registry().problems()).isEmpty();
+
+    a.registry()
+        .health()
+        .execute(
+            () -> {
+              throw new IllegalStateException("one is two");
+            });
+
+    eventually(
+        () ->
+            assertThat(a.registry().problems())
+                .singleElement()
+                .satisfies(each -> assertThat(each.reason()).contains("one is two")));
+  }
+
+  @Test
   void deregistersAtAnotherNodeEvenWhileTheOwnerIsDown() throws Exception {
     TestNode b = nodes.add("b").start();
     b.register("{'name':'web','id':'1'," + TTL + "}");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Tests how node `a` judges the instances of node `b` by connecting to them.
+/// Tests how node `a` judges the instances of node `b` by their ports.
 @Execution(ExecutionMode.CONCURRENT)
 class PeerProbesTest {
   private static final String STATUSES = "SELECT status FROM discovery_instances ORDER BY id";
@@ -60,11 +60,11 @@ class PeerProbesTest {
     return socket;
   }
 
-  /// Registers an instance of `web` with a TCP check of its port.
+  /// Registers an instance of `web` with a TCP check, which peers replace by a test of its port.
   private ServerSocket registerInstance(String id) throws Exception {
     ServerSocket socket = listen(0);
     b.register(
-        "{'name':'web','id':'%s','port':%2$d,'check':{'tcp':'127.0.0.1:%2$d','interval':'1h'}}",
+        "{'name':'web','id':'%s','port':%2$d,'meta':{'keep_unsupervised':'port'},'check':{'tcp':'127.0.0.1:%2$d','interval':'1h'}}",
         id, socket.getLocalPort());
     return socket;
   }
@@ -76,7 +76,7 @@ class PeerProbesTest {
   }
 
   private Explanation explain(int instance) {
-    return a.registry().health().explain("web").get(instance);
+    return a.registry().health().explain("web", List.of()).get(instance);
   }
 
   private void awaitLiveness(NodeLiveness expected) {
@@ -121,7 +121,7 @@ class PeerProbesTest {
     ServerSocket port = listen(0);
     ServerSocket health = listen(0);
     b.register(
-        "{'name':'web','port':%d,'check':{'http':'http://127.0.0.1:%d/','interval':'1h','timeout':'1h','failures_before_critical':5}}",
+        "{'name':'web','port':%d,'meta':{'keep_unsupervised':'port'},'check':{'http':'http://127.0.0.1:%d/','interval':'1h','timeout':'1h','failures_before_critical':5}}",
         port.getLocalPort(), health.getLocalPort());
     respond(health, "200 OK");
     a.expect("web", "b/web=passing");
@@ -158,14 +158,11 @@ class PeerProbesTest {
   }
 
   @Test
-  void peerSendsNothingAndKeepsAnInstanceOnlyForTheConfiguredTime() throws Exception {
+  void peerKeepsAnInstanceOnlyForTheConfiguredTime() throws Exception {
     ServerSocket port = listen(0);
     b.register("{'name':'web','port':%d}", port.getLocalPort());
     a.expect("web", "b/web=passing");
     b.stop();
-    try (Socket probe = port.accept()) {
-      assertThat(probe.getInputStream().read()).isEqualTo(-1);
-    }
     awaitLiveness(NodeLiveness.UNSUPERVISED);
 
     a.unsupervisedMax = Duration.ofMillis(1);

@@ -85,6 +85,7 @@ final class TestNodes implements AutoCloseable {
     long catalogBytesMax = Long.MAX_VALUE;
     Duration removeAfter = Duration.ofHours(1);
     Duration unsupervisedMax = Duration.ofMinutes(10);
+    Duration restartMax = Duration.ofMinutes(10);
     Duration catchUpTimeout = Duration.ofMinutes(1);
     private final List<String> bootstrap = new ArrayList<>();
     private @Nullable NodeSupervisor supervisor;
@@ -107,7 +108,7 @@ final class TestNodes implements AutoCloseable {
           List.copyOf(servicePaths),
           caFile,
           new DiscoveryConfig.Limits(
-              servicesMax, 100_000, removeAfter, Duration.ZERO, unsupervisedMax),
+              servicesMax, 100_000, removeAfter, Duration.ZERO, unsupervisedMax, restartMax),
           Map.of());
     }
 

@@ -7,7 +7,10 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.HealthEntry.Change;
 import dev.verdigris.health.HealthEntry.CheckResult;
+import dev.verdigris.health.HealthEntry.Maintenance;
+import dev.verdigris.health.HealthEntry.Registration;
 import dev.verdigris.health.OwnerStatus;
 import java.util.Collections;
 import java.util.HashSet;
@@ -91,76 +94,92 @@ public final class CatalogEditor {
           case UNREACHABLE -> NodeLiveness.UNREACHABLE;
           case DOWN ->
               status.exceptions().containsValue(OwnerStatus.Verdict.UNSUPERVISED)
+                      || status
+                          .exceptions()
+                          .containsValue(OwnerStatus.Verdict.UNREACHABLE_FROM_HERE)
                   ? NodeLiveness.UNSUPERVISED
                   : NodeLiveness.FAILED;
         });
   }
 
-  /// Shows an announced result of a node that has been added, until the check's row has caught up.
+  /// Shows a change that a node has announced, until its rows have caught up. The node must have been
+  /// added.
   ///
-  /// @param hasWholeOutput whether to show the output even if the row has the same status
-  public CatalogEditor putResult(String node, CheckResult result, boolean hasWholeOutput) {
-    NodeEntry entry = entries.get(node);
-    if (entry == null) {
-      return this;
-    }
-    Check row = entry.checks.get(result.checkId());
-    String serviceId = row != null ? row.serviceId() : AnnouncedResults.instanceOf(result);
-    Runnable put = () -> entry.results.put(result, hasWholeOutput, row);
-    if (serviceId == null) {
-      put.run();
-    } else {
-      changeChecks(entry, serviceId, put);
-    }
-    return this;
-  }
-
-  /// Discards the announced results of checks that have no row, except for those in `current`.
-  public CatalogEditor pruneResults(String node, Set<String> current) {
+  /// @param hasWholeOutput whether to show a check's output even if the row has the same status
+  public CatalogEditor putAnnounced(String node, Change change, boolean hasWholeOutput) {
     NodeEntry entry = entries.get(node);
     if (entry != null) {
-      removeResults(entry, id -> !current.contains(id) && !entry.checks.containsKey(id));
+      AnnouncedChanges announced = entry.announced;
+      changeInstance(
+          entry,
+          instanceOf(entry, change),
+          () -> {
+            switch (change) {
+              case CheckResult each ->
+                  announced.put(each, hasWholeOutput, entry.checks.get(each.checkId()));
+              case Maintenance each ->
+                  announced.put(each, entry.checks.get(Check.maintenanceId(each.instance())));
+              case Registration each -> announced.put(each, entry.services.get(each.instance()));
+            }
+          });
     }
     return this;
   }
 
-  /// Discards all announced results of a node.
-  public CatalogEditor clearResults(String node) {
+  /// Returns the changes that a node has announced, and that its rows do not show yet.
+  public List<Change> announced(String node) {
+    NodeEntry entry = entries.get(node);
+    return entry == null ? List.of() : entry.announced.all();
+  }
+
+  /// Returns whether an announced change of a node concerns a row that is stored.
+  public boolean hasRow(String node, Change change) {
+    NodeEntry entry = entries.get(node);
+    return entry != null
+        && switch (change) {
+          case CheckResult each -> entry.checks.containsKey(each.checkId());
+          case Maintenance each -> entry.checks.containsKey(Check.maintenanceId(each.instance()));
+          case Registration each -> entry.services.containsKey(each.instance());
+        };
+  }
+
+  /// Discards announced changes of a node, so that only its rows count.
+  public CatalogEditor removeAnnounced(String node, Predicate<Change> isRemoved) {
     NodeEntry entry = entries.get(node);
     if (entry != null) {
-      removeResults(entry, _ -> true);
+      entry.announced.all().stream()
+          .filter(isRemoved)
+          .forEach(
+              each ->
+                  changeInstance(
+                      entry, instanceOf(entry, each), () -> entry.announced.remove(each)));
     }
     return this;
   }
 
-  /// Discards the deregistrations that a node has announced, because it has restarted and would not
-  /// withdraw them.
-  public CatalogEditor clearDeregistrations(String node) {
-    NodeEntry entry = entries.get(node);
-    if (entry != null) {
-      removeResults(entry, id -> id.startsWith(Check.DEREGISTRATION_PREFIX));
-    }
-    return this;
-  }
-
-  private void removeResults(NodeEntry entry, Predicate<String> isRemoved) {
-    for (CheckResult each : entry.results.removeIf(isRemoved)) {
-      Check row = entry.checks.get(each.checkId());
-      String serviceId = row != null ? row.serviceId() : AnnouncedResults.instanceOf(each);
-      if (serviceId != null) {
-        markOutdated(entry, serviceId);
+  /// Returns the instance that a change concerns: empty for the node, and null if no row says which.
+  private static @Nullable String instanceOf(NodeEntry entry, Change change) {
+    return switch (change) {
+      case CheckResult each -> {
+        Check row = entry.checks.get(each.checkId());
+        yield row == null ? null : row.serviceId();
       }
-    }
+      case Maintenance each -> each.instance();
+      case Registration each -> each.instance();
+    };
   }
 
-  /// Makes a change that may alter the checks of an instance. A row that only confirms an
+  /// Makes a change that may alter the checks of an instance, or hide it. A row that only confirms an
   /// announcement does not, and so wakes no watcher.
-  private void changeChecks(NodeEntry entry, String serviceId, Runnable change) {
+  private void changeInstance(NodeEntry entry, @Nullable String serviceId, Runnable change) {
+    if (serviceId == null) {
+      change.run();
+      return;
+    }
     List<Check> before = entry.reportedChecks(serviceId);
-    boolean wasDeregistered = entry.results.isDeregistered(serviceId);
+    boolean wasHidden = entry.isHidden(serviceId);
     change.run();
-    if (!before.equals(entry.reportedChecks(serviceId))
-        || wasDeregistered != entry.results.isDeregistered(serviceId)) {
+    if (!before.equals(entry.reportedChecks(serviceId)) || wasHidden != entry.isHidden(serviceId)) {
       markOutdated(entry, serviceId);
     }
   }
@@ -219,6 +238,7 @@ public final class CatalogEditor {
     NodeEntry entry = entry(node);
     if (!service.equals(entry.services.get(service.id()))) {
       limit.memory.add(bytesOf(service) - bytesOf(entry.services.put(service.id(), service)));
+      entry.announced.onRow(service);
       entry.remotelyProbed.remove(service.id());
       if ("true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
         entry.remotelyProbed.add(service.id());
@@ -251,7 +271,7 @@ public final class CatalogEditor {
       removeCheck(node, check.id());
     }
     if (!check.equals(before)) {
-      changeChecks(
+      changeInstance(
           entry,
           check.serviceId(),
           () -> {
@@ -261,7 +281,7 @@ public final class CatalogEditor {
               entry.unlink(replaced);
             }
             entry.link(check);
-            entry.results.onRow(check);
+            entry.announced.onRow(check);
           });
     }
     return this;
@@ -287,13 +307,15 @@ public final class CatalogEditor {
   /// Returns the worst status that the owner has reported for an instance and for its node.
   public Status reportedStatus(String node, String serviceId) {
     NodeEntry entry = entries.get(node);
-    return entry == null ? Status.CRITICAL : entry.reportedStatus(serviceId);
+    return entry == null || entry.isHidden(serviceId)
+        ? Status.CRITICAL
+        : entry.reportedStatus(serviceId);
   }
 
   /// Returns whether a check shows an announced result that its row lacks.
   public boolean isAheadOfRow(String node, String checkId) {
     NodeEntry entry = entries.get(node);
-    return entry != null && entry.results.contains(checkId);
+    return entry != null && entry.announced.contains(checkId);
   }
 
   /// Returns a live view of the IDs of a node's instances that ask for probes from outside.

@@ -22,6 +22,9 @@ final class CatalogLimit {
   private static final int CHECK_BYTES = 200;
   private static final int STRING_BYTES = 40;
 
+  /// This much of a peer probe is not counted, because the instances of a service share one copy.
+  private static final int SHARED_PROBE_CHARS = 96;
+
   final MemoryAccount memory;
 
   /// The services that may lack an instance. The set is replaced, and never modified.
@@ -75,6 +78,7 @@ final class CatalogLimit {
             + check.id().length()
             + check.output().length()
             + check.notes().length()
-            + check.definition().length();
+            + check.definition().length()
+            + Math.max(0, check.peerProbe().length() - SHARED_PROBE_CHARS);
   }
 }

@@ -18,19 +18,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that is stored under one node name. Only the editing thread uses it, except for the
 /// volatile fields and `instances`.
 final class NodeEntry {
   private static final String LIVENESS_NAME = "Serf Health Status";
-  private static final String UNCONFIRMED =
-      "Neither its agent nor a peer confirms that the instance is running";
 
   final String name;
   final Map<String, Service> services = new HashMap<>();
   final Map<String, Check> checks = new HashMap<>();
-  final AnnouncedResults results = new AnnouncedResults();
+  final AnnouncedChanges announced = new AnnouncedChanges();
   final Set<String> remotelyProbed = new HashSet<>();
   final ConcurrentNavigableMap<String, Instance> instances = new ConcurrentSkipListMap<>();
 
@@ -59,7 +58,13 @@ final class NodeEntry {
 
   /// Returns the checks of an instance as its owner last reported them, in rows or announcements.
   List<Check> reportedChecks(String serviceId) {
-    return results.applyTo(checksOf(serviceId), serviceId);
+    return announced.applyTo(checksOf(serviceId), serviceId);
+  }
+
+  /// Returns whether an announcement says that the row of an instance is obsolete.
+  boolean isHidden(String serviceId) {
+    Service row = services.get(serviceId);
+    return row != null && announced.hides(row);
   }
 
   Status reportedStatus(String serviceId) {
@@ -137,7 +142,7 @@ final class NodeEntry {
       String id, @Nullable Instance previous, boolean isLastResort, long newIndex) {
     Service service = services.get(id);
     NodeView host = view;
-    if (service == null || host == null || results.isDeregistered(id)) {
+    if (service == null || host == null || announced.hides(service)) {
       return null;
     }
     InetAddress ip;
@@ -149,26 +154,24 @@ final class NodeEntry {
       ip = AddressIndex.parse(service.address());
     }
     List<Check> own = reportedChecks(id);
-    String unreachable =
-        switch (ownerStatus.verdictOf(id)) {
+    OwnerStatus.Verdict verdict = ownerStatus.verdictOf(id);
+    Check unreachable =
+        switch (verdict) {
           case SUPERVISED, UNSUPERVISED -> null;
-          case LAST_KNOWN -> isLastResort ? null : UNCONFIRMED;
-          case DROPPED -> UNCONFIRMED;
-          case UNREACHABLE -> "No peer can connect to the instance";
+          case LAST_KNOWN -> isLastResort ? null : Check.unconfirmed(id);
+          case DROPPED -> Check.unconfirmed(id);
+          case UNREACHABLE -> Check.unreachable(id, "No peer confirms that the instance works");
+          case UNREACHABLE_FROM_HERE ->
+              Check.unreachable(id, "This node cannot connect to the instance");
         };
+    Instance.Scope scope =
+        verdict == OwnerStatus.Verdict.LAST_KNOWN && isLastResort
+            ? Instance.Scope.LAST_KNOWN
+            : Instance.Scope.ALL_HOSTS;
     if (unreachable != null && liveness != NodeLiveness.FAILED) {
-      var all = new ArrayList<>(own);
-      all.add(
-          new Check(
-              Check.REACHABILITY_PREFIX + id,
-              "Reachability",
-              id,
-              "",
-              Status.CRITICAL,
-              unreachable,
-              "",
-              0));
-      own = List.copyOf(all);
+      own = Stream.concat(own.stream(), Stream.of(unreachable)).toList();
+      scope =
+          verdict == OwnerStatus.Verdict.UNREACHABLE_FROM_HERE ? Instance.Scope.THIS_HOST : scope;
     }
     return new Instance(
         host,
@@ -176,6 +179,7 @@ final class NodeEntry {
         ip,
         own,
         worst(host.status(), own),
+        scope,
         previous == null ? newIndex : previous.createIndex(),
         newIndex);
   }

@@ -170,34 +170,34 @@ public final class ServiceView {
     return lists().failsOver;
   }
 
-  /// Returns the instances that should receive traffic. If none is healthy and the service fails
-  /// open, these are all that are not in maintenance. Takes constant time if the service is in one
-  /// datacenter and has a healthy instance.
+  /// Returns the instances that should receive traffic, by their [Ranking] without other regions.
   ///
   /// @param datacenter null for all datacenters
   /// @param onlyPassing whether to leave out instances with a warning
   public List<Instance> available(@Nullable String datacenter, boolean onlyPassing) {
-    Lists lists = lists();
-    List<Instance> candidates = onlyPassing ? lists.passing : lists.healthy;
-    if (!candidates.isEmpty()
-        && (datacenter == null || datacenter.equalsIgnoreCase(lists.onlyDatacenter))) {
-      return candidates;
-    }
-    return available(datacenter, onlyPassing, _ -> true);
+    return Ranking.of(this, datacenter, onlyPassing, null, List::of).instances();
   }
 
   /// Does the same as [#available(String, boolean)] among the instances that match `selector`.
   public List<Instance> available(
       @Nullable String datacenter, boolean onlyPassing, Predicate<Instance> selector) {
-    Predicate<Instance> selected =
-        datacenter == null
-            ? selector
-            : selector.and(each -> datacenter.equalsIgnoreCase(each.node().datacenter()));
-    Lists lists = lists();
-    List<Instance> found = filter(onlyPassing ? lists.passing : lists.healthy, selected);
-    return found.isEmpty() && lists.isFailOpen
-        ? filter(lists.all, selected.and(each -> !each.isInMaintenance()))
-        : found;
+    return Ranking.of(this, datacenter, onlyPassing, selector, List::of).instances();
+  }
+
+  List<Instance> healthy(boolean onlyPassing) {
+    return onlyPassing ? lists().passing : lists().healthy;
+  }
+
+  /// Filters instances of this view, and returns the same list if all are known to match.
+  List<Instance> select(
+      List<Instance> instances,
+      @Nullable String datacenter,
+      @Nullable Predicate<Instance> selector) {
+    List<Instance> inDatacenter =
+        datacenter == null || datacenter.equalsIgnoreCase(lists().onlyDatacenter)
+            ? instances
+            : filter(instances, each -> datacenter.equalsIgnoreCase(each.node().datacenter()));
+    return selector == null ? inDatacenter : filter(inDatacenter, selector);
   }
 
   private static List<Instance> filter(List<Instance> all, Predicate<Instance> selector) {

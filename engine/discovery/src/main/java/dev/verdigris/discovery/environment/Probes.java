@@ -2,6 +2,7 @@ package dev.verdigris.discovery.environment;
 
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.ProbeResult;
+import dev.verdigris.health.ProbePlan;
 import java.util.function.Consumer;
 
 /// Tests instances. Results arrive on any thread, and their consumers must not block.
@@ -17,6 +18,15 @@ public interface Probes {
   boolean mayProbe(String host, boolean isOwnerOnLoopback);
 
   /// Reports within [dev.verdigris.health.HealthProtocol#PROBE_TIMEOUT] whether a port of another
-  /// node's instance accepts a connection.
+  /// node's instance accepts a connection. Where possible, the application never sees it.
   void testPort(String host, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult);
+
+  /// Runs a check of another node's instance once, and discards the response. It connects only to
+  /// `address`, whatever host the probe names. A TCP check without TLS passes only if the application
+  /// accepts the connection.
+  void runPeerCheck(
+      Probe.Periodic probe,
+      String address,
+      boolean isOwnerOnLoopback,
+      Consumer<ProbePlan.Outcome> onResult);
 }

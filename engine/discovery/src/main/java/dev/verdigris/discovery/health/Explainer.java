@@ -1,38 +1,53 @@
 package dev.verdigris.discovery.health;
 
+import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.health.Explanation.Observation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.HealthEntry.Finding;
 import dev.verdigris.health.HealthProtocol;
 import dev.verdigris.health.OwnerStatus;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.time.Moment;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the evidence behind each instance's effective status. Runs on the health thread.
 ///
-/// @param self the name of this node
+/// @param self this node
 record Explainer(
-    HealthProtocol protocol, OwnerDirectory directory, String self, Moment now, long unixMillis) {
-  List<Explanation> explain(ServiceView service) {
-    Set<Instance> returned = Collections.newSetFromMap(new IdentityHashMap<>());
-    service.instances().stream()
-        .map(each -> each.node().datacenter())
-        .distinct()
-        .forEach(datacenter -> returned.addAll(service.available(datacenter, false)));
-    return service.instances().stream()
-        .map(each -> explain(each, returned.contains(each)))
-        .toList();
+    HealthProtocol protocol, OwnerDirectory directory, Node self, Moment now, long unixMillis) {
+  /// @param otherRegion the instances to which the service would fail over
+  List<Explanation> explain(ServiceView service, List<Instance> otherRegion) {
+    var ranks = new IdentityHashMap<Instance, Ranking.Rank>();
+    var datacenters = new TreeSet<>(List.of(self.datacenter()));
+    service.instances().forEach(each -> datacenters.add(each.node().datacenter()));
+    for (String datacenter : datacenters) {
+      List<Instance> remote =
+          datacenter.equalsIgnoreCase(self.datacenter()) ? otherRegion : List.of();
+      Ranking best = Ranking.of(service, datacenter, false, null, () -> remote);
+      best.instances().forEach(each -> ranks.put(each, best.rank()));
+    }
+    var all = new ArrayList<Explanation>();
+    service.instances().forEach(each -> all.add(explain(each, ranks.get(each))));
+    String reason = "no local instance is healthy, so the service fails over to ";
+    otherRegion.stream()
+        .filter(ranks::containsKey)
+        .forEach(
+            each ->
+                all.add(
+                    new Explanation(
+                        each, ranks.get(each), reason + each.node().datacenter(), List.of())));
+    return all;
   }
 
-  private Explanation explain(Instance instance, boolean isReturned) {
+  private Explanation explain(Instance instance, Ranking.@Nullable Rank rank) {
     String node = instance.node().name();
     List<Check> reported =
         instance.allChecks().stream()
@@ -48,7 +63,7 @@ record Explainer(
       observations.add(observeAgent(owner));
       addProbes(owner, instance.service().id(), observations);
     }
-    return new Explanation(instance, isReturned, reason(instance, reported, owner), observations);
+    return new Explanation(instance, rank, reason(instance, reported, owner), observations);
   }
 
   private Observation observeAgent(ActorId owner) {
@@ -60,19 +75,25 @@ record Explainer(
           case UNREACHABLE -> "unreachable";
         };
     long sinceMillis = since == null ? 0 : unixMillis - now.since(since).toMillis();
-    return new Observation(self, "agent", state, sinceMillis, "");
+    return new Observation(self.name(), "agent", state, sinceMillis, "");
   }
 
   private void addProbes(ActorId owner, String instance, List<Observation> observations) {
     for (HealthProtocol.Report report : protocol.reportsOn(owner, instance)) {
       var seen = report.observation();
-      String result =
-          switch (seen.finding()) {
-            case REACHABLE -> "open";
-            case UNREACHABLE, LOST, WITHDRAWN -> "unreachable";
-          };
+      boolean hasChecks = directory.runsChecks(owner, instance);
+      boolean isOpen = seen.finding() == Finding.CONFIRMED || seen.finding() == Finding.FAILING;
+      String prober = directory.nameOf(report.prober());
       observations.add(
-          new Observation(directory.nameOf(report.prober()), "port", result, seen.atMillis(), ""));
+          hasChecks && isOpen
+              ? new Observation(
+                  prober,
+                  "checks",
+                  seen.finding() == Finding.CONFIRMED ? "passing" : "critical",
+                  seen.atMillis(),
+                  "")
+              : new Observation(
+                  prober, "port", isOpen ? "open" : "unreachable", seen.atMillis(), ""));
     }
   }
 
@@ -98,15 +119,32 @@ record Explainer(
                   : "no check is critical";
       case UNSUPERVISED ->
           status.agent() == OwnerStatus.Agent.DOWN
-              ? "unsupervised: its agent is down, but it passed its checks and peers still reach it"
+              ? "unsupervised: its agent is down, but " + peerEvidence(owner, id)
               : "unsupervised: this node has lost most of its peers, and keeps the instance";
       case LAST_KNOWN ->
           instance.isUnreachable()
               ? "its agent is silent, and no peer reaches it"
               : "last known: this node has lost most of its peers, and reaches no other instance";
-      case UNREACHABLE -> "it sets probe_remotely, and no peer can connect to it";
+      case UNREACHABLE -> "it sets probe_remotely, and " + peerFailure(owner, id);
+      case UNREACHABLE_FROM_HERE ->
+          "this node can reach neither its agent nor its port, although others can";
       case DROPPED -> dropReason(owner, id);
     };
+  }
+
+  private String peerEvidence(ActorId owner, String id) {
+    if (!directory.planOf(owner, id).isComplete()) {
+      return "its port is open, which counts for a short time";
+    }
+    return directory.runsChecks(owner, id) ? "peers still pass its checks" : "peers still reach it";
+  }
+
+  private String peerFailure(ActorId owner, String id) {
+    if (protocol.reportsOn(owner, id).stream()
+        .anyMatch(each -> each.observation().finding() == Finding.FAILING)) {
+      return "it fails the checks that peers run";
+    }
+    return directory.runsChecks(owner, id) ? "no peer passes its checks" : "no peer reaches it";
   }
 
   private String dropReason(ActorId owner, String id) {
@@ -114,13 +152,17 @@ record Explainer(
       return "its node has left";
     } else if (protocol.isUnchecked(owner, id)) {
       return "its agent has started, but has not checked it yet";
+    } else if (!directory.mayOutliveOwner(owner, id)) {
+      return "its agent is down, and it sets keep_unsupervised to false";
     } else if (!protocol.isProbeable(owner, id)) {
       return "its agent is down, and it has no address and port that peers may probe"
           + " (a cluster on loopback probes only localhost and this machine's IP addresses;"
           + " others probe no loopback or link-local address)";
     } else if (protocol.hasOutageExpired(owner, now)) {
       return "its agent has been down for longer than discovery.keep_unsupervised_for";
+    } else if (!directory.planOf(owner, id).isComplete()) {
+      return "its agent is silent, and it has a check that peers cannot run";
     }
-    return "its agent is silent, and no peer reaches it";
+    return "its agent is silent, and " + peerFailure(owner, id);
   }
 }

@@ -1,20 +1,22 @@
 package dev.verdigris.discovery.health;
 
+import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.model.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Why this node does or does not return an instance.
 ///
-/// @param isReturned whether a lookup in the instance's datacenter includes it
+/// @param rank the evidence by which a lookup in the instance's datacenter, or a failover, includes it;
+///     null if none does
 public record Explanation(
-    Instance instance, boolean isReturned, String reason, List<Observation> observations) {
+    Instance instance, Ranking.@Nullable Rank rank, String reason, List<Observation> observations) {
   /// What one node has found.
   ///
-  /// @param subject `agent`, `port`, or `check` and the check's ID
+  /// @param subject `agent`, `port`, `checks`, or `check` and the check's ID
   /// @param sinceMillis the Unix time, by the observer's clock, since which this holds; 0 if unknown
   public record Observation(
       String observer, String subject, String result, long sinceMillis, String detail) {
@@ -38,6 +40,10 @@ public record Explanation(
     }
   }
 
+  public boolean isReturned() {
+    return rank != null;
+  }
+
   public Map<String, Object> toJson() {
     var json = new LinkedHashMap<String, Object>();
     json.put("service", instance.service().name());
@@ -47,13 +53,12 @@ public record Explanation(
     json.put("address", instance.address());
     json.put("port", (long) instance.service().port());
     json.put("status", instance.status().label());
-    json.put("returned", isReturned);
+    json.put("returned", isReturned());
+    json.put("evidence", rank == null ? "none" : rank.label());
     json.put("unsupervised", instance.isUnsupervised());
     json.put(
         "reason",
-        isReturned && instance.status() == Status.CRITICAL
-            ? "its service fails open, although " + reason
-            : reason);
+        rank == Ranking.Rank.FAIL_OPEN ? "its service fails open, although " + reason : reason);
     json.put("observations", observations.stream().map(Observation::toJson).toList());
     return json;
   }

@@ -5,20 +5,29 @@ import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.discovery.model.Status;
 import dev.verdigris.health.HealthEffect;
+import dev.verdigris.health.HealthEntry.Change;
 import dev.verdigris.health.HealthEntry.CheckResult;
 import dev.verdigris.health.HealthEntry.CheckStatus;
+import dev.verdigris.health.HealthEntry.DeregistrationRequest;
+import dev.verdigris.health.HealthEntry.Maintenance;
+import dev.verdigris.health.HealthEntry.Registration;
 import dev.verdigris.health.HealthPacket;
 import dev.verdigris.health.HealthProtocol;
 import dev.verdigris.health.OwnerStatus;
+import dev.verdigris.health.ProbePlan;
+import dev.verdigris.memory.MemoryAccount;
+import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
 import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -44,12 +53,17 @@ public final class HealthTracker implements AutoCloseable {
   /// At this limit, further packets are dropped. Anti-entropy repairs the loss.
   private static final int PACKETS_QUEUED_MAX = 8_192;
 
+  /// The interval at which the logs are measured and trimmed.
+  private static final Duration TRIM_INTERVAL = Duration.ofSeconds(1);
+
   /// Changes within this time share one update of [#failures].
   private static final Duration SUMMARY_DELAY = Duration.ofMillis(50);
 
   private final Environment node;
   private final MemoryCatalog catalog;
   private final Runnable onFailuresChanged;
+  private final Consumer<DeregistrationRequest> onDeregistrationRequest;
+  private final MemoryAccount logMemory = MemoryPlan.PROCESS.open(MemoryUse.HEALTH_LOGS);
   private final HealthLoop thread;
   private final OwnerDirectory directory;
   private final LongAdder probes = new LongAdder();
@@ -66,17 +80,21 @@ public final class HealthTracker implements AutoCloseable {
   private @Nullable HealthProtocol protocol;
   private boolean isSummaryScheduled;
   private long summarizedIndex;
+  private Moment trimmedAt;
 
-  /// @param onFailuresChanged called on the health thread; must not block
+  /// The listeners run on the health thread, and must not block.
   public HealthTracker(
       Environment node,
       MemoryCatalog catalog,
       Duration unsupervisedMax,
-      Runnable onFailuresChanged) {
+      Runnable onFailuresChanged,
+      Consumer<DeregistrationRequest> onDeregistrationRequest) {
+    this.onDeregistrationRequest = onDeregistrationRequest;
     this.node = node;
     this.catalog = catalog;
     this.onFailuresChanged = onFailuresChanged;
     settings = new HealthProtocol.Settings(unsupervisedMax, false, false);
+    trimmedAt = node.now();
     thread = new HealthLoop(node, catalog, this::poll);
     directory = new OwnerDirectory(thread::editor, node.probes());
   }
@@ -88,7 +106,7 @@ public final class HealthTracker implements AutoCloseable {
         (self, members) -> thread.execute(() -> createProtocol(self, members)),
         event -> thread.execute(() -> protocol().onMembership(event, node.now())));
     node.setHealthReceiver(this::receive);
-    thread.repeat(HealthProtocol.REPEAT_INTERVAL, this::pruneResults);
+    thread.repeat(HealthProtocol.REPEAT_INTERVAL, this::pruneAnnounced);
   }
 
   private void createProtocol(Identity self, List<MemberView> members) {
@@ -139,6 +157,10 @@ public final class HealthTracker implements AutoCloseable {
       return null;
     }
     Moment next = protocol.poll(now);
+    if (now.since(trimmedAt).compareTo(TRIM_INTERVAL) >= 0) {
+      trimmedAt = now;
+      logMemory.set(protocol.trimLogs(Math.max(0, logMemory.bytes() + logMemory.availableBytes())));
+    }
     thread.afterStep(this::scheduleSummary);
     return next;
   }
@@ -146,29 +168,55 @@ public final class HealthTracker implements AutoCloseable {
   private void perform(HealthEffect effect) {
     switch (effect) {
       case HealthEffect.Send(var to, var packet) -> node.sendHealth(to, packet);
-      case HealthEffect.Probe(var owner, var instance, var isOwnerOnLoopback) -> {
-        InetSocketAddress endpoint = directory.endpointOf(owner, instance);
-        if (endpoint != null) {
-          probes.increment();
-          node.probes()
-              .testPort(
-                  endpoint.getHostString(),
-                  endpoint.getPort(),
-                  isOwnerOnLoopback,
-                  isConnected ->
-                      thread.execute(
-                          () ->
-                              protocol().onProbeResult(owner, instance, isConnected, node.now())));
-        }
-      }
-      case HealthEffect.CheckChanged(var owner, var result) ->
-          directory.namesOf(owner).forEach(name -> thread.editor().putResult(name, result, false));
+      case HealthEffect.TestPort test -> testPorts(test);
+      case HealthEffect.RunCheck run -> runCheck(run);
+      case HealthEffect.Announced(var owner, var change) ->
+          directory
+              .namesOf(owner)
+              .forEach(name -> thread.editor().putAnnounced(name, change, false));
+      // The new run announces the registrations that contradict its rows, but withdraws no old
+      // ones.
       case HealthEffect.AnnouncementsStarted(var owner) ->
-          directory.namesOf(owner).forEach(thread.editor()::clearDeregistrations);
+          directory
+              .namesOf(owner)
+              .forEach(
+                  name -> thread.editor().removeAnnounced(name, Registration.class::isInstance));
       case HealthEffect.AnnouncementsEnded(var owner) ->
-          directory.namesOf(owner).forEach(thread.editor()::clearResults);
+          directory
+              .namesOf(owner)
+              .forEach(name -> thread.editor().removeAnnounced(name, _ -> true));
+      case HealthEffect.DeregistrationRequested(var request) ->
+          onDeregistrationRequest.accept(request);
       case HealthEffect.StatusChanged(var owner, var status) ->
           directory.namesOf(owner).forEach(name -> setStatus(name, status));
+    }
+  }
+
+  private void testPorts(HealthEffect.TestPort test) {
+    PeerTests tests = directory.testsOf(test.owner(), test.instance());
+    if (tests == null) {
+      return;
+    }
+    for (int port : tests.ports()) {
+      probes.increment();
+      node.probes()
+          .testPort(
+              tests.address(),
+              port,
+              test.isOwnerOnLoopback(),
+              isOpen -> thread.execute(() -> protocol().onPortTested(test, isOpen, node.now())));
+    }
+  }
+
+  private void runCheck(HealthEffect.RunCheck run) {
+    Consumer<ProbePlan.Outcome> onResult =
+        outcome -> thread.execute(() -> protocol().onCheckRun(run, outcome, node.now()));
+    PeerTests tests = directory.testsOf(run.owner(), run.instance());
+    if (tests == null) {
+      onResult.accept(ProbePlan.Outcome.INCONCLUSIVE);
+    } else {
+      probes.increment();
+      tests.start(run, node.probes(), onResult);
     }
   }
 
@@ -177,13 +225,22 @@ public final class HealthTracker implements AutoCloseable {
     var _ = status.equals(OwnerStatus.UP) ? degraded.remove(name) : degraded.add(name);
   }
 
-  private void pruneResults() {
+  /// Discards the announced changes that have expired and override no row. Repeats this node's own
+  /// that still do, because its database is stuck.
+  private void pruneAnnounced() {
+    CatalogEditor editor = thread.editor();
     for (ActorId owner : directory.owners()) {
-      Set<String> current =
-          protocol().resultsOf(owner).stream()
-              .map(CheckResult::checkId)
-              .collect(Collectors.toSet());
-      directory.namesOf(owner).forEach(name -> thread.editor().pruneResults(name, current));
+      Set<Change> current = new HashSet<>(protocol().changesOf(owner));
+      for (String name : directory.namesOf(owner)) {
+        editor.removeAnnounced(
+            name,
+            each -> !editor.hasRow(name, each) && !current.contains(HealthProtocol.shorten(each)));
+        if (owner.equals(node.actor())) {
+          editor.announced(name).stream()
+              .filter(each -> !(each instanceof CheckResult) && editor.hasRow(name, each))
+              .forEach(each -> protocol().announce(each, node.now()));
+        }
+      }
     }
   }
 
@@ -253,50 +310,68 @@ public final class HealthTracker implements AutoCloseable {
           for (String name : nodes) {
             ActorId owner = directory.ownerOf(name);
             if (owner != null) {
-              protocol().onCatalogChanged(owner);
+              protocol().onCatalogChanged(owner, node.now());
             }
           }
         });
   }
 
   /// In a task: sets the owner of a node that has been added, or null if it is external or removed.
-  public void setOwner(String name, @Nullable ActorId owner) {
-    ActorId before = directory.setOwner(name, owner);
+  ///
+  /// @param sharesChecks false for an owner of release 0.3.0
+  public void setOwner(String name, @Nullable ActorId owner, boolean sharesChecks) {
+    ActorId before = directory.setOwner(name, owner, sharesChecks);
     if (before != null && !before.equals(owner)) {
       protocol().onOwnerReplaced(before, owner, node.now());
-      thread.editor().clearResults(name);
+      thread.editor().removeAnnounced(name, _ -> true);
     }
     if (owner == null) {
       setStatus(name, OwnerStatus.UP);
       thread.editor().setLiveness(name, NodeLiveness.EXTERNAL);
     } else if (!owner.equals(before)) {
       setStatus(name, protocol().statusOf(owner));
-      protocol().resultsOf(owner).forEach(each -> thread.editor().putResult(name, each, false));
+      protocol().changesOf(owner).forEach(each -> thread.editor().putAnnounced(name, each, false));
     }
   }
 
   /// In a task: shows the state of one of this node's checks here, and announces it to all peers.
   public void announce(Check check) {
-    protocol().announceResult(toResult(check), node.now());
-    showLocally(check);
+    announce(toChange(check));
+  }
+
+  /// In a task: does the same for any change.
+  public void announce(Change change) {
+    protocol().announce(change, node.now());
+    showLocally(change);
   }
 
   /// In a task: shows the state of one of this node's checks here, ahead of its row.
   public void showLocally(Check check) {
+    showLocally(toChange(check));
+  }
+
+  private void showLocally(Change change) {
     if (node.actor().equals(directory.ownerOf(localName()))) {
-      thread.editor().putResult(localName(), toResult(check), true);
+      thread.editor().putAnnounced(localName(), change, true);
     }
   }
 
-  private static CheckResult toResult(Check check) {
+  private static Change toChange(Check check) {
+    if (check.isMaintenance()) {
+      return new Maintenance(
+          check.serviceId(),
+          check.status() == Status.CRITICAL,
+          check.changedAtMillis(),
+          check.notes());
+    }
     CheckStatus status =
         switch (check.status()) {
           case PASSING -> CheckStatus.PASSING;
           case WARNING -> CheckStatus.WARNING;
           case CRITICAL -> CheckStatus.CRITICAL;
         };
-    String output = check.isMaintenance() ? check.notes() : check.output();
-    return new CheckResult(check.id(), status, check.changedAtMillis(), output);
+
+    return new CheckResult(check.id(), status, check.changedAtMillis(), check.output());
   }
 
   /// In a task: returns whether the row of one of this node's checks lacks its last result.
@@ -307,6 +382,21 @@ public final class HealthTracker implements AutoCloseable {
   /// In a task: see [HealthProtocol#announceUnchecked].
   public void announceUnchecked(String instance, boolean isUnchecked) {
     protocol().announceUnchecked(instance, isUnchecked, node.now());
+  }
+
+  /// In a task: see [HealthProtocol#announceRestart].
+  public void announceRestart(Duration usual, Map<String, Duration> shorter) {
+    protocol().announceRestart(usual, shorter, node.now());
+  }
+
+  /// See [HealthProtocol#requestDeregistration].
+  public void requestDeregistration(DeregistrationRequest request) {
+    thread.execute(() -> protocol().requestDeregistration(request, node.now()));
+  }
+
+  /// Returns whether a member runs discovery, as far as this node knows.
+  public boolean isAnnouncing(ActorId member) {
+    return Objects.requireNonNull(call(() -> protocol().isAnnouncing(member)));
   }
 
   /// In a task: runs an action after the announcements have been sent and the catalog shows them.
@@ -340,12 +430,15 @@ public final class HealthTracker implements AutoCloseable {
   }
 
   /// Explains each instance of a service.
-  public List<Explanation> explain(String service) {
+  ///
+  /// @param otherRegion the instances to which the service would fail over
+  public List<Explanation> explain(String service, List<Instance> otherRegion) {
     return Objects.requireNonNull(
         call(
             () ->
-                new Explainer(protocol(), directory, localName(), node.now(), node.unixMillis())
-                    .explain(catalog.service(service))));
+                new Explainer(
+                        protocol(), directory, catalog.localNode(), node.now(), node.unixMillis())
+                    .explain(catalog.service(service), otherRegion)));
   }
 
   /// Returns the names of the nodes that are down because they have left.
@@ -367,7 +460,7 @@ public final class HealthTracker implements AutoCloseable {
     return failures;
   }
 
-  /// Returns the number of connections that this node has attempted to instances of other nodes.
+  /// Returns the number of port tests and checks that this node has run on instances of other nodes.
   public long probes() {
     return probes.sum();
   }
@@ -379,5 +472,6 @@ public final class HealthTracker implements AutoCloseable {
   @Override
   public void close() {
     thread.close();
+    logMemory.close();
   }
 }

@@ -6,12 +6,14 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.health.InstanceDirectory;
+import dev.verdigris.health.ProbePlan;
 import dev.verdigris.model.ActorId;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +28,17 @@ final class OwnerDirectory implements InstanceDirectory {
   /// An actor has a second name only while it is being renamed, or if a user forges a row.
   private final Map<ActorId, List<String>> names = new HashMap<>();
 
+  /// The nodes whose owners run release 0.3.0.
+  private final Set<String> keptByPort = new HashSet<>();
+
   OwnerDirectory(Supplier<CatalogEditor> editor, Probes probes) {
     this.probes = probes;
     this.editor = editor;
   }
 
   /// @return the previous owner
-  @Nullable ActorId setOwner(String name, @Nullable ActorId owner) {
+  @Nullable ActorId setOwner(String name, @Nullable ActorId owner, boolean sharesChecks) {
+    var _ = owner == null || sharesChecks ? keptByPort.remove(name) : keptByPort.add(name);
     ActorId before = owner == null ? owners.remove(name) : owners.put(name, owner);
     if (before != null && !before.equals(owner)) {
       names.computeIfPresent(before, (_, all) -> all.remove(name) && all.isEmpty() ? null : all);
@@ -61,14 +67,31 @@ final class OwnerDirectory implements InstanceDirectory {
     return all == null ? owner.toUuidString() : all.getFirst();
   }
 
-  /// Returns the unresolved address and the port of an instance, or null if it has no port.
-  @Nullable InetSocketAddress endpointOf(ActorId owner, String instance) {
+  /// Returns how peers test an instance, or null if it does not exist.
+  @Nullable PeerTests testsOf(ActorId owner, String instance) {
+    Service service = serviceOf(owner, instance);
+    String address = service == null ? null : addressOf(owner, service);
+    if (service == null || address == null) {
+      return null;
+    }
+    boolean isByPort =
+        keepsByPort(owner) || "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
+    return PeerTests.of(
+        service, address, isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance));
+  }
+
+  /// Returns whether peers run any check of an instance, in addition to the test of its port.
+  boolean runsChecks(ActorId owner, String instance) {
+    return !planOf(owner, instance).checks().isEmpty();
+  }
+
+  private @Nullable Service serviceOf(ActorId owner, String instance) {
+    return editor.get().servicesOf(nameOf(owner)).get(instance);
+  }
+
+  private @Nullable String addressOf(ActorId owner, Service service) {
     Node node = editor.get().node(nameOf(owner));
-    Service service = editor.get().servicesOf(nameOf(owner)).get(instance);
-    return node == null || service == null || service.port() == 0
-        ? null
-        : InetSocketAddress.createUnresolved(
-            service.address().isEmpty() ? node.address() : service.address(), service.port());
+    return node == null ? null : service.address().isEmpty() ? node.address() : service.address();
   }
 
   @Override
@@ -93,8 +116,30 @@ final class OwnerDirectory implements InstanceDirectory {
   }
 
   @Override
+  public boolean keepsByPort(ActorId owner) {
+    return keptByPort.contains(nameOf(owner));
+  }
+
+  @Override
+  public boolean mayOutliveOwner(ActorId owner, String instance) {
+    Service service = serviceOf(owner, instance);
+    return service != null && !"false".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
+  }
+
+  @Override
   public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
-    InetSocketAddress endpoint = endpointOf(owner, instance);
-    return endpoint != null && probes.mayProbe(endpoint.getHostString(), isOwnerOnLoopback);
+    Service service = serviceOf(owner, instance);
+    String address = service == null ? null : addressOf(owner, service);
+    return service != null
+        && address != null
+        && probes.mayProbe(address, isOwnerOnLoopback)
+        && (service.port() != 0
+            || !Objects.requireNonNull(testsOf(owner, instance)).ports().isEmpty());
+  }
+
+  @Override
+  public ProbePlan planOf(ActorId owner, String instance) {
+    PeerTests tests = testsOf(owner, instance);
+    return tests == null ? new ProbePlan(0, List.of(), false) : tests.plan();
   }
 }

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Fills the catalog once this node has caught up, and then applies each change of the tables to
@@ -134,6 +135,11 @@ public final class CatalogLoader implements AutoCloseable {
           }
         },
         worker);
+  }
+
+  /// Runs a query on one snapshot. It does not wait for the writer.
+  public <T> CompletableFuture<T> read(Function<CatalogRows, T> query) {
+    return CompletableFuture.supplyAsync(() -> reader().read(query), worker);
   }
 
   /// The result completes when the catalog shows the changes that the store has reported so far.

@@ -2,6 +2,7 @@ package dev.verdigris.discovery.loader;
 
 import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.definition.SharedChecks;
 import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
@@ -10,6 +11,7 @@ import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.discovery.tables.CheckRow;
 import dev.verdigris.discovery.tables.NodeRow;
+import dev.verdigris.discovery.tables.Origin;
 import dev.verdigris.discovery.tables.ServiceRow;
 import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
@@ -118,13 +120,21 @@ final class RowImporter {
         row != null && isValid(row) && !rows.isDeregistrationOf(node, row.service())
             ? row.service()
             : null;
-    replace(node, id, service, rows.checksOf(node, id).stream().map(CheckRow::check).toList());
+    replace(node, id, service, rows.checksOf(node, id));
     applyFullBatch();
   }
 
-  private void replace(String node, String id, @Nullable Service service, List<Check> checks) {
+  private void replace(
+      String node, String id, @Nullable Service service, List<CheckRow> checkRows) {
+    List<Check> checks = checkRows.stream().map(row -> withPeerProbe(row, service)).toList();
     editedNodes.add(node);
     edits.add(editor -> editor.replaceInstance(node, id, service, checks));
+  }
+
+  private static Check withPeerProbe(CheckRow row, @Nullable Service service) {
+    return service == null || row.origin() == Origin.EXTERNAL
+        ? row.check()
+        : row.check().withPeerProbe(SharedChecks.compact(row.definition(), service));
   }
 
   private void applyFullBatch() {
@@ -166,13 +176,13 @@ final class RowImporter {
           } else {
             editor.removeNode(name);
           }
-          health.setOwner(name, owner);
+          health.setOwner(name, owner, row != null && row.sharesChecks());
         });
   }
 
   private void loadAtOnce(String name, boolean hasRow, Set<String> ids) {
     var services = new HashMap<String, Service>();
-    var checks = new HashMap<String, Check>();
+    var checks = new HashMap<String, CheckRow>();
     if (hasRow) {
       rows.services(name).stream()
           .filter(RowImporter::isValid)
@@ -181,23 +191,24 @@ final class RowImporter {
         services.computeIfPresent(
             id, (_, each) -> rows.isDeregistrationOf(name, each) ? null : each);
       }
-      rows.checks(name).forEach(each -> checks.put(each.check().id(), each.check()));
+      rows.checks(name).forEach(each -> checks.put(each.check().id(), each));
     }
     if (hasImportedTables) {
       addImported(name, services, checks);
     }
-    Map<String, List<Check>> checksById =
-        checks.values().stream().collect(Collectors.groupingBy(Check::serviceId));
+    Map<String, List<CheckRow>> checksById =
+        checks.values().stream().collect(Collectors.groupingBy(each -> each.check().serviceId()));
     ids.addAll(services.keySet());
     ids.addAll(checksById.keySet());
     ids.forEach(id -> replace(name, id, services.get(id), checksById.getOrDefault(id, List.of())));
   }
 
   /// Adds the rows of Consul sync, except for instances that are also registered with Verdigris.
-  private void addImported(String node, Map<String, Service> services, Map<String, Check> checks) {
+  private void addImported(
+      String node, Map<String, Service> services, Map<String, CheckRow> checks) {
     for (CheckRow each : rows.importedChecks(node)) {
       if (!services.containsKey(each.check().serviceId())) {
-        checks.putIfAbsent(each.check().id(), each.check());
+        checks.putIfAbsent(each.check().id(), each);
       }
     }
     for (ServiceRow each : rows.importedServices(node)) {

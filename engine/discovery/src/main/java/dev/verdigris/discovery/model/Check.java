@@ -7,6 +7,7 @@ package dev.verdigris.discovery.model;
 /// @param type `http`, `tcp`, `grpc`, `ttl`, `script` or `maintenance`; empty if unknown
 /// @param changedAtMillis the Unix time of the last change of status; 0 if unknown
 /// @param definition how to probe an external service, as a JSON object; otherwise empty
+/// @param peerProbe how peers can run the check, in a compact form; empty if they cannot
 public record Check(
     String id,
     String name,
@@ -16,7 +17,8 @@ public record Check(
     String output,
     String notes,
     long changedAtMillis,
-    String definition) {
+    String definition,
+    String peerProbe) {
   /// The ID of the check that each node derives from its own membership view.
   public static final String LIVENESS_ID = "serfHealth";
 
@@ -28,9 +30,19 @@ public record Check(
   /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
   public static final String REACHABILITY_PREFIX = "_reachability:";
 
-  /// Followed by the ID of an instance. It is only announced, and hides the instance while critical.
-  /// No registered check has a line feed in its ID.
-  public static final String DEREGISTRATION_PREFIX = "_deregistration\n";
+  /// Creates a check that peers cannot run.
+  public Check(
+      String id,
+      String name,
+      String serviceId,
+      String type,
+      Status status,
+      String output,
+      String notes,
+      long changedAtMillis,
+      String definition) {
+    this(id, name, serviceId, type, status, output, notes, changedAtMillis, definition, "");
+  }
 
   /// Creates a check without a definition.
   public Check(
@@ -54,6 +66,25 @@ public record Check(
     return serviceId.isEmpty() ? "Node Maintenance Mode" : "Service Maintenance Mode";
   }
 
+  /// Returns the critical check with which a node leaves an instance out of its answers.
+  public static Check unreachable(String serviceId, String output) {
+    return new Check(
+        REACHABILITY_PREFIX + serviceId,
+        "Reachability",
+        serviceId,
+        "",
+        Status.CRITICAL,
+        output,
+        "",
+        0);
+  }
+
+  /// Returns the check of [#unreachable] for an instance whose node is silent.
+  public static Check unconfirmed(String serviceId) {
+    return unreachable(
+        serviceId, "Neither its agent nor a peer confirms that the instance is running");
+  }
+
   /// Returns a check without output or notes.
   public static Check of(String id, String serviceId, Status status) {
     return new Check(id, id, serviceId, "", status, "", "", 0);
@@ -61,12 +92,35 @@ public record Check(
 
   public Check withState(Status newStatus, String newOutput, long newChangedAtMillis) {
     return new Check(
-        id, name, serviceId, type, newStatus, newOutput, notes, newChangedAtMillis, definition);
+        id,
+        name,
+        serviceId,
+        type,
+        newStatus,
+        newOutput,
+        notes,
+        newChangedAtMillis,
+        definition,
+        peerProbe);
   }
 
   public Check withIds(String newId, String newServiceId) {
     return new Check(
-        newId, name, newServiceId, type, status, output, notes, changedAtMillis, definition);
+        newId,
+        name,
+        newServiceId,
+        type,
+        status,
+        output,
+        notes,
+        changedAtMillis,
+        definition,
+        peerProbe);
+  }
+
+  public Check withPeerProbe(String probe) {
+    return new Check(
+        id, name, serviceId, type, status, output, notes, changedAtMillis, definition, probe);
   }
 
   public boolean isMaintenance() {

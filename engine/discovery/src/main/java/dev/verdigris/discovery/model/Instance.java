@@ -3,6 +3,7 @@ package dev.verdigris.discovery.model;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A service instance together with its node and its health.
@@ -10,14 +11,24 @@ import org.jspecify.annotations.Nullable;
 /// @param ip the value of [#address]; null if that is a host name
 /// @param checks the instance's own checks, by ID, and then the one that [#isUnreachable] looks for
 /// @param status the effective status: the worst of its own checks and those of its node
+/// @param scope for which hosts that status holds
 public record Instance(
     NodeView host,
     Service service,
     @Nullable InetAddress ip,
     List<Check> checks,
     Status status,
+    Scope scope,
     long createIndex,
     long modifyIndex) {
+  /// For which hosts the status of an instance holds.
+  public enum Scope {
+    ALL_HOSTS,
+    /// This node is isolated, and shows the status that it last knew, as a last resort.
+    LAST_KNOWN,
+    /// The instance is critical only because this node cannot connect to it.
+    THIS_HOST
+  }
 
   public Node node() {
     return host.node();
@@ -48,9 +59,24 @@ public record Instance(
             || host.liveness() == NodeLiveness.UNREACHABLE);
   }
 
-  /// Returns whether the instance is critical because no peer reaches it, although its node is not.
+  /// Returns whether the instance is critical for lack of evidence, although its node is not.
   public boolean isUnreachable() {
     return !checks.isEmpty() && checks.getLast().id().startsWith(Check.REACHABILITY_PREFIX);
+  }
+
+  /// Returns the instance as this node may pass it on to other hosts, in an export or an alias check.
+  public Instance shared() {
+    return switch (scope) {
+      case ALL_HOSTS -> this;
+      case LAST_KNOWN ->
+          with(Stream.concat(checks.stream(), Stream.of(Check.unconfirmed(service.id()))).toList());
+      case THIS_HOST -> with(checks.subList(0, checks.size() - 1));
+    };
+  }
+
+  private Instance with(List<Check> own) {
+    Status worst = own.stream().map(Check::status).reduce(host.status(), Status::worst);
+    return new Instance(host, service, ip, own, worst, Scope.ALL_HOSTS, createIndex, modifyIndex);
   }
 
   /// Returns whether the instance or its node is in maintenance.

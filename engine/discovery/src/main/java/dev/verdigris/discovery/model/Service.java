@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.model;
 
+import dev.verdigris.hash.SeaHash;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -27,6 +29,10 @@ public record Service(
 
   /// The metadata key with which an instance asks to be probed from other hosts at all times.
   public static final String PROBE_REMOTELY_KEY = "probe_remotely";
+
+  /// The metadata key that says how peers keep an instance while its node is down: `false` for not at
+  /// all, or `port` for while its port is open. By default they run its checks.
+  public static final String KEEP_UNSUPERVISED_KEY = "keep_unsupervised";
 
   /// The load balancing weight of an instance in each status.
   public record Weights(int passing, int warning) {
@@ -72,6 +78,11 @@ public record Service(
 
   public Service withWeights(Weights newWeights) {
     return new Service(id, name, tags, address, port, meta, newWeights, extras);
+  }
+
+  /// Returns a hash of the name, the address and the port. It is part of the wire format, and never 0.
+  public long endpointHash() {
+    return SeaHash.of((name + "\n" + address + "\n" + port).getBytes(StandardCharsets.UTF_8)) | 1;
   }
 
   /// Returns whether the instance has a tag, ignoring case.

@@ -71,7 +71,7 @@ final class AliasProbe {
       return new ProbeResult(Status.CRITICAL, target + " could not be found", "");
     }
     boolean isLocal = host.name().equals(catalog.localNode().name());
-    return (instance == null ? host.checks() : instance.allChecks())
+    return (instance == null ? host.checks() : instance.shared().allChecks())
         .stream()
             .filter(
                 each -> each.status() != Status.PASSING && !(isLocal && each.id().equals(checkId)))

@@ -8,9 +8,12 @@ import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.ProbeResult;
+import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
+import dev.verdigris.health.HealthEntry.Registration;
 import dev.verdigris.health.HealthProtocol;
+import dev.verdigris.time.Moment;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -26,12 +30,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Drives the checks of this node, and announces their results. The package-private methods are
 /// thread-safe: they pass the work to the health thread, which owns all state here.
-final class CheckMonitor implements AutoCloseable {
+final class CheckMonitor {
   private static final System.Logger LOG = Environment.logger(CheckMonitor.class);
 
   /// The checks of a deregistered instance are announced as critical after this time, so that their
   /// old rows do not count if it is registered again while those wait to be deleted.
   private static final Duration DEREGISTRATION_DELAY = Duration.ofMillis(250);
+
+  /// A new endpoint of an instance is announced after this time, because that hides the old row. A
+  /// row that is on time thus leaves no gap.
+  private static final Duration MOVE_DELAY = Duration.ofMillis(250);
 
   /// The longest time that an application gets to report again, if its TTL expired while this node
   /// was down and could not receive the report. It also limits how long ago that may be.
@@ -68,8 +76,8 @@ final class CheckMonitor implements AutoCloseable {
   /// For each instance, how many of its checks still have a status from before this start.
   private final Map<String, Integer> unchecked = new HashMap<>();
 
-  /// The instances whose deregistration is announced, with the timers that withdraw it.
-  private final Map<String, Timer> deregistered = new HashMap<>();
+  /// The announcements that wait for the [#MOVE_DELAY], by instance.
+  private final Map<String, Registration> moves = new HashMap<>();
 
   private boolean isClosed;
 
@@ -101,6 +109,7 @@ final class CheckMonitor implements AutoCloseable {
     final CheckState state;
     private @Nullable Runnable stopProbe;
     private @Nullable Timer expiry;
+    private @Nullable Moment expiresAt;
     private @Nullable Timer deregistration;
     private boolean isUnchecked;
     private boolean hasAnnounced;
@@ -168,6 +177,7 @@ final class CheckMonitor implements AutoCloseable {
     private void expireAfter(Duration delay) {
       cancel(expiry);
       expiry = health.schedule(delay, this::expire);
+      expiresAt = node.now().plus(delay);
     }
 
     private void expire() {
@@ -191,6 +201,9 @@ final class CheckMonitor implements AutoCloseable {
     private void apply(BooleanSupplier change, Status result) {
       Status before = state.status();
       boolean hasRowChanged = change.getAsBoolean();
+      if (state.status() != before) {
+        announceMove(definition.serviceId()); // this status is not that of the old endpoint
+      }
       // Peers may hold a result that the previous run announced but never stored.
       if (state.status() != before || !hasAnnounced) {
         hasAnnounced = true;
@@ -325,46 +338,61 @@ final class CheckMonitor implements AutoCloseable {
   }
 
   private void announceEnd(Running check, Check ended) {
-    if (!checks.containsKey(ended.id())) {
-      health.announce(ended);
-    }
+    Running successor = checks.get(ended.id());
+    health.announce(successor == null ? ended : successor.current());
     check.setUnchecked(false);
   }
 
-  /// Hides an instance on all nodes before its row is deleted. The announcement is always withdrawn,
-  /// so that no copy of it can hide a later registration.
-  void announceDeregistration(String serviceId) {
+  /// Tells all nodes which row of an instance is valid, before that row is written.
+  ///
+  /// @param service null if the instance has been deregistered
+  /// @param isMove whether the instance was registered before, with another endpoint
+  void announceRegistration(String id, @Nullable Service service, boolean isMove) {
+    var registration =
+        new Registration(id, service != null, service == null ? 0 : service.endpointHash());
     whileOpen(
         () -> {
-          announceRegistered(serviceId, false);
-          cancel(
-              deregistered.put(
-                  serviceId,
-                  health.schedule(HealthProtocol.REPEAT_INTERVAL, () -> withdraw(serviceId))));
+          if (!isMove) {
+            moves.remove(id);
+            health.announce(registration);
+          } else if (moves.put(id, registration) == null) {
+            var _ = health.schedule(MOVE_DELAY, () -> announceMove(id));
+          }
         });
   }
 
-  /// Returns when this node's catalog no longer hides these instances.
-  void withdrawDeregistrations(List<String> serviceIds) {
+  private void announceMove(String id) {
+    Registration waiting = moves.remove(id);
+    if (waiting != null) {
+      health.announce(waiting);
+    }
+  }
+
+  /// Stops the checks, and tells peers for how long each instance may stay without them.
+  void stopForRestart(Duration usual) {
     var _ =
         health.call(
             () -> {
-              serviceIds.forEach(this::withdraw);
+              isClosed = true;
+              List.copyOf(moves.keySet()).forEach(this::announceMove);
+              var shorter = new TreeMap<String, Duration>();
+              for (Running each : List.copyOf(checks.values())) {
+                Duration left = each.expiresAt == null ? usual : each.expiresAt.since(node.now());
+                if (left.compareTo(usual) < 0) {
+                  shorter.merge(each.definition.serviceId(), left, CheckMonitor::min);
+                }
+                each.stop();
+              }
+              // The TTL of one of the node's own checks limits all its instances.
+              Duration limit = Objects.requireNonNullElse(shorter.remove(""), usual);
+              shorter.values().removeIf(each -> each.compareTo(limit) >= 0);
+              health.announceRestart(limit, shorter);
               return true;
             });
   }
 
-  private void withdraw(String serviceId) {
-    Timer timer = deregistered.remove(serviceId);
-    if (timer != null) {
-      cancel(timer);
-      announceRegistered(serviceId, true);
-    }
-  }
-
-  private void announceRegistered(String serviceId, boolean isRegistered) {
-    Status status = isRegistered ? Status.PASSING : Status.CRITICAL;
-    health.announce(Check.of(Check.DEREGISTRATION_PREFIX + serviceId, serviceId, status));
+  private static Duration min(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   private void whileOpen(Runnable task) {
@@ -412,16 +440,5 @@ final class CheckMonitor implements AutoCloseable {
     if (timer != null) {
       timer.cancel();
     }
-  }
-
-  @Override
-  public void close() {
-    var _ =
-        health.call(
-            () -> {
-              isClosed = true;
-              List.copyOf(checks.values()).forEach(Running::stop);
-              return true;
-            });
   }
 }

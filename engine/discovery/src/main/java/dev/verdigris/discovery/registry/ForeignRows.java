@@ -1,8 +1,10 @@
 package dev.verdigris.discovery.registry;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
@@ -18,6 +20,8 @@ import dev.verdigris.discovery.tables.CheckRow;
 import dev.verdigris.discovery.tables.NodeRow;
 import dev.verdigris.discovery.tables.Origin;
 import dev.verdigris.discovery.tables.ServiceRow;
+import dev.verdigris.health.HealthEntry;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
@@ -37,37 +41,91 @@ public final class ForeignRows {
   private final Environment node;
   private final Catalog catalog;
   private final CatalogLoader loader;
+  private final HealthTracker health;
 
   /// The last removal of failed nodes. Confined to the registry's thread.
   private CompletableFuture<Void> removal = CompletableFuture.completedFuture(null);
 
-  ForeignRows(Environment node, Catalog catalog, CatalogLoader loader) {
+  ForeignRows(Environment node, Catalog catalog, CatalogLoader loader, HealthTracker health) {
+    this.health = health;
     this.node = node;
     this.catalog = catalog;
     this.loader = loader;
   }
 
+  /// The rows that a deregistration concerns; null if they do not exist.
+  private record Target(@Nullable NodeRow node, @Nullable ServiceRow service) {}
+
   public CompletableFuture<Void> deregister(String host, String id) {
-    return transact(
-        rows -> {
-          NodeRow owner = rows.node(host);
-          ServiceRow service = rows.service(host, id);
-          if (owner == null || service == null) {
-            throw catalog.instance(host, id) != null
-                ? imported("service " + id)
-                : new RegistryException(
-                    Reason.NOT_FOUND, "node " + host + " has no service with the ID " + id);
-          }
-          if (owner.owner() == null) {
+    return catalog.isReady()
+        ? loader
+            .read(rows -> new Target(rows.node(host), rows.service(host, id)))
+            .thenCompose(target -> deregister(host, id, target))
+        : notReady();
+  }
+
+  private CompletableFuture<Void> deregister(String host, String id, Target target) {
+    if (target.node == null || target.service == null) {
+      return CompletableFuture.failedFuture(
+          catalog.instance(host, id) != null
+              ? imported("service " + id)
+              : new RegistryException(
+                  Reason.NOT_FOUND, "node " + host + " has no service with the ID " + id));
+    }
+    ActorId owner = target.node.owner();
+    if (owner == null) {
+      return transact(
+          rows -> {
+            requireExternal(rows, host);
             rows.deleteService(host, id);
             rows.checksOf(host, id).forEach(row -> rows.deleteCheck(host, row.check().id()));
-          } else if (service.origin() == Origin.FILE && isAlive(host)) {
-            throw Registrations.definedInFile("service " + id, host);
-          } else {
-            rows.putDeregistration(host, service.service(), node.hybridMillis());
-          }
-          return List.of(CatalogKey.ofService(host, id));
-        });
+            return List.of(CatalogKey.ofService(host, id));
+          });
+    }
+    return target.service.origin() == Origin.FILE && isAlive(host)
+        ? CompletableFuture.failedFuture(Registrations.definedInFile("service " + id, host))
+        : requestDeregistration(host, owner, target.service.service());
+  }
+
+  /// Sends the request as an announcement and as a row. It has succeeded when either has made the
+  /// instance disappear here, because the owner or the database has then stored it.
+  private CompletableFuture<Void> requestDeregistration(String host, ActorId owner, Service seen) {
+    String id = seen.id();
+    long requestedAt = node.hybridMillis();
+    var done = new CompletableFuture<Void>();
+    Catalog.Watch watch =
+        catalog.watch(
+            new Topic.OfNode(host),
+            () -> {
+              if (catalog.instance(host, id) == null) {
+                done.complete(null);
+              }
+            });
+    if (HealthEntry.canCarry(id)) {
+      health.requestDeregistration(
+          new HealthEntry.DeregistrationRequest(
+              owner, id, CatalogRows.fingerprint(seen), requestedAt));
+    }
+    var _ =
+        transact(
+                rows -> {
+                  if (!done.isDone()) {
+                    rows.putDeregistration(host, seen, requestedAt);
+                  }
+                  return List.of(CatalogKey.ofService(host, id));
+                })
+            .whenComplete(
+                (_, failure) -> {
+                  var _ =
+                      failure == null ? done.complete(null) : done.completeExceptionally(failure);
+                });
+    return done.whenComplete((_, _) -> watch.close());
+  }
+
+  private static CompletableFuture<Void> notReady() {
+    return CompletableFuture.failedFuture(
+        new RegistryException(
+            Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again"));
   }
 
   public CompletableFuture<Void> registerExternal(
@@ -85,7 +143,7 @@ public final class ForeignRows {
         rows -> {
           NodeRow stored = requireExternal(rows, name);
           var keys = new ArrayList<CatalogKey>();
-          var wanted = new NodeRow(host, null);
+          var wanted = new NodeRow(host, null, false);
           if (stored == null || (!keepNode && !stored.equals(wanted))) {
             rows.put(wanted);
             keys.add(CatalogKey.ofNode(name));
@@ -243,9 +301,7 @@ public final class ForeignRows {
   /// @param work returns the keys that it has touched
   private CompletableFuture<Void> transact(CatalogStore.Transaction<List<CatalogKey>> work) {
     if (!catalog.isReady()) {
-      return CompletableFuture.failedFuture(
-          new RegistryException(
-              Reason.UNAVAILABLE, "this node has not caught up with the cluster yet; try again"));
+      return notReady();
     }
     return node.store()
         .write(Publisher.WRITE_TIMEOUT, work)

@@ -14,6 +14,7 @@ import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
+import dev.verdigris.health.HealthEntry;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,8 +68,7 @@ public final class LocalRegistry implements AutoCloseable {
 
   private volatile @Nullable Parts parts;
 
-  /// Confined to the thread.
-  private RegistrySettings settings;
+  private volatile RegistrySettings settings;
 
   public LocalRegistry(Environment node, MemoryCatalog catalog, RegistrySettings settings) {
     this.worker = node.newQueue("discovery-registry");
@@ -76,7 +76,9 @@ public final class LocalRegistry implements AutoCloseable {
     this.node = node;
     this.catalog = catalog;
     this.settings = settings;
-    this.health = new HealthTracker(node, catalog, settings.unsupervisedMax(), requestFlush);
+    this.health =
+        new HealthTracker(
+            node, catalog, settings.unsupervisedMax(), requestFlush, this::onDeregistrationRequest);
     this.deferred =
         new DeferredWrites(
             worker,
@@ -93,7 +95,7 @@ public final class LocalRegistry implements AutoCloseable {
             deferred::checkChanged,
             check -> worker.execute(() -> parts().registrations().removeIfStillCritical(check)));
     this.loader = new CatalogLoader(node, catalog, health, new LoaderEvents());
-    this.foreignRows = new ForeignRows(node, catalog, loader);
+    this.foreignRows = new ForeignRows(node, catalog, loader, health);
   }
 
   private final class LoaderEvents implements CatalogLoader.Listener {
@@ -155,6 +157,13 @@ public final class LocalRegistry implements AutoCloseable {
   ///
   /// @param eachSecond runs on the registry's queue, and must not block
   public void startPublishing(Runnable eachSecond) {
+    worker.run(
+        () -> {
+          String name = catalog.localNode().name();
+          parts()
+              .registrations()
+              .startAnnouncing(parts().reader().read(rows -> rows.services(name)));
+        });
     health.announcePresence(false);
     monitor.startRepeating();
     loader.start();
@@ -289,6 +298,13 @@ public final class LocalRegistry implements AutoCloseable {
     return written;
   }
 
+  /// If the request fails here, its row is the second attempt.
+  private void onDeregistrationRequest(HealthEntry.DeregistrationRequest request) {
+    if (parts != null) {
+      var _ = submit(_ -> parts().rows().onDeregistrationRequest(request), true);
+    }
+  }
+
   private void flush() {
     if (parts != null) {
       parts().rows().flush();
@@ -307,11 +323,11 @@ public final class LocalRegistry implements AutoCloseable {
     return Objects.requireNonNull(parts);
   }
 
-  /// Stops the checks. The rows stay, and peers probe the instances. Call [#close] next.
+  /// Stops the checks, and announces a restart. The rows stay, and peers probe the instances. Call [#close] next.
   ///
   /// @return completes when the last results are written, if the database allows it
   public CompletableFuture<Boolean> stop() {
-    monitor.close();
+    monitor.stopForRestart(settings.restartMax());
     return CompletableFuture.supplyAsync(this::writeLast, worker).thenCompose(written -> written);
   }
 

@@ -2,8 +2,10 @@ package dev.verdigris.discovery.registry;
 
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.health.HealthTracker;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
@@ -11,6 +13,7 @@ import dev.verdigris.discovery.tables.CheckRow;
 import dev.verdigris.discovery.tables.NodeRow;
 import dev.verdigris.discovery.tables.Origin;
 import dev.verdigris.discovery.tables.ServiceRow;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the rows under this node's name equal to its [Registrations], and writes only those that
@@ -38,9 +42,13 @@ final class Publisher {
   /// actor whose failure has yet to be detected. Its registrations are then never restored here.
   private static final Duration TAKEOVER_WAIT_MAX = Duration.ofSeconds(30);
 
+  /// The time within which a member that runs discovery has announced itself.
+  private static final Duration ANNOUNCEMENT_WAIT = Duration.ofSeconds(10);
+
   private final Environment node;
   private final MemoryCatalog catalog;
   private final CatalogLoader loader;
+  private final HealthTracker health;
   private final CatalogReader reader;
   private final Registrations registrations;
   private final Set<CatalogKey> outdated;
@@ -63,12 +71,14 @@ final class Publisher {
       Environment node,
       MemoryCatalog catalog,
       CatalogLoader loader,
+      HealthTracker health,
       CatalogReader reader,
       Registrations registrations,
       Set<CatalogKey> outdated) {
     this.node = node;
     this.catalog = catalog;
     this.loader = loader;
+    this.health = health;
     this.reader = reader;
     this.registrations = registrations;
     this.outdated = outdated;
@@ -115,10 +125,10 @@ final class Publisher {
     var plan = new Plan(new ArrayList<>(), new HashSet<>());
     NodeRow stored = rows.node(name);
     NodeView namesake = stored == null ? catalog.node(name) : null; // lookups ignore case
-    if (isOwnedByAnother(namesake == null ? stored : rows.node(namesake.name()))) {
+    if (isOwnedByAnother(rows, namesake == null ? stored : rows.node(namesake.name()))) {
       return plan;
     }
-    var wanted = new NodeRow(catalog.localNode(), node.actor());
+    var wanted = new NodeRow(catalog.localNode(), node.actor(), true);
     if (!wanted.equals(stored)) {
       comparesAll = true;
       plan.add(CatalogKey.ofNode(name), target -> target.put(wanted));
@@ -164,13 +174,7 @@ final class Publisher {
     String id = key.id();
     Long requestedAt = rows.deregistration(name, id);
     if (requestedAt != null) {
-      Registrations.Registered current = registrations.service(id);
-      if (current != null
-          && rows.isDeregistrationOf(name, current.row().service())
-          && shouldObey(current, requestedAt)) {
-        LOG.log(Level.INFO, "deregistering a service at the request of a peer service={0}", id);
-        registrations.remove(id);
-      }
+      obey(id, requestedAt, service -> rows.isDeregistrationOf(name, service));
       plan.add(key, target -> target.deleteDeregistration(name, id));
     }
     Registrations.Registered wanted = registrations.service(id);
@@ -179,6 +183,19 @@ final class Publisher {
       plan.add(key, target -> target.deleteService(name, id));
     } else if (wanted != null && !wanted.row().equals(stored)) {
       plan.add(key, target -> target.put(name, wanted.row()));
+    }
+  }
+
+  /// Deregisters an instance at the request of a peer.
+  ///
+  /// @param wasSeen whether the request was made for a form of the instance
+  void obey(String id, long requestedAtMillis, Predicate<Service> wasSeen) {
+    Registrations.Registered current = registrations.service(id);
+    if (current != null
+        && wasSeen.test(current.row().service())
+        && shouldObey(current, requestedAtMillis)) {
+      LOG.log(Level.INFO, "deregistering a service at the request of a peer service={0}", id);
+      registrations.remove(id);
     }
   }
 
@@ -202,12 +219,31 @@ final class Publisher {
     }
   }
 
-  private boolean isOwnedByAnother(@Nullable NodeRow stored) {
-    NodeAddress other =
-        stored == null || stored.owner() == null
-            ? null
-            : loader.membership().active().get(stored.owner());
-    if (other == null || other.equals(node.gossipAddress())) {
+  /// Returns whether a row names an owner that cannot have written it, so that it was edited with SQL.
+  /// A node has one name, and one that runs discovery soon announces itself.
+  private boolean isForged(CatalogRows rows, String claimed, ActorId owner) {
+    boolean isSwapped =
+        rows.nodes().stream()
+            .filter(each -> !each.node().name().equals(claimed))
+            .anyMatch(
+                each ->
+                    owner.equals(each.owner())
+                        || (hasPublished && node.actor().equals(each.owner())));
+    return isSwapped || (isConflictOlderThan(ANNOUNCEMENT_WAIT) && !health.isAnnouncing(owner));
+  }
+
+  private boolean isConflictOlderThan(Duration age) {
+    return conflictSinceNanos != null && node.now().nanos() - conflictSinceNanos > age.toNanos();
+  }
+
+  private boolean isOwnedByAnother(CatalogRows rows, @Nullable NodeRow stored) {
+    ActorId owner = stored == null ? null : stored.owner();
+    NodeAddress other = owner == null ? null : loader.membership().active().get(owner);
+    if (stored == null
+        || owner == null
+        || other == null
+        || other.equals(node.gossipAddress())
+        || isForged(rows, stored.node().name(), owner)) {
       if (hasConflict()) {
         node.reportNameConflict(null);
         LOG.log(Level.INFO, "the node name is no longer in use elsewhere name={0}", name);
@@ -223,7 +259,7 @@ final class Publisher {
               + " other={1}",
           name,
           other);
-    } else if (node.now().nanos() - conflictSinceNanos > TAKEOVER_WAIT_MAX.toNanos()) {
+    } else if (isConflictOlderThan(TAKEOVER_WAIT_MAX)) {
       registrations.markComplete();
     }
     node.reportNameConflict(

@@ -15,10 +15,10 @@ import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CheckRow;
 import dev.verdigris.discovery.tables.Origin;
 import dev.verdigris.discovery.tables.ServiceRow;
+import dev.verdigris.health.HealthEntry;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,13 +49,11 @@ final class Registrations implements AutoCloseable {
   private final Consumer<CatalogKey> onChange;
   private final Map<String, Registered> services = new HashMap<>();
 
-  /// The new instances without a row, and whether the write in progress includes them.
-  private final Map<String, Boolean> unpublished = new LinkedHashMap<>();
-
   private final Map<String, CheckMonitor.Running> checks = new HashMap<>();
   private final Map<String, List<String>> checkIdsByService = new HashMap<>();
   private RegistrySettings settings;
   private boolean isComplete;
+  private boolean isAnnouncing;
 
   /// The states from before a restart, by check ID. Needed only until the first publication.
   private Map<String, Check> earlierStates = Map.of();
@@ -126,7 +124,7 @@ final class Registrations implements AutoCloseable {
         : new CheckRow(
             check.state.toCheck(check.definition),
             check.source.origin(),
-            StoredRegistrations.replicatedDefinition(check.definition, check.source));
+            StoredRegistrations.replicatedDefinition(check.definition));
   }
 
   Stream<CatalogKey> keys() {
@@ -311,18 +309,22 @@ final class Registrations implements AutoCloseable {
     }
   }
 
-  /// Reports that a write has been planned that covers all registrations so far.
-  void onPlanned() {
-    unpublished.replaceAll((_, _) -> true);
-  }
-
-  /// Reports that the last planned write has committed. Until then, an instance that was deregistered
-  /// and registered again stays hidden, because its old row may have another port.
-  void onPublished() {
-    List<String> ids = unpublished.keySet().stream().filter(unpublished::get).toList();
-    if (!ids.isEmpty()) {
-      ids.forEach(unpublished::remove);
-      monitor.withdrawDeregistrations(ids);
+  /// Starts to announce each registration. Until now, peers have relied on the rows, so the
+  /// registrations that contradict one are announced first.
+  ///
+  /// @param rows this node's instances in the database
+  void startAnnouncing(List<ServiceRow> rows) {
+    isAnnouncing = true;
+    for (ServiceRow row : rows) {
+      String id = row.service().id();
+      Registered current = services.get(id);
+      Service service = current == null ? null : current.row().service();
+      boolean isGone = service == null && (isComplete || row.origin() != Origin.API);
+      if (HealthEntry.canCarry(id)
+          && (isGone
+              || (service != null && service.endpointHash() != row.service().endpointHash()))) {
+        monitor.announceRegistration(id, service, false);
+      }
     }
   }
 
@@ -391,8 +393,7 @@ final class Registrations implements AutoCloseable {
   private void apply(Change change, long registeredAtMillis) {
     for (String id : change.removedServices) {
       services.remove(id);
-      unpublished.remove(id);
-      monitor.announceDeregistration(id);
+      monitor.announceRegistration(id, null, false);
       onChange.accept(CatalogKey.ofService(node, id));
     }
     for (String id : change.removedChecks) {
@@ -401,8 +402,11 @@ final class Registrations implements AutoCloseable {
     }
     change.services.forEach(
         (id, row) -> {
-          if (services.put(id, new Registered(row, registeredAtMillis)) == null) {
-            unpublished.put(id, false);
+          Registered before = services.put(id, new Registered(row, registeredAtMillis));
+          if (isAnnouncing
+              && (before == null
+                  || before.row().service().endpointHash() != row.service().endpointHash())) {
+            monitor.announceRegistration(id, row.service(), before != null);
           }
           onChange.accept(CatalogKey.ofService(node, id));
         });

@@ -10,6 +10,8 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.health.HealthEntry;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -58,7 +60,7 @@ final class RowWriter {
     this.health = health;
     this.registrations = registrations;
     this.worker = worker;
-    publisher = new Publisher(node, catalog, loader, reader, registrations, outdated);
+    publisher = new Publisher(node, catalog, loader, health, reader, registrations, outdated);
     requestFlush = worker.coalescing(this::flush);
   }
 
@@ -85,6 +87,14 @@ final class RowWriter {
     }
   }
 
+  /// Obeys a peer's request if it concerns the present registration of an instance.
+  void onDeregistrationRequest(HealthEntry.DeregistrationRequest request) {
+    publisher.obey(
+        request.instance(),
+        request.requestedAtMillis(),
+        service -> CatalogRows.fingerprint(service) == request.seenHash());
+  }
+
   /// Completes `done` once the catalog shows the rows that are outdated now.
   void completeWhenWritten(CompletableFuture<Boolean> done) {
     if (outdated.isEmpty()) {
@@ -108,7 +118,7 @@ final class RowWriter {
       onFailed(problem, callers);
       return;
     }
-    registrations.onPlanned();
+
     Map<String, Long> down = health.failures().downRows();
     boolean hasDownChanged = !down.equals(storedDownNodes);
     if (plan.keys().isEmpty() && !hasDownChanged) {
@@ -143,7 +153,7 @@ final class RowWriter {
       Publisher.Plan plan, Map<String, Long> down, List<CompletableFuture<Boolean>> callers) {
     storedDownNodes = down;
     failure = null;
-    registrations.onPublished();
+
     plan.keys().forEach(this::shareWithCatalog);
     finishWrite();
     callers.forEach(done -> done.complete(true));

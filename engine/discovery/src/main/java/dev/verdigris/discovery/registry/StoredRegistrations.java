@@ -6,6 +6,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.definition.SharedChecks;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Service;
@@ -80,24 +81,10 @@ final class StoredRegistrations {
   }
 
   /// Returns the value of a check's `definition` column. Every reader of the cluster can see it.
-  static String replicatedDefinition(CheckDefinition check, Source source) {
-    return source != Source.FILE && isSafeToReplicate(check.probe())
+  static String replicatedDefinition(CheckDefinition check) {
+    return SharedChecks.isSafeToReplicate(check.probe())
         ? Json.write(DefinitionWriter.check(check))
         : "";
-  }
-
-  /// Returns whether a probe has no place for credentials, and changes nothing at its target.
-  private static boolean isSafeToReplicate(Probe probe) {
-    return switch (probe) {
-      case Probe.Http http ->
-          (http.method().equals("GET") || http.method().equals("HEAD"))
-              && http.headers().isEmpty()
-              && http.body().isEmpty()
-              && http.url().getRawQuery() == null
-              && !http.url().getRawAuthority().contains("@");
-      case Probe.Tcp _, Probe.Grpc _, Probe.Ttl _, Probe.Alias _ -> true;
-      case Probe.Script _, Probe.Maintenance _ -> false;
-    };
   }
 
   /// Returns the instance in a row, or null if registering it would have been rejected.
@@ -123,7 +110,7 @@ final class StoredRegistrations {
         CheckDefinition stored = Definitions.check(Json.parse(row.definition()));
         if (stored.id().equals(check.id())
             && stored.serviceId().equals(check.serviceId())
-            && isSafeToReplicate(stored.probe())) {
+            && SharedChecks.isSafeToReplicate(stored.probe())) {
           return stored;
         }
       }

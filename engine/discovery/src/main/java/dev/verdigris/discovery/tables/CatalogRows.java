@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -130,7 +131,8 @@ public final class CatalogRows {
     return seen == null || seen == fingerprint(service);
   }
 
-  private static long fingerprint(Service service) {
+  /// Returns the hash by which a deregistration request names the form of an instance that it saw.
+  public static long fingerprint(Service service) {
     return SeaHash.of(
         Json.write(DefinitionWriter.service(service)).getBytes(StandardCharsets.UTF_8));
   }
@@ -202,6 +204,10 @@ public final class CatalogRows {
 
   public void put(NodeRow row) {
     Node node = row.node();
+    var meta = new TreeMap<>(node.meta());
+    if (row.sharesChecks()) {
+      meta.put(NodeRow.SHARES_CHECKS_KEY, "true");
+    }
     execute(
         UPSERT_NODE,
         node.name(),
@@ -209,7 +215,7 @@ public final class CatalogRows {
         node.address(),
         node.datacenter(),
         Json.write(node.taggedAddresses()),
-        Json.write(node.meta()),
+        Json.write(meta),
         Objects.toString(row.owner(), ""));
   }
 

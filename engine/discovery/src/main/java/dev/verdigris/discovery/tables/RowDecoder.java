@@ -38,6 +38,8 @@ public final class RowDecoder {
     String name = text(row, 0);
     String id = text(row, 1);
     String address = text(row, 2);
+    var meta = new HashMap<>(map(row, 5));
+    boolean sharesChecks = meta.remove(NodeRow.SHARES_CHECKS_KEY) != null;
     var node =
         new Node(
             name,
@@ -45,11 +47,11 @@ public final class RowDecoder {
             address.isEmpty() ? name : address,
             shared(row, 3),
             map(row, 4),
-            map(row, 5));
+            meta);
     try {
-      return new NodeRow(node, ActorId.parse(text(row, 6)));
+      return new NodeRow(node, ActorId.parse(text(row, 6)), sharesChecks);
     } catch (IllegalArgumentException _) {
-      return new NodeRow(node, null);
+      return new NodeRow(node, null, false);
     }
   }
 

@@ -75,6 +75,7 @@ const MEMORY_USES = {
   transactions: "Large transactions",
   live_results: "Live query results",
   sql_cache: "Cached statements",
+  health_logs: "Health announcements",
   live_events: "Unread live query events",
   sessions: "PostgreSQL sessions and templates",
   statements: "SQLite statements",

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// Executes a [ServiceRequest]. Thread-safe.
 public final class ServiceCommands implements AdminHandler<ServiceRequest> {
@@ -120,9 +119,10 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   /// Returns an [Explanation] for each instance of a service, as JSON.
   public List<Map<String, Object>> explain(String service) throws RegistryException {
     requireComplete(service);
-    return Stream.concat(
-            registry.health().explain(service).stream(),
-            Failover.explain(catalog, service).stream())
+    return registry
+        .health()
+        .explain(service, Failover.nearest(catalog, service, false, _ -> true))
+        .stream()
         .map(Explanation::toJson)
         .toList();
   }

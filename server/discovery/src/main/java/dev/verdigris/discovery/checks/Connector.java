@@ -55,6 +55,11 @@ final class Connector {
   /// Connects and completes the TLS handshake, or fails the attempt. The channel is closed when the
   /// attempt ends.
   void connect(Target target, Attempt attempt, Consumer<Channel> onConnected) {
+    List<InetAddress> allowed = attempt.addresses();
+    if (allowed != null) {
+      connect(allowed, target, attempt, onConnected);
+      return;
+    }
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(target.host());
     if (literal != null) {
       connect(List.of(literal), target, attempt, onConnected);
@@ -107,6 +112,7 @@ final class Connector {
         connecting.addListener(
             done -> {
               if (done.isSuccess()) {
+                attempt.markConnected();
                 secure(channel, target, attempt, onConnected);
               } else if (addresses.size() > 1) {
                 connect(addresses.subList(1, addresses.size()), target, attempt, onConnected);

@@ -36,6 +36,9 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
   private static final List<String> SERVING_STATUSES =
       List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");
 
+  /// `PERMISSION_DENIED` and `UNAUTHENTICATED`.
+  private static final List<String> ACCESS_DENIED_CODES = List.of("7", "16");
+
   private final Probe.Grpc probe;
   private final Attempt attempt;
   private final ByteArrayOutputStream response = new ByteArrayOutputStream();
@@ -112,6 +115,9 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
   private void finish(Http2Headers trailers) {
     String code = trailers.get("grpc-status", "missing").toString();
     if (!code.equals("0")) {
+      if (ACCESS_DENIED_CODES.contains(code)) {
+        attempt.markInconclusive();
+      }
       attempt.finish(
           Status.CRITICAL, "grpc-status " + code, trailers.get("grpc-message", "").toString());
       return;

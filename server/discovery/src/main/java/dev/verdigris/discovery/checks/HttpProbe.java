@@ -170,6 +170,8 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
       result = Status.PASSING;
     } else if (received.equals(HttpResponseStatus.TOO_MANY_REQUESTS)) {
       result = Status.WARNING;
+    } else if (received.codeClass() != HttpStatusClass.SERVER_ERROR) {
+      attempt.markInconclusive();
     }
     attempt.finish(
         result,
@@ -190,6 +192,10 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     HttpTarget from = target(probe);
+    if (attempt.addresses() != null && !to.host().equals(from.host())) {
+      attempt.fail("the response redirects to another host");
+      return;
+    }
     boolean keepsMethod =
         code > HttpResponseStatus.SEE_OTHER.code() || probe.method().equals("HEAD");
     var redirected =

@@ -3,6 +3,9 @@ package dev.verdigris.discovery.checks;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.environment.Probes;
 import dev.verdigris.discovery.model.ProbeResult;
+import dev.verdigris.health.ProbePlan;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -15,6 +18,7 @@ public final class NetworkProbes implements Probes, AutoCloseable {
   private final List<X509Certificate> authorities;
   private final PortProber ports = new PortProber();
   private @Nullable ProbeRunner runner;
+  private boolean isClosed;
 
   /// @param authorities the CAs that HTTPS and TLS probes trust; empty for those of the JVM
   public NetworkProbes(List<X509Certificate> authorities) {
@@ -22,7 +26,9 @@ public final class NetworkProbes implements Probes, AutoCloseable {
   }
 
   private synchronized ProbeRunner runner() {
-    if (runner == null) {
+    if (isClosed) {
+      throw new NodeStoppingException();
+    } else if (runner == null) {
       runner = new ProbeRunner(authorities);
     }
     return runner;
@@ -45,7 +51,31 @@ public final class NetworkProbes implements Probes, AutoCloseable {
   }
 
   @Override
+  public void runPeerCheck(
+      Probe.Periodic probe,
+      String address,
+      boolean isOwnerOnLoopback,
+      Consumer<ProbePlan.Outcome> onResult) {
+    Thread.ofVirtual()
+        .name("peer-check")
+        .start(
+            () -> {
+              List<InetAddress> allowed = PortProber.resolve(address, isOwnerOnLoopback);
+              try {
+                if (allowed.isEmpty()) {
+                  onResult.accept(ProbePlan.Outcome.INCONCLUSIVE);
+                } else {
+                  runner().runForPeer(probe, allowed, onResult);
+                }
+              } catch (NodeStoppingException _) {
+                // No result is needed any more.
+              }
+            });
+  }
+
+  @Override
   public synchronized void close() {
+    isClosed = true;
     if (runner != null) {
       runner.close();
     }

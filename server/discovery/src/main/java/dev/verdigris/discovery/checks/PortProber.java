@@ -13,11 +13,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 
-/// Opens a TCP connection to an instance of another node, and closes it without sending anything.
+/// Tests whether a port of another node's instance is open, and decides which addresses peers may use.
 /// Each attempt has its own virtual thread. Thread-safe.
-public final class PortProber {
-  /// Twice what the protocol starts within one timeout. Only hanging name lookups reach this limit,
+final class PortProber {
+  /// As many as the protocol starts within one timeout. Only hanging name lookups reach this limit,
   /// at which an attempt is skipped.
   private static final int ATTEMPTS_MAX = 2_048;
 
@@ -25,7 +26,7 @@ public final class PortProber {
 
   /// Returns false if a host is known not to be probed. The addresses of a name are checked again
   /// when it is resolved.
-  public static boolean mayProbe(String host, boolean isOwnerOnLoopback) {
+  static boolean mayProbe(String host, boolean isOwnerOnLoopback) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     return literal != null
         ? isAllowed(literal, isOwnerOnLoopback)
@@ -55,8 +56,7 @@ public final class PortProber {
   }
 
   /// @param onResult receives whether the connection was accepted, on another thread
-  public void probe(
-      InetSocketAddress endpoint, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
+  void probe(InetSocketAddress endpoint, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
     if (slots.tryAcquire()) {
 
       Thread.ofVirtual()
@@ -72,20 +72,25 @@ public final class PortProber {
     }
   }
 
+  /// Returns the addresses of a host that may be probed, which is none if its name cannot be resolved.
+  /// Blocks for a name.
+  static List<InetAddress> resolve(String host, boolean isOwnerOnLoopback) {
+    try {
+      return Arrays.stream(InetAddress.getAllByName(host))
+          .filter(each -> isAllowed(each, isOwnerOnLoopback))
+          .toList();
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
   /// Tries the addresses of a name in order, each for its share of the timeout.
   private static boolean connects(InetSocketAddress endpoint, boolean isOwnerOnLoopback) {
-    List<InetAddress> addresses;
-    try {
-      addresses =
-          Arrays.stream(InetAddress.getAllByName(endpoint.getHostString()))
-              .filter(each -> isAllowed(each, isOwnerOnLoopback))
-              .toList();
-    } catch (IOException _) {
-      return false;
-    }
+    List<InetAddress> addresses = resolve(endpoint.getHostString(), isOwnerOnLoopback);
     for (InetAddress each : addresses) {
       int timeoutMillis = (int) HealthProtocol.PROBE_TIMEOUT.toMillis() / addresses.size();
       try (var socket = new Socket(Proxy.NO_PROXY)) {
+        hideFromServer(socket);
         socket.connect(new InetSocketAddress(each, endpoint.getPort()), Math.max(1, timeoutMillis));
         return true;
       } catch (IOException _) {
@@ -93,5 +98,14 @@ public final class PortProber {
       }
     }
     return false;
+  }
+
+  /// Makes Linux delay the last packet of the handshake, and send a reset in its place. The server then
+  /// never accepts the connection, and so neither logs nor counts it.
+  private static void hideFromServer(Socket socket) throws IOException {
+    if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK)) {
+      socket.setOption(ExtendedSocketOptions.TCP_QUICKACK, false);
+      socket.setSoLinger(true, 0);
+    }
   }
 }

@@ -1,13 +1,13 @@
 package dev.verdigris.discovery.checks;
 
-import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.ProbeResult;
-import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.ProbePlan.Outcome;
 import dev.verdigris.net.EventLoops;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -56,6 +56,45 @@ public final class ProbeRunner implements AutoCloseable {
           task.schedule(0);
         });
     return () -> connector.post(task::cancel);
+  }
+
+  /// Runs the check of another node once. The caller limits the number of these runs, so that they
+  /// take no slot from this node's own checks.
+  ///
+  /// @param addresses the only addresses to connect to; not empty
+  void runForPeer(Probe.Periodic probe, List<InetAddress> addresses, Consumer<Outcome> onResult) {
+    connector.post(
+        () -> {
+          var attempt = Attempt.ofPeer(subject(probe), addresses, onResult);
+          boolean isPlainTcp = probe instanceof Probe.Tcp tcp && tcp.tls() == null;
+          begin(
+              probe, isPlainTcp ? TcpProbe.RESPONSE_TIMEOUT : probe.schedule().timeout(), attempt);
+        });
+  }
+
+  private void begin(Probe.Periodic probe, Duration timeout, Attempt attempt) {
+    Future<?> timer =
+        loop.schedule(() -> attempt.timeOut(timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    attempt.whenDone(() -> timer.cancel(false));
+    try {
+      switch (probe) {
+        case Probe.Http http -> HttpProbe.start(connector, http, attempt);
+        case Probe.Grpc grpc -> GrpcProbe.start(connector, grpc, attempt);
+        case Probe.Script script -> ScriptProbe.start(connector, script, attempt);
+        case Probe.Tcp tcp -> TcpProbe.start(connector, tcp, attempt);
+      }
+    } catch (RuntimeException failure) {
+      attempt.fail(failure);
+    }
+  }
+
+  private static String subject(Probe.Periodic probe) {
+    return switch (probe) {
+      case Probe.Http http -> HttpProbe.subject(http);
+      case Probe.Grpc grpc -> "gRPC check " + grpc.target();
+      case Probe.Script script -> "script " + script.arguments().getFirst();
+      case Probe.Tcp tcp -> "TCP connect " + Names.hostAndPort(tcp.host(), tcp.port());
+    };
   }
 
   /// Admits a limited number of tasks, and queues the others. Each task is queued at most once.
@@ -113,42 +152,13 @@ public final class ProbeRunner implements AutoCloseable {
         slots.release();
         return;
       }
-      var current = new Attempt(subject(), this::finish);
+      var current = new Attempt(subject(probe), this::finish);
       attempt = current;
-      Duration timeout = probe.schedule().timeout();
-      timer =
-          loop.schedule(
-              () -> current.fail("timed out after " + GoDuration.format(timeout)),
-              timeout.toNanos(),
-              TimeUnit.NANOSECONDS);
-      try {
-        switch (probe) {
-          case Probe.Http http -> HttpProbe.start(connector, http, current);
-          case Probe.Grpc grpc -> GrpcProbe.start(connector, grpc, current);
-          case Probe.Script script -> ScriptProbe.start(connector, script, current);
-          case Probe.Tcp tcp ->
-              connector.connect(
-                  new Connector.Target(tcp.host(), tcp.port(), tcp.tls(), false),
-                  current,
-                  _ -> current.finish(Status.PASSING, "Success", ""));
-        }
-      } catch (RuntimeException failure) {
-        current.fail(failure);
-      }
-    }
-
-    private String subject() {
-      return switch (probe) {
-        case Probe.Http http -> HttpProbe.subject(http);
-        case Probe.Grpc grpc -> "gRPC check " + grpc.target();
-        case Probe.Script script -> "script " + script.arguments().getFirst();
-        case Probe.Tcp tcp -> "TCP connect " + Names.hostAndPort(tcp.host(), tcp.port());
-      };
+      begin(probe, probe.schedule().timeout(), current);
     }
 
     private void finish(ProbeResult result) {
       attempt = null;
-      cancelTimer();
       slots.release();
       if (!isCancelled) {
         onResult.accept(result);

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Instance;
@@ -102,7 +103,7 @@ final class ServiceAnswers {
     }
     // Clients choose the tag, so an unknown one must cost neither a scan nor a cache entry.
     if (selection.tag() != null && !tagSuffixes(cached, service).contains(selection.tag())) {
-      return records.ofInstances(withFailover(service, selection, List.of()), selection.type());
+      return records.ofInstances(otherRegion(service, selection), selection.type());
     }
     List<Instance> instances = instances(service, selection);
     answer = answer(service, selection, instances);
@@ -114,21 +115,19 @@ final class ServiceAnswers {
   private List<Instance> instances(ServiceView service, Selection selection) {
     String datacenter =
         selection.datacenter() == null ? catalog.localNode().datacenter() : selection.datacenter();
-    return withFailover(
-        service,
-        selection,
-        selection.tag() == null
-            ? service.available(datacenter, onlyPassing)
-            : service.available(datacenter, onlyPassing, selection::matches));
+    return Ranking.of(
+            service,
+            datacenter,
+            onlyPassing,
+            selection.tag() == null ? null : selection::matches,
+            () -> otherRegion(service, selection))
+        .instances();
   }
 
-  private List<Instance> withFailover(
-      ServiceView service, Selection selection, List<Instance> local) {
-    List<Instance> remote =
-        selection.datacenter() == null && Failover.isNeeded(local)
-            ? Failover.nearest(catalog, service.name(), onlyPassing, selection::matches)
-            : List.of();
-    return remote.isEmpty() ? local : remote;
+  private List<Instance> otherRegion(ServiceView service, Selection selection) {
+    return selection.datacenter() == null
+        ? Failover.nearest(catalog, service.name(), onlyPassing, selection::matches)
+        : List.of();
   }
 
   private Answer answer(ServiceView service, Selection selection, List<Instance> instances) {

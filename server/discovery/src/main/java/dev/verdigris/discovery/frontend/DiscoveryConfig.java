@@ -36,13 +36,32 @@ public record DiscoveryConfig(
   /// @param removeAfter how long a node is down before its rows are deleted
   /// @param deregisterAfterMin the lower bound of `DeregisterCriticalServiceAfter`
   /// @param unsupervisedMax how long peers keep the instances of a node that is down
+  /// @param restartMax how long peers keep this node's instances by their ports while it restarts
   public record Limits(
       int servicesMax,
       int checksMax,
       Duration removeAfter,
       Duration deregisterAfterMin,
-      Duration unsupervisedMax) {
+      Duration unsupervisedMax,
+      Duration restartMax) {
     public static final Duration UNSUPERVISED_DEFAULT = Duration.ofMinutes(10);
+
+    public static final Duration RESTART_DEFAULT = Duration.ofSeconds(30);
+
+    public Limits(
+        int servicesMax,
+        int checksMax,
+        Duration removeAfter,
+        Duration deregisterAfterMin,
+        Duration unsupervisedMax) {
+      this(
+          servicesMax,
+          checksMax,
+          removeAfter,
+          deregisterAfterMin,
+          unsupervisedMax,
+          RESTART_DEFAULT);
+    }
 
     public Limits(
         int servicesMax, int checksMax, Duration removeAfter, Duration deregisterAfterMin) {

@@ -26,6 +26,7 @@ record Export(long index, List<Instance> chosen, String json) {
     List<Instance> registered =
         service.instances().stream()
             .filter(each -> each.node().datacenter().equalsIgnoreCase(datacenter))
+            .map(Instance::shared)
             .sorted(Comparator.comparing(Instance::status).thenComparingLong(Export::hash))
             .toList();
     var turns = new HashMap<List<String>, Integer>();
@@ -67,7 +68,7 @@ record Export(long index, List<Instance> chosen, String json) {
       for (Instance before : chosen) {
         if (now.service().id().equals(before.service().id())
             && now.node().name().equals(before.node().name())) {
-          if (now.status() != before.status()) {
+          if (now.shared().status() != before.status()) {
             return false;
           }
           remaining++;

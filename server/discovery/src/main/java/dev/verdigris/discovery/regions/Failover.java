@@ -2,9 +2,7 @@ package dev.verdigris.discovery.regions;
 
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.ServiceView;
-import dev.verdigris.discovery.health.Explanation;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.model.Status;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -39,26 +37,5 @@ public final class Failover {
       Catalog catalog, String service, boolean onlyPassing, Predicate<Instance> selector) {
     List<List<Instance>> regions = byRegion(catalog, service, onlyPassing, selector);
     return regions.isEmpty() ? List.of() : regions.getFirst();
-  }
-
-  /// Explains the instances of another region that lookups currently return instead of local ones.
-  public static List<Explanation> explain(Catalog catalog, String service) {
-    if (!isNeeded(catalog.service(service).available(catalog.localNode().datacenter(), false))) {
-      return List.of();
-    }
-    String reason = "no local instance is healthy, so the service fails over to ";
-    return nearest(catalog, service, false, _ -> true).stream()
-        .map(each -> new Explanation(each, true, reason + each.node().datacenter(), List.of()))
-        .toList();
-  }
-
-  /// Returns whether none of the instances is healthy. Failover takes precedence over failing open.
-  public static boolean isNeeded(List<Instance> local) {
-    for (Instance each : local) {
-      if (each.status() != Status.CRITICAL) {
-        return false;
-      }
-    }
-    return true;
   }
 }

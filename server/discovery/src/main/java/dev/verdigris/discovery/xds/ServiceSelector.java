@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.xds;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.regions.Failover;
@@ -40,12 +41,19 @@ record ServiceSelector(String service, @Nullable String tag, @Nullable String da
           List.of(), region.service(service).available(null, onlyPassing, this::matches));
     }
     String name = datacenter == null ? catalog.localNode().datacenter() : datacenter;
-    List<Instance> local = catalog.service(service).available(name, onlyPassing, this::matches);
+
     var all = new ArrayList<List<Instance>>();
     if (datacenter == null) {
       all.addAll(Failover.byRegion(catalog, service, onlyPassing, this::matches));
     }
-    all.addFirst(!all.isEmpty() && Failover.isNeeded(local) ? List.of() : local);
+    Ranking best =
+        Ranking.of(
+            catalog.service(service),
+            name,
+            onlyPassing,
+            this::matches,
+            () -> all.isEmpty() ? List.of() : all.getFirst());
+    all.addFirst(best.rank() == Ranking.Rank.OTHER_REGION ? List.of() : best.instances());
     return all;
   }
 

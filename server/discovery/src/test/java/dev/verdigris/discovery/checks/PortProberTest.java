@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +51,32 @@ class PortProberTest {
               result::complete);
 
       assertThat(result.get()).isEqualTo(isOwnerOnLoopback);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void serverDoesNotSeePortTests() throws Exception {
+    try (var server =
+        ServerSocketChannel.open()
+            .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 200)) {
+      server.configureBlocking(false);
+      int accepted = 0;
+      for (int i = 0; i < 100; i++) {
+        var result = new CompletableFuture<Boolean>();
+        new PortProber()
+            .probe(
+                InetSocketAddress.createUnresolved("127.0.0.1", server.socket().getLocalPort()),
+                true,
+                result::complete);
+        assertThat(result.get()).isTrue();
+        try (SocketChannel client = server.accept()) {
+          accepted += client == null ? 0 : 1;
+        }
+      }
+
+      // The kernel completes a handshake if this thread is descheduled for 200 ms before it closes.
+      assertThat(accepted).isLessThan(10);
     }
   }
 }

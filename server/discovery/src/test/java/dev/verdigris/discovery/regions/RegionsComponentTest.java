@@ -164,20 +164,6 @@ class RegionsComponentTest {
   }
 
   @Test
-  void explainsRemoteInstancesWhileTheServiceFailsOver() {
-    Service web = TestRegions.withFailover(Service.of("web", "web", "", 80));
-    catalog.edit(edit -> edit.putNode(catalog.localNode()).putService("a", web));
-    assertThat(Failover.explain(catalog, "web")).isEmpty();
-
-    catalog.edit(edit -> edit.putCheck("a", Check.of("c", "web", Status.CRITICAL)));
-
-    assertThat(Failover.explain(catalog, "web"))
-        .singleElement()
-        .satisfies(each -> assertThat(each.instance().address()).isEqualTo("10.5.0.1"))
-        .satisfies(each -> assertThat(each.reason()).endsWith("fails over to eu"));
-  }
-
-  @Test
   void skipsAnInvalidRowAndReportsItUntilItIsCorrected() {
     put("eu", "db", "not an address");
     expect(this::isIncomplete, true);

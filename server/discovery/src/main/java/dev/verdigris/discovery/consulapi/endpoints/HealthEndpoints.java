@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.Reply;
@@ -41,13 +42,21 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader, JsonType<Instance>
         entry,
         Instance::host,
         filter -> {
-          List<Instance> local =
-              select(catalog.service(name), onlyPassing, instances.and(filter)).toList();
-          List<Instance> remote =
-              mayFailOver && Failover.isNeeded(local)
-                  ? Failover.nearest(catalog, name, onlyPassing, anywhere.and(filter))
-                  : List.of();
-          return remote.isEmpty() ? local.stream() : remote.stream();
+          ServiceView service = catalog.service(name);
+          Predicate<Instance> selector = instances.and(filter);
+          if (!mayFailOver || catalog.regions().isEmpty()) {
+            return select(service, onlyPassing, selector);
+          }
+          Ranking best =
+              Ranking.of(
+                  service,
+                  null,
+                  onlyPassing,
+                  selector,
+                  () -> Failover.nearest(catalog, name, onlyPassing, anywhere.and(filter)));
+          return onlyPassing || best.rank() == Ranking.Rank.OTHER_REGION
+              ? best.instances().stream()
+              : select(service, false, selector);
         });
   }
 

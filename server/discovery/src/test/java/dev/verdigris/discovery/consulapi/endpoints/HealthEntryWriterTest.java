@@ -32,7 +32,16 @@ class HealthEntryWriterTest {
     NodeView host = host();
     for (int i = 0; i < 2_000; i++) {
       host = random.nextBoolean() ? host : host();
-      var instance = new Instance(host, service(), null, some(this::check), status(), i, 2L * i);
+      var instance =
+          new Instance(
+              host,
+              service(),
+              null,
+              some(this::check),
+              status(),
+              Instance.Scope.ALL_HOSTS,
+              i,
+              2L * i);
       var expected = new JsonBytes().raw('[');
       ConsulJson.HEALTH_ENTRY.write(expected, instance);
       var actual = new JsonBytes().raw('[');

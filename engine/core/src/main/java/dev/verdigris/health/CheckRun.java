@@ -1,0 +1,81 @@
+package dev.verdigris.health;
+
+import dev.verdigris.health.ProbePlan.Outcome;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The schedule and the last outcome of one check that this node runs for a silent owner.
+final class CheckRun {
+  /// A check that has not passed is repeated after this time, and then after twice as long each time,
+  /// up to its interval. A lost packet thus does not cost a whole interval.
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+
+  /// The same limit for complete connections, which a server may count as errors of this host.
+  private static final Duration THOROUGH_RETRY_MAX = Duration.ofMinutes(1);
+
+  private final ProbePlan.Check check;
+  private Moment dueAt;
+  private Duration retry = FIRST_RETRY;
+  private boolean hasPassed;
+  private boolean hasPassedThoroughly;
+
+  /// The run in progress.
+  private HealthEffect.@Nullable RunCheck running;
+
+  /// Null until the first run has ended.
+  private @Nullable Outcome outcome;
+
+  CheckRun(ProbePlan.Check check, Moment now) {
+    this.check = check;
+    dueAt = now;
+  }
+
+  @Nullable Outcome outcome() {
+    return outcome;
+  }
+
+  /// Returns whether the next run must prove that the application accepts the connection, which the
+  /// kernel of a hung host does not.
+  boolean needsThoroughRun(boolean mayOwnerHang) {
+    return mayOwnerHang && check.isPortTest() && !hasPassedThoroughly;
+  }
+
+  boolean isDue(boolean mayOwnerHang, Moment now) {
+    return running == null
+        && (!dueAt.isAfter(now) || (outcome == Outcome.PASSED && needsThoroughRun(mayOwnerHang)));
+  }
+
+  /// Voids the last outcome and the run in progress, and makes the check due.
+  void discard(Moment now) {
+    outcome = null;
+    running = null;
+    hasPassedThoroughly = false;
+    dueAt = now;
+  }
+
+  void start(HealthEffect.RunCheck run) {
+    running = run;
+  }
+
+  /// Ignores the result of a run that this object did not start.
+  void finish(HealthEffect.RunCheck run, Outcome result, Moment now) {
+    if (running != run) {
+      return;
+    }
+    running = null;
+    // An endpoint that has answered this peer is not for the owner alone.
+    outcome = result == Outcome.INCONCLUSIVE && hasPassed ? Outcome.FAILED : result;
+    if (result == Outcome.PASSED) {
+      hasPassed = true;
+      hasPassedThoroughly |= run.isThorough();
+      retry = FIRST_RETRY;
+      dueAt = now.plus(check.interval());
+    } else {
+      Duration limit = run.isThorough() ? THOROUGH_RETRY_MAX : check.interval();
+      retry = retry.compareTo(limit) < 0 ? retry : limit;
+      dueAt = now.plus(retry);
+      retry = retry.multipliedBy(2);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.verdigris.discovery.catalog;
+
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.HealthEntry.Change;
+import dev.verdigris.health.HealthEntry.CheckResult;
+import dev.verdigris.health.HealthEntry.Maintenance;
+import dev.verdigris.health.HealthEntry.Registration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The changes that one node has announced and that its rows do not show yet.
+///
+/// For a check or a maintenance, the time of the change decides whether the row has caught up. A
+/// registration hides a row that contradicts it, for as long as that row exists: the results that
+/// follow it are not about that row.
+final class AnnouncedChanges {
+  private record Result(CheckResult result, boolean hasWholeOutput) {
+    boolean isAheadOf(@Nullable Check row) {
+      return row == null
+          || result.changedAtMillis() > row.changedAtMillis()
+          || (result.changedAtMillis() == row.changedAtMillis()
+              && hasWholeOutput
+              && !result.output().equals(row.output()));
+    }
+  }
+
+  /// By check ID, as are the maintenances.
+  private final Map<String, Result> results = new HashMap<>();
+
+  private final Map<String, Maintenance> maintenances = new HashMap<>();
+
+  /// By instance ID.
+  private final Map<String, Registration> registrations = new HashMap<>();
+
+  /// Replaces the previous result of a check, whatever its time: the protocol has ordered them.
+  void put(CheckResult result, boolean hasWholeOutput, @Nullable Check row) {
+    var announced = new Result(result, hasWholeOutput);
+    results.compute(result.checkId(), (_, _) -> announced.isAheadOf(row) ? announced : null);
+  }
+
+  void put(Maintenance maintenance, @Nullable Check row) {
+    maintenances.put(Check.maintenanceId(maintenance.instance()), maintenance);
+    if (row != null) {
+      onRow(row);
+    }
+  }
+
+  void put(Registration registration, @Nullable Service row) {
+    registrations.put(registration.instance(), registration);
+    if (row != null) {
+      onRow(row);
+    }
+  }
+
+  void onRow(Check row) {
+    results.computeIfPresent(row.id(), (_, each) -> each.isAheadOf(row) ? each : null);
+    maintenances.computeIfPresent(
+        row.id(), (_, each) -> each.changedAtMillis() > row.changedAtMillis() ? each : null);
+  }
+
+  void onRow(Service row) {
+    if (!hides(row)) {
+      registrations.remove(row.id());
+    }
+  }
+
+  boolean hides(Service row) {
+    Registration announced = registrations.isEmpty() ? null : registrations.get(row.id());
+    return announced != null
+        && (!announced.isRegistered()
+            || (announced.endpointHash() != 0 && announced.endpointHash() != row.endpointHash()));
+  }
+
+  boolean contains(String checkId) {
+    return results.containsKey(checkId) || maintenances.containsKey(checkId);
+  }
+
+  List<Change> all() {
+    var all = new ArrayList<Change>(registrations.values());
+    all.addAll(maintenances.values());
+    results.values().forEach(each -> all.add(each.result));
+    return all;
+  }
+
+  void remove(Change change) {
+    switch (change) {
+      case CheckResult result -> results.remove(result.checkId());
+      case Maintenance each -> maintenances.remove(Check.maintenanceId(each.instance()));
+      case Registration each -> registrations.remove(each.instance());
+    }
+  }
+
+  /// Returns the rows of an instance's checks with the announced changes applied.
+  List<Check> applyTo(List<Check> rows, String serviceId) {
+    if (results.isEmpty() && maintenances.isEmpty()) {
+      return rows;
+    }
+    String maintenanceId = Check.maintenanceId(serviceId);
+    Maintenance maintenance = maintenances.get(maintenanceId);
+    var checks = new ArrayList<Check>();
+    for (Check row : rows) {
+      Result announced = results.get(row.id());
+      if (announced != null) {
+        CheckResult result = announced.result;
+        checks.add(row.withState(status(result), result.output(), result.changedAtMillis()));
+      } else if (maintenance == null || !row.id().equals(maintenanceId)) {
+        checks.add(row);
+      }
+    }
+    if (maintenance != null && maintenance.isOn()) {
+      checks.add(
+          new Check(
+              maintenanceId,
+              Check.maintenanceName(serviceId),
+              serviceId,
+              "maintenance",
+              Status.CRITICAL,
+              "",
+              maintenance.reason(),
+              maintenance.changedAtMillis()));
+      checks.sort(Comparator.comparing(Check::id));
+    }
+    return checks.equals(rows) ? rows : List.copyOf(checks);
+  }
+
+  private static Status status(CheckResult result) {
+    return switch (result.status()) {
+      case PASSING -> Status.PASSING;
+      case WARNING -> Status.WARNING;
+      case CRITICAL -> Status.CRITICAL;
+    };
+  }
+}
