@@ -5,9 +5,11 @@ import dev.verdigris.bench.accuracy.Fault;
 import dev.verdigris.bench.accuracy.Isolation;
 import dev.verdigris.bench.accuracy.Product;
 import dev.verdigris.bench.discovery.DiscoveryBench;
+import dev.verdigris.cli.nodes.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -42,11 +44,28 @@ final class AccuracyCommand extends ReportCommand {
       description = "Consul's executable (default: version 1.7.3, installed with micromamba).")
   private @Nullable Path consul;
 
+  @Option(
+      names = "--verdigris",
+      paramLabel = "FILE",
+      description = "The launcher of the Verdigris to measure (default: this build's).")
+  private @Nullable Path verdigris;
+
+  @Option(
+      names = "--testbeds",
+      paramLabel = "N",
+      description =
+          "The number of clusters per product, which share the faults and run at the same time"
+              + " (default: ${DEFAULT-VALUE}).")
+  private int testbeds = 2;
+
   @Option(names = Isolation.OPTION, hidden = true)
   private @Nullable Path directory;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    require(
+        testbeds >= 1 && testbeds <= AccuracyBench.TESTBEDS_MAX,
+        "--testbeds must be from 1 to " + AccuracyBench.TESTBEDS_MAX + ", but is " + testbeds);
     Set<Product> selected = products == null ? EnumSet.allOf(Product.class) : products;
     if (directory == null) {
       List<String> arguments = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());
@@ -56,7 +75,15 @@ final class AccuracyCommand extends ReportCommand {
       return Isolation.run(Main.class, arguments);
     }
     Isolation.enter();
-    var bench = new AccuracyBench(directory, consul, this::progress);
-    return deliver(bench.run(selected, faults == null ? Set.of(Fault.values()) : faults));
+    var programs = new EnumMap<Product, Path>(Product.class);
+    programs.put(
+        Product.VERDIGRIS,
+        verdigris == null ? Path.of(System.getProperty(JavaCommand.LAUNCHER)) : verdigris);
+    if (consul != null) {
+      programs.put(Product.CONSUL, consul);
+    }
+    programs.keySet().retainAll(selected);
+    var bench = new AccuracyBench(directory, programs, this::progress);
+    return deliver(bench.run(faults == null ? Set.of(Fault.values()) : faults, testbeds));
   }
 }

@@ -1,77 +1,106 @@
 package dev.verdigris.bench.accuracy;
 
 import dev.verdigris.bench.harness.ReportHeader;
-import dev.verdigris.cli.nodes.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/// Injects the faults into each product's cluster. The products run at the same time, each at its
+/// Injects the faults into each product's clusters. All clusters run at the same time, each at its
 /// own pace. It must run inside [Isolation], which stops the clusters.
 public final class AccuracyBench {
+  /// Each testbed of each product needs a loop device, and Linux creates eight by default.
+  public static final int TESTBEDS_MAX = 4;
+
   private static final Path LOGS = Path.of("testing", "bench", "target", "accuracy-logs");
 
   private final Path directory;
-  private final @Nullable Path consul;
+  private final Map<Product, Path> programs;
   private final Consumer<String> progress;
+  private final Map<Product, String> versions = new EnumMap<>(Product.class);
 
-  /// @param consul Consul's executable; null if Consul does not run
-  public AccuracyBench(Path directory, @Nullable Path consul, Consumer<String> progress) {
+  /// @param programs the executable of each product that runs
+  public AccuracyBench(Path directory, Map<Product, Path> programs, Consumer<String> progress) {
     this.directory = directory;
-    this.consul = consul;
+    this.programs = Map.copyOf(programs);
     this.progress = progress;
   }
 
-  public AccuracyReport run(Set<Product> products, Set<Fault> faults) {
+  /// @param testbeds the number of clusters per product, from 1 to [#TESTBEDS_MAX]
+  public AccuracyReport run(Set<Fault> faults, int testbeds)
+      throws IOException, InterruptedException {
+    for (Product product : programs.keySet()) {
+      versions.put(product, product.version(String.valueOf(programs.get(product))));
+    }
     ReportHeader header = ReportHeader.begin("accuracy");
-    List<Fault> ordered = faults.stream().sorted().toList();
-    List<CompletableFuture<AccuracyReport.Result>> runs =
-        products.stream()
-            .sorted()
-            .map(
-                product ->
-                    CompletableFuture.supplyAsync(
-                        () -> measure(product, ordered), Thread.ofPlatform()::start))
-            .toList();
-    List<AccuracyReport.Result> results = runs.stream().map(CompletableFuture::join).toList();
-
-    return new AccuracyReport(header.finish(), ordered, results);
+    List<List<Fault>> plans = Group.distribute(faults, testbeds);
+    var started = new CountDownLatch(programs.size() * plans.size());
+    var runs = new ArrayList<CompletableFuture<AccuracyReport.Result>>();
+    for (Product product : programs.keySet()) {
+      for (int i = 0; i < plans.size(); i++) {
+        String name = product.title.toLowerCase(Locale.ROOT) + "_" + (char) ('a' + i);
+        List<Fault> plan = plans.get(i);
+        runs.add(
+            CompletableFuture.supplyAsync(
+                () -> measure(product, name, plan, started), Thread.ofPlatform()::start));
+      }
+    }
+    var results = new EnumMap<Product, AccuracyReport.Result>(Product.class);
+    for (CompletableFuture<AccuracyReport.Result> run : runs) {
+      AccuracyReport.Result result = run.join();
+      results.merge(result.product(), result, AccuracyReport.Result::plus);
+    }
+    return new AccuracyReport(header.finish(), plans, List.copyOf(results.values()));
   }
 
-  /// Stops at the first failure, which would distort the later scores.
-  private AccuracyReport.Result measure(Product product, List<Fault> faults) {
-    String program =
-        product == Product.CONSUL
-            ? String.valueOf(consul)
-            : System.getProperty(JavaCommand.LAUNCHER);
-    String version = product.title;
+  /// Runs one testbed. Stops at the first failure, which would distort the later scores.
+  ///
+  /// @param started delays the first fault until no cluster needs the CPU to start
+  private AccuracyReport.Result measure(
+      Product product, String name, List<Fault> faults, CountDownLatch started) {
+    String version = versions.getOrDefault(product, product.title);
     var scores = new EnumMap<Fault, Score>(Fault.class);
+    Testbed testbed = null;
     try {
-      var testbed = new Testbed(directory, product, program);
       try {
-        version = testbed.start();
-        for (Fault fault : faults.stream().filter(each -> each.appliesTo(product)).toList()) {
-          Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-          Score score = fault.measure(testbed);
-          scores.put(fault, score);
-          progress.accept(
-              "%s %s, %s: %s"
-                  .formatted(start, product.title, fault.title, AccuracyReport.format(score)));
-        }
+        testbed = new Testbed(directory, name, product, String.valueOf(programs.get(product)));
+        testbed.start();
       } finally {
-        testbed.copyLogs(LOGS);
+        started.countDown();
+      }
+      started.await();
+      for (Fault fault : faults.stream().filter(each -> each.appliesTo(product)).toList()) {
+        Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Score score = fault.measure(testbed);
+        scores.put(fault, score);
+        progress.accept(
+            "%s %s, %s: %s".formatted(start, name, fault.title, AccuracyReport.format(score)));
       }
       return new AccuracyReport.Result(product, version, scores, null);
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      progress.accept(product.title + " failed: " + failure);
+      progress.accept(name + " failed: " + failure);
       return new AccuracyReport.Result(product, version, scores, failure.toString());
+    } finally {
+      if (testbed != null) {
+        copyLogs(testbed);
+      }
+    }
+  }
+
+  private void copyLogs(Testbed testbed) {
+    try {
+      testbed.copyLogs(LOGS);
+    } catch (IOException failure) {
+      progress.accept("cannot copy the agents' logs to " + LOGS + ": " + failure);
     }
   }
 }

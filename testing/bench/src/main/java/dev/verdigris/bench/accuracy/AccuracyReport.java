@@ -4,38 +4,65 @@ import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The results of a run, as a table or as JSON.
 public final class AccuracyReport implements Report {
+  /// The summary lists each fault in which Verdigris is worse by more than this.
+  private static final int TOLERANCE_SECONDS = 2;
+
+  /// @param version the first line that the program prints for `--version`
   /// @param failure why scores are missing; null if the run completed
   record Result(
       Product product, String version, Map<Fault, Score> scores, @Nullable String failure) {
-    Score total() {
-      return scores.entrySet().stream()
-          .filter(entry -> entry.getKey().isInTotal())
-          .map(Map.Entry::getValue)
-          .reduce(Score.ZERO, Score::plus);
+    /// Adds the result of another testbed of the same product.
+    Result plus(Result other) {
+      var all = new HashMap<>(scores);
+      all.putAll(other.scores);
+      return new Result(product, version, all, failure == null ? other.failure : failure);
+    }
+
+    /// Returns null unless every one of `faults` that applies to the product has a score.
+    @Nullable Score sum(List<Fault> faults) {
+      List<Fault> applicable = faults.stream().filter(each -> each.appliesTo(product)).toList();
+      return scores.keySet().containsAll(applicable)
+          ? applicable.stream().map(scores::get).reduce(Score::plus).orElse(null)
+          : null;
+    }
+
+    String label() {
+      return product.label(version);
     }
   }
 
-  private record Row(String title, Function<Result, @Nullable Score> score) {}
+  private record Row(String title, List<Fault> faults) {}
 
   private final ReportHeader header;
+  private final List<List<Fault>> plans;
   private final List<Result> results;
-  private final List<Row> rows = new ArrayList<>();
+  private final List<Fault> faults;
+  private final List<Row> rows;
+  private final List<Row> totals = new ArrayList<>();
 
-  AccuracyReport(ReportHeader header, List<Fault> faults, List<Result> results) {
+  /// @param plans the faults of each testbed
+  /// @param results one for each product, with Verdigris first
+  AccuracyReport(ReportHeader header, List<List<Fault>> plans, List<Result> results) {
     this.header = header;
+    this.plans = List.copyOf(plans);
     this.results = List.copyOf(results);
-    faults.forEach(fault -> rows.add(new Row(fault.title, result -> result.scores().get(fault))));
-    rows.add(
-        (int) faults.stream().filter(Fault::isInTotal).count(),
-        new Row("total", result -> result.failure() == null ? result.total() : null));
+    faults = plans.stream().flatMap(List::stream).sorted().toList();
+    rows = faults.stream().map(fault -> new Row(fault.title, List.of(fault))).toList();
+    for (Group group : faults.stream().map(fault -> fault.group).distinct().toList()) {
+      totals.add(new Row(group.title, faults.stream().filter(f -> f.group == group).toList()));
+    }
+    totals.add(new Row("total", faults));
   }
 
   @Override
@@ -45,18 +72,24 @@ public final class AccuracyReport implements Report {
 
   @Override
   public String table() {
-    return "Instance-seconds of wrong DNS answers per asking host. The run took %d s.\n\n"
-            .formatted(header.elapsed().toSeconds())
-        + line("", result -> result.version() + (result.failure() == null ? "" : " FAILED"))
-        + String.join(
-            "",
-            rows.stream()
-                .map(row -> line(row.title(), result -> format(row.score().apply(result))))
-                .toList());
+    return String.join(
+        "\n",
+        "Instance-seconds of wrong DNS answers per asking host. The run took %d s. Testbeds per product: %d.\n"
+            .formatted(header.elapsed().toSeconds(), plans.size()),
+        line("", result -> result.label() + (result.failure() == null ? "" : " FAILED"))
+            + lines(rows),
+        lines(totals),
+        summary().stream().map(line -> line + "\n").collect(Collectors.joining()));
+  }
+
+  private String lines(List<Row> section) {
+    return section.stream()
+        .map(row -> line(row.title(), result -> format(result.sum(row.faults()))))
+        .collect(Collectors.joining());
   }
 
   private String line(String title, Function<Result, String> cell) {
-    var line = new StringBuilder("%-44s".formatted(title));
+    var line = new StringBuilder("%-60s".formatted(title));
     results.forEach(result -> line.append("  %-34s".formatted(cell.apply(result))));
     return line.toString().stripTrailing() + "\n";
   }
@@ -67,29 +100,81 @@ public final class AccuracyReport implements Report {
         : String.format(
             Locale.ROOT,
             "%5.1f (%.1f missing, %.1f dead)",
-            score.missing() + score.dead(),
+            score.wrong(),
             score.missing(),
             score.dead());
+  }
+
+  /// Compares the products. It has no lines unless both completed the run.
+  private List<String> summary() {
+    if (results.size() < 2 || !isComplete()) {
+      return List.of();
+    }
+    Result verdigris = results.getFirst();
+    Result consul = results.getLast();
+    double total = Objects.requireNonNullElse(verdigris.sum(faults), Score.ZERO).wrong();
+    double baseline = Objects.requireNonNullElse(consul.sum(faults), Score.ZERO).wrong();
+    var lines = new ArrayList<String>();
+    lines.add(
+        String.format(
+                Locale.ROOT,
+                "Total of %d faults: %.1f for Verdigris, and %.1f for %s.",
+                faults.size(),
+                total,
+                baseline,
+                consul.label())
+            + (baseline > 0
+                ? String.format(Locale.ROOT, " The ratio is %.2f.", total / baseline)
+                : ""));
+    for (Fault fault : faults) {
+      Score score = verdigris.scores().get(fault);
+      Score other = consul.scores().get(fault);
+      if (score != null && other != null && score.wrong() - other.wrong() > TOLERANCE_SECONDS) {
+        lines.add(
+            String.format(
+                Locale.ROOT,
+                "Verdigris is %.1f s worse: %s.",
+                score.wrong() - other.wrong(),
+                fault.title));
+      }
+    }
+    if (lines.size() == 1) {
+      lines.add("In no fault is Verdigris more than " + TOLERANCE_SECONDS + " s worse.");
+    }
+    return lines;
   }
 
   @Override
   public String json() {
     return header.json(
+        "testbeds",
+        plans.stream().map(plan -> plan.stream().map(Fault::name).toList()).toList(),
         "products",
         results.stream().map(AccuracyReport::toJson).toList(),
+        "summary",
+        summary(),
         "results",
-        rows.stream().map(this::toJson).toList());
+        rows.stream().map(this::toJson).toList(),
+        "totals",
+        totals.stream().map(this::toJson).toList());
   }
 
   private static Map<String, Object> toJson(Result result) {
     return Json.object(
-        "name", result.product().title, "version", result.version(), "failure", result.failure());
+        "name",
+        result.product().title,
+        "version",
+        result.version(),
+        "label",
+        result.label(),
+        "failure",
+        result.failure());
   }
 
   private Map<String, Object> toJson(Row row) {
     Map<String, Object> json = Json.object("name", row.title());
     for (Result result : results) {
-      Score score = row.score().apply(result);
+      Score score = result.sum(row.faults());
       if (score != null) {
         json.put(
             result.product().title, Json.object("missing", score.missing(), "dead", score.dead()));

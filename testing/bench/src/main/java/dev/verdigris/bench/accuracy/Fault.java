@@ -3,32 +3,52 @@ package dev.verdigris.bench.accuracy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
-/// The faults, in the order in which they are injected into one cluster.
+/// The faults, in the order in which they are injected.
 public enum Fault {
-  INSTANCE("an instance fails and recovers"),
-  RESTART("the agent restarts"),
-  AGENT_DEAD("the agent is dead for 20 s"),
-  PAUSE("the agent pauses for 8 s"),
-  LOSS("30 % packet loss at one host for 25 s"),
-  GOSSIP_PORT("the gossip port is blocked for 20 s"),
-  SERVICE_PORT("the service port is blocked for 15 s"),
-  HOST_DEAD("a host dies; 20 s observed"),
-  MAJORITY_DEAD("three of five hosts die; 20 s observed"),
-  PARTITION("two hosts are partitioned for 20 s"),
-  SLOW_WRITE("an instance fails during a slow write"),
-  FULL_DISK("two instances fail while a disk is full"),
-  STALLED_DISK("two instances fail while a disk is stalled");
+  INSTANCE(Group.OUTAGES, "an instance fails and recovers"),
+  RESTART(Group.OUTAGES, "the agent restarts"),
+  AGENT_DEAD(Group.OUTAGES, "the agent is dead for 20 s"),
+  PAUSE(Group.OUTAGES, "the agent pauses for 8 s"),
+  LOSS(Group.OUTAGES, "30 % packet loss at one host for 25 s"),
+  GOSSIP_PORT(Group.OUTAGES, "the gossip port is blocked for 20 s"),
+  SERVICE_PORT(Group.OUTAGES, "the service port is blocked for 15 s"),
+  HOST_DEAD(Group.OUTAGES, "a host dies; 20 s observed"),
+  MAJORITY_DEAD(Group.OUTAGES, "three of five hosts die; 20 s observed"),
+  PARTITION(Group.OUTAGES, "two hosts are partitioned for 20 s"),
+  HANG(Group.PARTIAL, "a host hangs for 30 s; its kernel still accepts connections"),
+  AGENT_DEAD_503(Group.PARTIAL, "the agent is dead, and its instance starts to answer 503"),
+  ADDRESS_REUSED(Group.PARTIAL, "another application takes a dead pod's address and port"),
+  UDP_BLOCKED_503(Group.PARTIAL, "UDP is blocked at a host, and its instance then answers 503"),
+  ONE_WAY(Group.PARTIAL, "a host can send, but receives nothing, for 20 s"),
+  TWO_UNREACHABLE(Group.PARTIAL, "a host cannot reach two of the other four for 20 s"),
+  VM_PAUSE(Group.PARTIAL, "a virtual machine is paused for 20 s, and misses a failure"),
+  TCP_INSTANCE(Group.TCP, "TCP check: an instance is dead for 15 s"),
+  TCP_RESTART(Group.TCP, "TCP check: the agent restarts"),
+  TCP_AGENT_DEAD(Group.TCP, "TCP check: the agent is dead for 20 s"),
+  TCP_HOST_DEAD(Group.TCP, "TCP check: a host dies; 20 s observed"),
+  TCP_HANG(Group.TCP, "TCP check: a host hangs for 30 s"),
+  TTL_INSTANCE(Group.TTL, "TTL check: an instance is dead for 15 s"),
+  TTL_RESTART(Group.TTL, "TTL check: the agent restarts"),
+  TTL_AGENT_DEAD(Group.TTL, "TTL check: the agent is dead for 20 s"),
+  TTL_HOST_DEAD(Group.TTL, "TTL check: a host dies; 20 s observed"),
+  TTL_HANG(Group.TTL, "TTL check: a host hangs for 30 s"),
+  SLOW_WRITE(Group.STORAGE, "an instance fails during a slow write"),
+  FULL_DISK(Group.STORAGE, "two instances fail while a disk is full"),
+  STALLED_DISK(Group.STORAGE, "two instances fail while a disk is stalled");
 
+  private static final Set<Fault> HOST_DEATHS =
+      Set.of(HOST_DEAD, MAJORITY_DEAD, TCP_HOST_DEAD, TTL_HOST_DEAD);
+  private static final Set<Fault> WITH_SECOND_VICTIM =
+      Set.of(PARTITION, TWO_UNREACHABLE, VM_PAUSE, FULL_DISK, STALLED_DISK);
+
+  final Group group;
   final String title;
 
-  Fault(String title) {
+  Fault(Group group, String title) {
+    this.group = group;
     this.title = title;
-  }
-
-  /// Returns false for the storage faults, which are reported separately.
-  boolean isInTotal() {
-    return compareTo(SLOW_WRITE) < 0;
   }
 
   boolean appliesTo(Product product) {
@@ -36,8 +56,9 @@ public enum Fault {
   }
 
   /// Injects the fault, repairs it and waits for right answers. The score includes that wait,
-  /// except after the death of hosts.
+  /// except after the death of hosts or of a pod.
   Score measure(Testbed testbed) throws IOException, InterruptedException {
+    testbed.useCheck(group.check);
     List<Host> victims = testbed.victimAnd(otherVictims());
     if (this == SERVICE_PORT) {
       testbed.probeRemotely(true);
@@ -45,8 +66,12 @@ public enum Fault {
     long start = System.nanoTime();
     inject(testbed, victims);
     long end = System.nanoTime();
-    if (this == HOST_DEAD || this == MAJORITY_DEAD) {
+    if (HOST_DEATHS.contains(this)) {
       testbed.boot(victims);
+      testbed.awaitRightAnswers();
+    } else if (this == ADDRESS_REUSED) {
+      testbed.victim().instance.respondWith(Instance.Status.OK);
+      testbed.victim().startAgent();
       testbed.awaitRightAnswers();
     } else {
       testbed.repairNetwork();
@@ -63,7 +88,7 @@ public enum Fault {
     if (this == MAJORITY_DEAD) {
       return 2;
     }
-    return this == PARTITION || this == FULL_DISK || this == STALLED_DISK ? 1 : 0;
+    return WITH_SECOND_VICTIM.contains(this) ? 1 : 0;
   }
 
   private void inject(Testbed testbed, List<Host> victims)
@@ -71,11 +96,12 @@ public enum Fault {
     Host victim = testbed.victim();
     switch (this) {
       case INSTANCE -> failInstances(victims, 5);
-      case RESTART -> {
+      case TCP_INSTANCE, TTL_INSTANCE -> failInstances(victims, 15);
+      case RESTART, TCP_RESTART, TTL_RESTART -> {
         victim.stopAgent("TERM");
         victim.startAgent();
       }
-      case AGENT_DEAD -> {
+      case AGENT_DEAD, TCP_AGENT_DEAD, TTL_AGENT_DEAD -> {
         victim.stopAgent("KILL");
         sleep(20);
         victim.startAgent();
@@ -99,7 +125,7 @@ public enum Fault {
         testbed.blockVictimInstance();
         sleep(15);
       }
-      case HOST_DEAD, MAJORITY_DEAD -> {
+      case HOST_DEAD, MAJORITY_DEAD, TCP_HOST_DEAD, TTL_HOST_DEAD -> {
         testbed.kill(victims);
         sleep(20);
       }
@@ -107,6 +133,34 @@ public enum Fault {
         testbed.partition(victims);
         sleep(20);
       }
+      case HANG, TCP_HANG, TTL_HANG -> {
+        victim.hang();
+        sleep(30);
+        victim.resume();
+      }
+      case AGENT_DEAD_503 -> {
+        victim.stopAgent("KILL");
+        respondWith503Later(victim);
+        victim.startAgent();
+      }
+      case ADDRESS_REUSED -> {
+        victim.stopAgent("KILL");
+        victim.instance.respondWith(Instance.Status.NOT_FOUND);
+        sleep(30);
+      }
+      case UDP_BLOCKED_503 -> {
+        testbed.dropAtVictim("ip protocol udp");
+        respondWith503Later(victim);
+      }
+      case ONE_WAY -> {
+        testbed.dropToVictim();
+        sleep(20);
+      }
+      case TWO_UNREACHABLE -> {
+        testbed.separateVictimFrom(victims.getLast());
+        sleep(20);
+      }
+      case VM_PAUSE -> pauseMachine(testbed, victims.getLast().instance);
       case SLOW_WRITE -> {
         Process write = testbed.startSlowWrite(20);
         failInstances(victims, 15);
@@ -126,6 +180,28 @@ public enum Fault {
         testbed.victimDisk.thaw();
       }
     }
+  }
+
+  private static void respondWith503Later(Host host) throws InterruptedException {
+    sleep(5);
+    host.instance.respondWith(Instance.Status.UNAVAILABLE);
+    sleep(25);
+    host.instance.respondWith(Instance.Status.OK);
+  }
+
+  /// The kernel of a paused machine sends nothing either. `failing` stays down until the victim
+  /// has noticed.
+  private static void pauseMachine(Testbed testbed, Instance failing)
+      throws IOException, InterruptedException {
+    testbed.victim().hang();
+    testbed.partition(List.of(testbed.victim()));
+    sleep(10);
+    failing.stop();
+    sleep(10);
+    testbed.repairNetwork();
+    testbed.victim().resume();
+    testbed.awaitRightAnswers();
+    failing.start();
   }
 
   private static void failInstances(List<Host> hosts, int seconds)

@@ -34,6 +34,7 @@ final class Host {
   private final AtomicReference<AgentState> state = new AtomicReference<>(AgentState.STOPPED);
   private List<String> command = List.of();
   private @Nullable Process agent;
+  private volatile Check check = Check.HTTP;
 
   /// Creates the host, and connects it to a bridge in the namespace of process 1.
   Host(Path directory, String bridge, int number) throws IOException, InterruptedException {
@@ -50,7 +51,8 @@ final class Host {
     namespace.execute("ip", "link", "set", "lo", "up");
     instance = new Instance(namespace);
     instance.start();
-    defineService(false);
+    defineService(Check.HTTP, false);
+    Thread.ofPlatform().daemon().start(this::renewTtl);
   }
 
   /// Returns the directory that contains the agent's data directory.
@@ -67,18 +69,36 @@ final class Host {
   }
 
   /// Writes the definition file, which is the same for both products.
-  void defineService(boolean probeRemotely) throws IOException {
+  void defineService(Check newCheck, boolean probeRemotely) throws IOException {
+    check = newCheck;
     Files.writeString(
         definition(),
         """
-        {"service": {"name": "%1$s", "port": %2$d, "meta": {%3$s},
-          "check": {"http": "http://%4$s:%2$d/", "interval": "1s", "timeout": "1s"}}}
+        {"service": {"name": "%s", "port": %d, "meta": {%s}, "check": %s}}
         """
             .formatted(
                 Instance.SERVICE,
                 Instance.PORT,
                 probeRemotely ? "\"probe_remotely\": \"true\"" : "",
-                address));
+                newCheck.definition(address)));
+  }
+
+  /// Sends the heartbeats of an instance with a TTL check, for as long as it works.
+  private void renewTtl() {
+    try {
+      while (true) {
+        Thread.sleep(Check.RENEWAL_INTERVAL);
+        if (check == Check.TTL && instance.works()) {
+          try {
+            request("PUT", "/v1/agent/check/pass/" + Check.TTL.id(), "");
+          } catch (IOException _) {
+            // The agent is down or does not have the check yet. The next heartbeat is the retry.
+          }
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /// Sets the agent's command line, and starts it.
@@ -118,6 +138,17 @@ final class Host {
     state.set(AgentState.STARTING);
   }
 
+  /// Stops the agent and the instance. The kernel still accepts connections to both.
+  void hang() throws IOException, InterruptedException {
+    pauseAgent();
+    instance.hang();
+  }
+
+  void resume() throws IOException, InterruptedException {
+    instance.resume();
+    resumeAgent();
+  }
+
   /// Returns false from when a fault stops or pauses the agent until it responds again.
   boolean isExpectedToRespond() {
     return state.get() == AgentState.RUNNING;
@@ -127,12 +158,15 @@ final class Host {
     state.compareAndSet(AgentState.STARTING, AgentState.RUNNING);
   }
 
-  /// Sends a request to the agent's Consul API, and returns the body of the response.
+  /// Sends a request to the agent's Consul API, with the admin token if the agent has one, and
+  /// returns the body of the response.
   ///
   /// @throws IOException if the status is not 200
   String request(String method, String path, String body) throws IOException, InterruptedException {
+    Path token = Product.dataDirectory(this).resolve("pki/admin-token");
+    String query = Files.exists(token) ? "?token=" + Files.readString(token).strip() : "";
     try (var connection = namespace.call(() -> new HttpConnection(CONSUL_API_PORT))) {
-      return connection.call(method, path, body);
+      return connection.call(method, path + query, body);
     }
   }
 

@@ -27,13 +27,25 @@ public enum Product {
     this.gossipPort = gossipPort;
   }
 
-  /// Starts an agent on each host, and returns the product's version.
-  String start(String program, List<Host> hosts) throws IOException, InterruptedException {
+  /// Starts an agent on each host.
+  void start(String program, List<Host> hosts) throws IOException, InterruptedException {
     switch (this) {
       case VERDIGRIS -> startVerdigris(program, hosts);
       case CONSUL -> startConsul(program, hosts);
     }
+  }
+
+  /// Returns the program's version. The launcher also records its AOT cache if there is none.
+  String version(String program) throws IOException, InterruptedException {
     return Isolation.execute(program, "--version").lines().findFirst().orElse(title);
+  }
+
+  /// Returns the name and version for a report, with the year of the default Consul release.
+  ///
+  /// @param version the result of [#version]
+  String label(String version) {
+    String label = version.replaceFirst("(?i)^" + title + " v?", title + " ");
+    return label.equals("Consul 1.7.3") ? label + " (2020)" : label;
   }
 
   static String config(Host host) {

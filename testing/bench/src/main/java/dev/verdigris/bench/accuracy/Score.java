@@ -24,6 +24,10 @@ record Score(double missing, double dead) {
     return sum;
   }
 
+  double wrong() {
+    return missing + dead;
+  }
+
   Score plus(Score other) {
     return new Score(missing + other.missing, dead + other.dead);
   }

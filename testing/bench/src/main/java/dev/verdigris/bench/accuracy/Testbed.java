@@ -7,12 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/// The hosts of one product, the bridge between them, and the means to break them. The bridge drops
+/// The hosts of one cluster, the bridge between them, and the means to break them. The bridge drops
 /// the packets, so that no sender gets an error.
 final class Testbed {
   static final int HOSTS = 5;
@@ -35,11 +34,14 @@ final class Testbed {
   /// Whether the first host is cut off from the instance on the second.
   private volatile BiPredicate<Host, Host> isBlocked = (_, _) -> false;
 
-  Testbed(Path directory, Product product, String program)
+  private Check check = Check.HTTP;
+
+  /// @param name a name for the bridge, of at most 14 characters, that starts no other bridge's name
+  Testbed(Path directory, String name, Product product, String program)
       throws IOException, InterruptedException {
     this.product = product;
     this.program = program;
-    bridge = product.title.toLowerCase(Locale.ROOT);
+    bridge = name;
     Isolation.execute("ip", "link", "add", bridge, "up", "type", "bridge");
     Isolation.execute(
         "nft",
@@ -51,12 +53,11 @@ final class Testbed {
     victimDisk = new Disk(hosts.getLast().disk());
   }
 
-  /// Starts the cluster, and returns the product's version.
-  String start() throws IOException, InterruptedException {
+  /// Starts the cluster, and waits for right answers.
+  void start() throws IOException, InterruptedException {
     sampler.start();
-    String version = product.start(program, hosts);
+    product.start(program, hosts);
     awaitRightAnswers();
-    return version;
   }
 
   void copyLogs(Path directory) throws IOException {
@@ -82,6 +83,34 @@ final class Testbed {
     chosen.sort(Comparator.comparing(host -> leader.contains(host.address + ":")));
     chosen.addFirst(victim());
     return List.copyOf(chosen.subList(0, 1 + others));
+  }
+
+  /// Gives every instance a check of another kind, and waits for right answers.
+  void useCheck(Check newCheck) throws IOException, InterruptedException {
+    if (newCheck == check) {
+      return;
+    }
+    for (Host host : hosts) {
+      host.defineService(newCheck, false);
+      host.request("PUT", "/v1/agent/reload", "");
+    }
+    for (Host host : hosts) {
+      long start = System.nanoTime();
+      while (!hasReplacedCheck(host, newCheck)) {
+        if (System.nanoTime() - start > RECOVERY_TIMEOUT.toNanos()) {
+          throw host.failed("the check " + newCheck.id() + " did not replace " + check.id());
+        }
+        Thread.sleep(Sampler.INTERVAL);
+      }
+    }
+    check = newCheck;
+    awaitRightAnswers();
+  }
+
+  private boolean hasReplacedCheck(Host host, Check newCheck)
+      throws IOException, InterruptedException {
+    String checks = host.request("GET", "/v1/agent/checks", "");
+    return checks.contains(newCheck.id()) && !checks.contains(check.id());
   }
 
   /// Waits until all hosts have given right answers for some seconds.
@@ -125,13 +154,38 @@ final class Testbed {
         (from, to) -> to.equals(victim()) && !from.equals(to));
   }
 
+  /// Drops the packets to the victim. No connection with it works, whichever side opens it.
+  void dropToVictim() throws IOException, InterruptedException {
+    drop(
+        List.of("ip daddr " + victim().address),
+        (from, to) -> from.equals(victim()) != to.equals(victim()));
+  }
+
+  /// Drops all packets between the victim and two hosts. For Consul, these are `server` and the
+  /// other client.
+  void separateVictimFrom(Host server) throws IOException, InterruptedException {
+    List<Host> others = List.of(server, hosts.get(HOSTS - 2));
+    String set = addressSet(others);
+    drop(
+        List.of(
+            "ip saddr " + victim().address + " ip daddr " + set,
+            "ip daddr " + victim().address + " ip saddr " + set),
+        (from, to) ->
+            (from.equals(victim()) && others.contains(to))
+                || (to.equals(victim()) && others.contains(from)));
+  }
+
   /// Drops all packets between `side` and the other hosts.
   void partition(List<Host> side) throws IOException, InterruptedException {
-    String set = side.stream().map(host -> host.address).collect(Collectors.joining(",", "{", "}"));
+    String set = addressSet(side);
     drop(
         List.of(
             "ip saddr " + set + " ip daddr != " + set, "ip daddr " + set + " ip saddr != " + set),
         (from, to) -> side.contains(from) != side.contains(to));
+  }
+
+  private static String addressSet(List<Host> members) {
+    return members.stream().map(host -> host.address).collect(Collectors.joining(",", "{", "}"));
   }
 
   void repairNetwork() throws IOException, InterruptedException {
@@ -162,7 +216,7 @@ final class Testbed {
   void probeRemotely(boolean enabled) throws IOException, InterruptedException {
     if (product == Product.VERDIGRIS) {
       for (Host host : hosts) {
-        host.defineService(enabled);
+        host.defineService(check, enabled);
       }
       awaitRightAnswers();
     }
@@ -189,9 +243,7 @@ final class Testbed {
 
   /// Writes a new KV key at the victim.
   private String put(String value) throws IOException, InterruptedException {
-    Path token = Product.dataDirectory(victim()).resolve("pki/admin-token");
-    String path = "/v1/kv/" + System.nanoTime() + "?token=" + Files.readString(token).strip();
-    return victim().request("PUT", path, value);
+    return victim().request("PUT", "/v1/kv/" + System.nanoTime(), value);
   }
 
   /// Fills the victim's disk and, for Verdigris, the free space inside its database and log.
@@ -233,7 +285,7 @@ final class Testbed {
 
   private int usableFrom(Host asking) {
     return hosts.stream()
-        .filter(host -> host.instance.isRunning() && !isBlocked.test(asking, host))
+        .filter(host -> host.instance.works() && !isBlocked.test(asking, host))
         .mapToInt(host -> 1 << host.number)
         .sum();
   }
