@@ -2,6 +2,7 @@ package dev.verdigris.cli.demo;
 
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
+import dev.verdigris.cli.nodes.ProcessPause;
 import dev.verdigris.cli.nodes.ServiceResolver;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,9 +23,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// Runs one HTTP service for each node, lets a service fail, a node restart and both die, and
-/// prints how soon each node's DNS answer changes.
+/// Runs one HTTP service for each node, lets a service fail, a node restart, and both hang and
+/// die, and prints how soon each node's DNS answer changes.
 final class DiscoveryDemo implements AutoCloseable {
   private static final String SERVICE = "web";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
@@ -39,6 +41,7 @@ final class DiscoveryDemo implements AutoCloseable {
   private final LocalCluster cluster;
   private final PrintWriter out;
   private final List<WebService> services = new ArrayList<>();
+  private @Nullable NodeProcess hungNode;
 
   private DiscoveryDemo(LocalCluster cluster, PrintWriter out) {
     this.cluster = cluster;
@@ -78,6 +81,8 @@ final class DiscoveryDemo implements AutoCloseable {
     List<RoutedRequests> requests = restartUnderRequests(victim);
 
     WebService neighbor = services.get(1);
+    hang(victim, neighbor);
+
     long killed = System.nanoTime();
     victim.kill();
     neighbor.close();
@@ -92,11 +97,26 @@ final class DiscoveryDemo implements AutoCloseable {
         victim.name(),
         requests.stream().mapToInt(RoutedRequests::sent).sum(),
         requests.stream().mapToInt(RoutedRequests::failed).sum());
-    out.println("  Times count from the health check, the kill or the start of the process.");
+    out.println("  Times count from the health check, the signal or the start of the process.");
     victim.awaitReady();
     for (NodeProcess node : nodes) {
       put(node, "deregister/" + SERVICE, "");
     }
+  }
+
+  /// Stops a node and its service without closing their ports, continues both, and prints two rows.
+  private void hang(NodeProcess node, WebService service) throws IOException, InterruptedException {
+    long stopped = System.nanoTime();
+    long continued;
+    try (var _ = ProcessPause.of(node)) {
+      hungNode = node;
+      service.setHung(true);
+      show(node.name() + " and " + service.name() + " hang", without(service), () -> stopped);
+      continued = System.nanoTime();
+      service.setHung(false);
+      hungNode = null;
+    }
+    show("both continue", services, () -> continued);
   }
 
   /// Stops and starts a node while a client at each other node sends requests, and prints a row.
@@ -149,14 +169,16 @@ final class DiscoveryDemo implements AutoCloseable {
   private void show(String event, List<WebService> expected, LongSupplier startNanos)
       throws IOException, InterruptedException {
     Set<Integer> ports = ports(expected);
-    List<NodeProcess> running = cluster.nodes().stream().filter(NodeProcess::isRunning).toList();
+    List<NodeProcess> running =
+        cluster.nodes().stream().filter(node -> node.isRunning() && node != hungNode).toList();
     var lookups = new ArrayList<Callable<Answer>>();
     running.forEach(node -> lookups.add(() -> awaitAnswer(node, ports, event)));
     List<Answer> answers = Tasks.runAll(lookups);
     var cells = new ArrayList<>(List.of(event, call(answers.getLast().ports())));
     for (NodeProcess node : cluster.nodes()) {
       int index = running.indexOf(node);
-      cells.add(index < 0 ? "down" : time(answers.get(index).nanos() - startNanos.getAsLong()));
+      String absence = node == hungNode ? "hung" : "down";
+      cells.add(index < 0 ? absence : time(answers.get(index).nanos() - startNanos.getAsLong()));
     }
     out.printf(ROW, cells.toArray());
     out.flush();

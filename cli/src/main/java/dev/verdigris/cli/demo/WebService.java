@@ -3,6 +3,7 @@ package dev.verdigris.cli.demo;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ final class WebService implements AutoCloseable {
   private final int port;
   private HttpServer server;
   private boolean isHealthy = true;
+  private boolean isHung;
   private @Nullable Long firstCheckNanos;
 
   WebService(String name) throws IOException {
@@ -53,6 +55,12 @@ final class WebService implements AutoCloseable {
     firstCheckNanos = null;
   }
 
+  /// While the service is hung, the kernel accepts connections and no request gets a response.
+  synchronized void setHung(boolean hung) {
+    isHung = hung;
+    notifyAll();
+  }
+
   /// Returns the [System#nanoTime] of the first health check that found the current state.
   synchronized long firstCheckNanos() {
     return Objects.requireNonNull(firstCheckNanos, "no health check has found the current state");
@@ -60,9 +68,22 @@ final class WebService implements AutoCloseable {
 
   private void respond(HttpExchange exchange) throws IOException {
     try (exchange) {
+      waitWhileHung();
       byte[] body = name.getBytes(StandardCharsets.UTF_8);
       exchange.sendResponseHeaders(status(exchange.getRequestURI().getPath()), body.length);
       exchange.getResponseBody().write(body);
+    }
+  }
+
+  /// Blocks the server's only thread.
+  private synchronized void waitWhileHung() throws InterruptedIOException {
+    try {
+      while (isHung) {
+        wait();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
     }
   }
 
@@ -75,6 +96,7 @@ final class WebService implements AutoCloseable {
 
   @Override
   public void close() {
+    setHung(false); // The server waits for its thread.
     server.stop(0);
   }
 }

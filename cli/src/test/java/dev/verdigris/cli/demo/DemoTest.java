@@ -53,6 +53,8 @@ class DemoTest {
         .containsPattern("web-1 fails +web-2 web-3" + time.repeat(3))
         .containsPattern("web-1 recovers +web-1 web-2 web-3" + time.repeat(3))
         .containsPattern("node 2 restarts +web-1 web-2 web-3 +never +down +never")
+        .containsPattern("node 2 and web-2 hang +web-1 +web-3" + time + " +hung" + time)
+        .containsPattern("both continue +web-1 web-2 web-3" + time.repeat(3))
         .containsPattern("node 2 and web-2 die +web-1 +web-3" + time + " +down" + time)
         .containsPattern("both start again +web-1 web-2 web-3" + time.repeat(3))
         .containsPattern("DNS routed [0-9,]{2,} requests, and 0 failed")
