@@ -144,7 +144,7 @@ def contains(hosts: list[Host], rows: list[int]) -> bool:
 
 
 def test_replace_the_signer_of_the_previous_release(cluster: Cluster) -> None:
-    a, b = cluster.create("a", "b", launcher=launchers.previous())
+    a, b = cluster.create("a", "b", launcher=launchers.release("0.2.0"))
     early = cluster.new_host("early")  # A new host works with the previous signer.
     early.set_up("join", cluster.token)
     early.start()

@@ -24,7 +24,7 @@ def test_host_of_another_cluster_joins_only_without_its_database(
 ) -> None:
     (production,) = cluster.create("production")
     production.execute("INSERT INTO items VALUES (1, 'production')")
-    (moved,) = staging.create("moved", launcher=launchers.previous() if is_old else None)
+    (moved,) = staging.create("moved", launcher=launchers.release("0.2.0") if is_old else None)
     token = moved.add_user("tester")
     moved.execute("INSERT INTO items VALUES (1, 'staging'), (2, 'imported')")
     moved.stop()

@@ -3,9 +3,10 @@
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import partial
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from itertools import product
 from pathlib import Path
-from socket import create_server
-from threading import Event
+from threading import Event, Thread
 
 from harness import launchers
 from harness.cluster import Cluster
@@ -26,37 +27,59 @@ def switch(cluster: Cluster, host: Host, launcher: Path) -> None:
     cluster.await_column(COUNT, [before + len(cluster.running)])
 
 
+class Healthy(BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+def register_each_kind(host: Host, stack: ExitStack) -> list[str]:
+    """Starts a web server, registers it once with each kind of check, and returns the services."""
+    server = stack.enter_context(ThreadingHTTPServer((host.ip, 0), Healthy))
+    Thread(target=server.serve_forever, daemon=True).start()
+    stack.callback(server.shutdown)
+    target = f"{host.ip}:{server.server_port}"
+    checks: dict[str, list[object]] = {
+        "shop": [{"HTTP": f"http://{target}/", "Interval": "1h"}],
+        "tcp": [{"TCP": target, "Interval": "1h"}],
+        "secret": [{"HTTP": f"http://{target}/?key=1", "Interval": "1h"}],
+        "ttl": [{"TTL": "1h", "Status": "passing"}],
+        "unchecked": [],
+    }
+    for name, each in checks.items():
+        service = {"Name": name, "Port": server.server_port, "Checks": each}
+        host.consul("PUT", "/v1/agent/service/register", service).ok()
+    return list(checks)
+
+
 def test_rolling_upgrade_and_downgrade(cluster: Cluster) -> None:
-    """Upgraded nodes must return every instance throughout the upgrade."""
+    """Nodes of both releases must return every instance throughout the upgrade."""
     a, b, c = hosts = cluster.create("a", "b", "c", launcher=launchers.previous())
     token = a.add_user("shop")
     addresses = sorted(each.ip for each in hosts)
-    upgraded: list[Host] = []
-    stop = Event()
 
-    def look_up() -> None:
+    def look_up(others: list[Host], stop: Event) -> None:
         while not stop.wait(0.05):
-            for each in upgraded:
-                assert each.lookup("shop") == addresses, each.name
+            for each, service in product(others, services):
+                assert each.lookup(service) == addresses, f"{service} at {each.name}"
 
     with ExitStack() as stack, ThreadPoolExecutor(1) as executor:
-        for host in hosts:
-            port = stack.enter_context(create_server((host.ip, 0), backlog=1024)).getsockname()[1]
-            check = {"TCP": f"{host.ip}:{port}", "Interval": "1h"}
-            service = {"Name": "shop", "Port": port, "Check": check}
-            host.consul("PUT", "/v1/agent/service/register", service).ok()
-        for host in hosts:
-            await_equal(partial(host.lookup, "shop"), addresses)
-        lookups = executor.submit(look_up)
-        try:
-            for host in b, a, c:  # One node runs with each release of the signer.
+        services, *_ = [register_each_kind(host, stack) for host in hosts]
+        # One node runs with each release of the signer, and one restarts among older peers.
+        for host in b, b, a, c:
+            for each, service in product(hosts, services):
+                await_equal(partial(each.lookup, service), addresses)
+            stop = Event()
+            lookups = executor.submit(look_up, [each for each in hosts if each != host], stop)
+            try:
                 switch(cluster, host, launchers.current())
                 await_equal(partial(host.accepts, token), True)
-                await_equal(partial(host.lookup, "shop"), addresses)
-                upgraded.append(host)
-        finally:
-            stop.set()
-        lookups.result()
+            finally:
+                stop.set()
+            lookups.result()
 
         c.consul("PUT", "/v1/agent/leave").ok()
         await_equal(partial(a.lookup, "shop"), sorted([a.ip, b.ip]))
@@ -76,10 +99,8 @@ def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
     b.run("node", "renew")
 
 
-def test_upgrade_repairs_a_database_that_the_previous_release_has_reseeded(
-    cluster: Cluster,
-) -> None:
-    (host,) = cluster.create("a", launcher=launchers.previous())
+def test_upgrade_repairs_a_database_that_0_2_0_has_reseeded(cluster: Cluster) -> None:
+    (host,) = cluster.create("a", launcher=launchers.release("0.2.0"))
     host.execute("INSERT INTO items VALUES (1, 'kept')")
     backup = cluster.directory / "backup.db"
     host.run("backup", backup)

@@ -6,7 +6,7 @@ from functools import cache
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[3]
-_PREVIOUS_RELEASE = "f242e8e4"  # 0.2.0
+_COMMITS = {"0.2.0": "f242e8e4", "0.3.0": "f63b2a88"}
 
 
 def current() -> Path:
@@ -19,12 +19,13 @@ def current() -> Path:
     return launcher
 
 
-@cache
 def previous() -> Path:
-    """Returns the launcher that VERDIGRIS_PREVIOUS specifies, or builds the previous release."""
-    return Path(
-        os.environ.get("VERDIGRIS_PREVIOUS")
-        or subprocess.check_output(
-            [REPOSITORY / "testing/upgrade/build-release", _PREVIOUS_RELEASE], text=True
-        ).strip()
-    )
+    """Returns the launcher that VERDIGRIS_PREVIOUS specifies, or that of the previous release."""
+    return Path(os.environ.get("VERDIGRIS_PREVIOUS") or release("0.3.0"))
+
+
+@cache
+def release(version: str) -> Path:
+    """Builds a release from the Git history, and returns its launcher."""
+    build = REPOSITORY / "testing/upgrade/build-release"
+    return Path(subprocess.check_output([build, _COMMITS[version]], text=True).strip())
