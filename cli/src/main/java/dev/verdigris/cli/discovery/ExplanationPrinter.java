@@ -51,9 +51,10 @@ record ExplanationPrinter(PrintWriter out, Instant now) {
     table.end();
   }
 
-  /// A node of release 0.3.0 reports no rank.
+  /// Names the rank unless it is the usual one. A node of release 0.3.0 reports none.
   private static String evidence(Map<?, ?> instance) {
-    return instance.get("evidence") instanceof String rank && !rank.equals("none")
+    return instance.get("evidence") instanceof String rank
+            && !List.of("none", "current").contains(rank)
         ? " (evidence: " + rank + ")"
         : "";
   }

@@ -34,7 +34,7 @@ enum Evidence {
       HealthLog log = gossip.logOf(prober);
       Observation seen = log == null ? null : log.observation(owner, instance);
       Finding finding = seen == null ? Finding.WITHDRAWN : seen.finding();
-      if (finding == Finding.CONFIRMED) {
+      if (finding.confirms()) {
         return CONFIRMED;
       }
       if (prober.equals(ring.self().actor())

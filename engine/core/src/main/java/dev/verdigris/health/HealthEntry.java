@@ -82,14 +82,23 @@ public sealed interface HealthEntry {
   enum Finding {
     /// The peer has no result, or no longer probes the instance.
     WITHDRAWN,
-    /// The peer has the evidence that the instance's definition asks for.
-    CONFIRMED,
+    /// The instance's port is open, and for now that is enough.
+    OPEN,
+    /// The instance's port is open, and it passes the checks that peers can run.
+    PASSING,
     /// The instance's port is open, but it fails a check. It may pass again.
     FAILING,
-    /// The instance accepts no connection, or its open port no longer counts as evidence.
+    /// The instance's port is open, but no longer stands in for checks that the peer cannot run.
+    EXPIRED,
+    /// The instance accepts no connection.
     UNREACHABLE,
     /// The instance accepts no connection, and its owner is silent.
-    LOST
+    LOST;
+
+    /// Returns whether this is the evidence that the instance's definition asks for.
+    public boolean confirms() {
+      return this == OPEN || this == PASSING;
+    }
   }
 
   /// Returns as much of a check's output or a maintenance's reason as is announced with an ID.

@@ -347,6 +347,11 @@ public final class HealthProtocol {
     return supervisor.hasOutageExpired(owner, now);
   }
 
+  /// Returns whether an owner has stopped on purpose, and has not returned.
+  public boolean hasAnnouncedRestart(ActorId owner) {
+    return supervisor.hasAnnouncedRestart(owner);
+  }
+
   /// Returns whether an owner has announced that it leaves, and has not returned.
   public boolean hasLeft(ActorId owner) {
     return supervisor.hasLeft(owner);

@@ -335,23 +335,26 @@ final class PeerProber {
       return isSilent ? Finding.LOST : Finding.UNREACHABLE;
     }
     boolean isPending = false;
-    boolean isComplete = target.plan.isComplete();
+    boolean isConclusive = true;
     for (CheckRun check : target.checks) {
       if (check.outcome() == Outcome.FAILED) {
         return Finding.FAILING;
       }
       isPending |= check.outcome() == null;
-      isComplete &= check.outcome() != Outcome.INCONCLUSIVE;
+      isConclusive &= check.outcome() != Outcome.INCONCLUSIVE;
     }
     boolean acceptsOpenPort = assignment.acceptsOpenPort().test(target.instance);
-    if (!isComplete && !acceptsOpenPort) {
-      return Finding.UNREACHABLE;
+    if (!(target.plan.isComplete() && isConclusive) && !acceptsOpenPort) {
+      return Finding.EXPIRED;
     }
     // A first result may be slow, which must cost nothing when the owner has stopped on purpose.
     boolean mayWait =
         supervision == Supervision.RESTARTING
-            || (supervision == Supervision.ACTIVE && before == Finding.CONFIRMED);
-    return isPending && !(mayWait && acceptsOpenPort) ? Finding.WITHDRAWN : Finding.CONFIRMED;
+            || (supervision == Supervision.ACTIVE && before.confirms());
+    if (isPending) {
+      return mayWait && acceptsOpenPort ? Finding.OPEN : Finding.WITHDRAWN;
+    }
+    return isConclusive && !target.checks.isEmpty() ? Finding.PASSING : Finding.OPEN;
   }
 
   private void announce(Target target, Finding finding, Moment now) {

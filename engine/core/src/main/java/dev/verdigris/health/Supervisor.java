@@ -226,6 +226,11 @@ final class Supervisor {
     return since != null && !since.plus(settings.unsupervisedMax()).isAfter(now);
   }
 
+  boolean hasAnnouncedRestart(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner != null && owner.restart.containsKey("");
+  }
+
   boolean hasLeft(ActorId actor) {
     Owner owner = owners.get(actor);
     return owner != null && owner.hasLeft;

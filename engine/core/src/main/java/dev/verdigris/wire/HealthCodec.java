@@ -34,9 +34,13 @@ public final class HealthCodec {
 
   private static final List<CheckStatus> STATUSES = List.of(CheckStatus.values());
 
-  /// [Finding#FAILING] is the first of these with one more byte, which release 0.3.0 ignores.
+  /// The findings that release 0.3.0 knows, by their numbers.
   private static final List<Finding> FINDINGS =
-      List.of(Finding.WITHDRAWN, Finding.CONFIRMED, Finding.UNREACHABLE, Finding.LOST);
+      List.of(Finding.WITHDRAWN, Finding.OPEN, Finding.UNREACHABLE, Finding.LOST);
+
+  /// What those numbers mean with one more byte, which that release ignores.
+  private static final List<Finding> REFINED_FINDINGS =
+      List.of(Finding.FAILING, Finding.PASSING, Finding.EXPIRED, Finding.LOST);
 
   private HealthCodec() {}
 
@@ -118,9 +122,10 @@ public final class HealthCodec {
         out.u8(OBSERVATION);
         SwimCodec.writeActor(out, owner);
         writeText(out, instance);
-        out.u8(FINDINGS.indexOf(finding == Finding.FAILING ? Finding.WITHDRAWN : finding));
+        boolean isRefined = !FINDINGS.contains(finding);
+        out.u8((isRefined ? REFINED_FINDINGS : FINDINGS).indexOf(finding));
         out.signed(at);
-        if (finding == Finding.FAILING) {
+        if (isRefined) {
           out.u8(1);
         }
       }
@@ -238,8 +243,9 @@ public final class HealthCodec {
     String instance = readText(in);
     Finding finding = readConstant(in, FINDINGS);
     long at = in.signed("time");
-    boolean isFailing = in.remaining() > 0 && in.u8("flag") != 0;
-    return new HealthEntry.Observation(owner, instance, isFailing ? Finding.FAILING : finding, at);
+    boolean isRefined = in.remaining() > 0 && in.u8("flag") != 0;
+    return new HealthEntry.Observation(
+        owner, instance, isRefined ? REFINED_FINDINGS.get(FINDINGS.indexOf(finding)) : finding, at);
   }
 
   private static <T> T readConstant(WireReader in, List<T> constants)

@@ -109,7 +109,7 @@ class PeerChecksTest {
 
       b.kill();
 
-      eventually(() -> assertThat(explain(0).reason()).contains("fails the checks that peers run"));
+      eventually(() -> assertThat(explain(0).reason()).contains("fails the TCP check"));
       a.expect("web", "b/hung=critical", "b/live=passing");
     }
   }
@@ -117,7 +117,7 @@ class PeerChecksTest {
   @Test
   void whatPeersCannotCheckSurvivesARestartButNotACrash() throws Exception {
     register("header", port, http("/secret", ",'header':{'X-Key':['k']}"));
-    register("off", port, "'meta':{'keep_unsupervised':'false'}");
+    register("off", port, "'meta':{'keep_unsupervised':'flase'}");
     register("ttl", port, "'check':{'ttl':'1h','status':'passing'}");
 
     b.stop();
@@ -133,7 +133,8 @@ class PeerChecksTest {
     b.kill();
 
     a.expect("web", "b/header=critical", "b/off=critical", "b/ttl=critical");
-    assertThat(explain(2).reason()).contains("a check that peers cannot run");
+    eventually(() -> assertThat(explain(2).reason()).contains("a check that peers cannot run"));
+    assertThat(explain(2).observations().getLast().result()).isEqualTo("open");
   }
 
   @Test
@@ -158,6 +159,7 @@ class PeerChecksTest {
 
     eventually(() -> assertThat(requests).hasSizeGreaterThan(1));
     a.expect("web", "b/1=passing");
+    assertThat(explain(0).reason()).contains("its port is open", "keep_restarting_for");
   }
 
   @Test
@@ -186,5 +188,19 @@ class PeerChecksTest {
     assertThat(a.registry().health().explain("web", remote).getLast().toJson())
         .containsEntry("evidence", "other_region")
         .containsEntry("reason", "no local instance is healthy, so the service fails over to dc1");
+  }
+
+  @Test
+  void instanceAtAnotherPortIsCriticalUntilItPassesThere() throws Exception {
+    register("1", port, http("/", ""));
+
+    try (var hung = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
+      b.register(
+          "{'name':'web','id':'1','port':%d,'check':{'http':'http://localhost:%1$d/','interval':'1h','timeout':'1h'}}",
+          hung.getLocalPort());
+
+      assertThat(b.instances("web")).containsExactly("b/1=critical");
+      a.expect("web", "b/1=critical");
+    }
   }
 }

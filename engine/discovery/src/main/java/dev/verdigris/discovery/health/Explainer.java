@@ -6,10 +6,12 @@ import dev.verdigris.discovery.health.Explanation.Observation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.health.HealthEntry.Finding;
 import dev.verdigris.health.HealthProtocol;
 import dev.verdigris.health.OwnerStatus;
+import dev.verdigris.health.ProbePlan;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.time.Moment;
 import java.util.ArrayList;
@@ -62,6 +64,9 @@ record Explainer(
     if (owner != null) {
       observations.add(observeAgent(owner));
       addProbes(owner, instance.service().id(), observations);
+      if (instance.scope() == Instance.Scope.THIS_HOST) {
+        observations.add(new Observation(self.name(), "port", "unreachable", 0, ""));
+      }
     }
     return new Explanation(instance, rank, reason(instance, reported, owner), observations);
   }
@@ -81,19 +86,17 @@ record Explainer(
   private void addProbes(ActorId owner, String instance, List<Observation> observations) {
     for (HealthProtocol.Report report : protocol.reportsOn(owner, instance)) {
       var seen = report.observation();
-      boolean hasChecks = directory.runsChecks(owner, instance);
-      boolean isOpen = seen.finding() == Finding.CONFIRMED || seen.finding() == Finding.FAILING;
       String prober = directory.nameOf(report.prober());
+      long at = seen.atMillis();
       observations.add(
-          hasChecks && isOpen
-              ? new Observation(
-                  prober,
-                  "checks",
-                  seen.finding() == Finding.CONFIRMED ? "passing" : "critical",
-                  seen.atMillis(),
-                  "")
-              : new Observation(
-                  prober, "port", isOpen ? "open" : "unreachable", seen.atMillis(), ""));
+          switch (seen.finding()) {
+            case OPEN -> new Observation(prober, "port", "open", at, "");
+            case EXPIRED -> new Observation(prober, "port", "open", at, "no longer counts");
+            case PASSING -> new Observation(prober, "checks", "passing", at, "");
+            case FAILING -> new Observation(prober, "checks", "critical", at, "");
+            case UNREACHABLE, LOST, WITHDRAWN ->
+                new Observation(prober, "port", "unreachable", at, "");
+          });
     }
   }
 
@@ -119,50 +122,75 @@ record Explainer(
                   : "no check is critical";
       case UNSUPERVISED ->
           status.agent() == OwnerStatus.Agent.DOWN
-              ? "unsupervised: its agent is down, but " + peerEvidence(owner, id)
+              ? "unsupervised: " + outage(owner) + ", but " + peerEvidence(owner, id)
               : "unsupervised: this node has lost most of its peers, and keeps the instance";
       case LAST_KNOWN ->
           instance.isUnreachable()
-              ? "its agent is silent, and no peer reaches it"
+              ? dropReason(owner, instance.service())
               : "last known: this node has lost most of its peers, and reaches no other instance";
       case UNREACHABLE -> "it sets probe_remotely, and " + peerFailure(owner, id);
       case UNREACHABLE_FROM_HERE ->
-          "this node can reach neither its agent nor its port, although others can";
-      case DROPPED -> dropReason(owner, id);
+          "this node cannot connect to its port, and reaches its agent only through other nodes";
+      case DROPPED -> dropReason(owner, instance.service());
     };
   }
 
+  private String outage(ActorId owner) {
+    return protocol.hasAnnouncedRestart(owner) ? "its agent has stopped" : "its agent is down";
+  }
+
+  private boolean hasFinding(ActorId owner, String id, Finding finding) {
+    return protocol.reportsOn(owner, id).stream()
+        .anyMatch(each -> each.observation().finding() == finding);
+  }
+
   private String peerEvidence(ActorId owner, String id) {
-    if (!directory.planOf(owner, id).isComplete()) {
-      return "its port is open, which counts for a short time";
+    ProbePlan plan = directory.planOf(owner, id);
+    if (plan.isComplete() && plan.checks().isEmpty()) {
+      return "peers find its port open, and have no check to run";
+    } else if (plan.isComplete() && hasFinding(owner, id, Finding.PASSING)) {
+      return "peers still pass its checks";
     }
-    return directory.runsChecks(owner, id) ? "peers still pass its checks" : "peers still reach it";
+    return "its port is open, which replaces its checks for "
+        + (protocol.hasAnnouncedRestart(owner) ? "discovery.keep_restarting_for" : "a few seconds");
   }
 
   private String peerFailure(ActorId owner, String id) {
-    if (protocol.reportsOn(owner, id).stream()
-        .anyMatch(each -> each.observation().finding() == Finding.FAILING)) {
-      return "it fails the checks that peers run";
+    ProbePlan plan = directory.planOf(owner, id);
+    if (hasFinding(owner, id, Finding.FAILING)) {
+      return plan.checks().stream().allMatch(ProbePlan.Check::isPortTest)
+          ? "it fails the TCP check that peers run, which needs it to respond to or close a"
+                + " connection"
+          : "it fails the checks that peers run";
+    } else if (hasFinding(owner, id, Finding.EXPIRED)) {
+      return plan.isComplete()
+          ? "its check refuses peers or answers them with 3xx or 4xx, and its open port no longer"
+                + " counts"
+          : "it has a check that peers cannot run, and its open port no longer counts";
+    } else if (hasFinding(owner, id, Finding.LOST) || hasFinding(owner, id, Finding.UNREACHABLE)) {
+      return "no peer can connect to its port";
     }
-    return directory.runsChecks(owner, id) ? "no peer passes its checks" : "no peer reaches it";
+    return "no peer has confirmed that it works";
   }
 
-  private String dropReason(ActorId owner, String id) {
+  private String dropReason(ActorId owner, Service service) {
+    String id = service.id();
     if (protocol.hasLeft(owner)) {
       return "its node has left";
     } else if (protocol.isUnchecked(owner, id)) {
       return "its agent has started, but has not checked it yet";
-    } else if (!directory.mayOutliveOwner(owner, id)) {
-      return "its agent is down, and it sets keep_unsupervised to false";
+    } else if (!service.mayOutliveOwner()) {
+      return outage(owner) + ", and its keep_unsupervised is neither true nor port";
     } else if (!protocol.isProbeable(owner, id)) {
-      return "its agent is down, and it has no address and port that peers may probe"
-          + " (a cluster on loopback probes only localhost and this machine's IP addresses;"
-          + " others probe no loopback or link-local address)";
+      return outage(owner)
+          + (service.port() == 0
+              ? ", and it has no port for peers to test"
+              : ", and it has no address and port that peers may probe (a cluster on loopback"
+                    + " probes only localhost and this machine's IP addresses; others probe no"
+                    + " loopback or link-local address)");
     } else if (protocol.hasOutageExpired(owner, now)) {
       return "its agent has been down for longer than discovery.keep_unsupervised_for";
-    } else if (!directory.planOf(owner, id).isComplete()) {
-      return "its agent is silent, and it has a check that peers cannot run";
     }
-    return "its agent is silent, and " + peerFailure(owner, id);
+    return outage(owner) + ", and " + peerFailure(owner, id);
   }
 }

@@ -80,11 +80,6 @@ final class OwnerDirectory implements InstanceDirectory {
         service, address, isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance));
   }
 
-  /// Returns whether peers run any check of an instance, in addition to the test of its port.
-  boolean runsChecks(ActorId owner, String instance) {
-    return !planOf(owner, instance).checks().isEmpty();
-  }
-
   private @Nullable Service serviceOf(ActorId owner, String instance) {
     return editor.get().servicesOf(nameOf(owner)).get(instance);
   }
@@ -123,7 +118,7 @@ final class OwnerDirectory implements InstanceDirectory {
   @Override
   public boolean mayOutliveOwner(ActorId owner, String instance) {
     Service service = serviceOf(owner, instance);
-    return service != null && !"false".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
+    return service != null && service.mayOutliveOwner();
   }
 
   @Override

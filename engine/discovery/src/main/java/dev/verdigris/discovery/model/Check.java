@@ -82,7 +82,9 @@ public record Check(
   /// Returns the check of [#unreachable] for an instance whose node is silent.
   public static Check unconfirmed(String serviceId) {
     return unreachable(
-        serviceId, "Neither its agent nor a peer confirms that the instance is running");
+        serviceId,
+        "Neither its agent nor a peer confirms that the instance works; see verdigris service"
+            + " explain");
   }
 
   /// Returns a check without output or notes.

@@ -80,6 +80,13 @@ public record Service(
     return new Service(id, name, tags, address, port, meta, newWeights, extras);
   }
 
+  /// Returns whether peers may keep the instance while its node is down. A misspelled value of
+  /// [#KEEP_UNSUPERVISED_KEY] counts as `false`, which is the safe choice.
+  public boolean mayOutliveOwner() {
+    String value = meta.get(KEEP_UNSUPERVISED_KEY);
+    return value == null || value.equals("true") || value.equals("port");
+  }
+
   /// Returns a hash of the name, the address and the port. It is part of the wire format, and never 0.
   public long endpointHash() {
     return SeaHash.of((name + "\n" + address + "\n" + port).getBytes(StandardCharsets.UTF_8)) | 1;

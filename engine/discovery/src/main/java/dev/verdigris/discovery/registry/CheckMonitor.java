@@ -315,6 +315,21 @@ final class CheckMonitor {
     return check;
   }
 
+  /// Starts a check again with its initial status, because its instance has another endpoint.
+  Running restart(Running before, CheckDefinition definition, Source source) {
+    long at = Math.max(node.unixMillis(), before.current().changedAtMillis() + 1);
+    var check = new Running(definition, source, new CheckState(definition.initialStatus(), "", at));
+    whileOpen(
+        () -> {
+          before.stop();
+          announceMove(definition.serviceId());
+          health.announce(check.current());
+          check.start();
+          before.setUnchecked(false);
+        });
+    return check;
+  }
+
   /// Ends a check.
   ///
   /// @param isInstanceRemoved whether its instance is removed with it

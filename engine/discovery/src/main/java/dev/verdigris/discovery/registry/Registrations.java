@@ -19,6 +19,7 @@ import dev.verdigris.health.HealthEntry;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -400,19 +401,38 @@ final class Registrations implements AutoCloseable {
       CheckMonitor.Running check = removeCheck(id);
       monitor.stop(check, change.removedServices.contains(check.definition.serviceId()));
     }
+    var moved = new LinkedHashSet<String>();
     change.services.forEach(
         (id, row) -> {
           Registered before = services.put(id, new Registered(row, registeredAtMillis));
-          if (isAnnouncing
-              && (before == null
-                  || before.row().service().endpointHash() != row.service().endpointHash())) {
+          if (before != null
+              && before.row().service().endpointHash() != row.service().endpointHash()) {
+            moved.add(id);
+          }
+          if (isAnnouncing && (before == null || moved.contains(id))) {
             monitor.announceRegistration(id, row.service(), before != null);
           }
           onChange.accept(CatalogKey.ofService(node, id));
         });
+    moved.forEach(id -> restartProbes(id, change));
     change.checks.values().forEach(this::startCheck);
     counters.services = services.size();
     counters.checks = checks.size();
+  }
+
+  /// The results of an instance's probes were those of its previous endpoint. A TTL check keeps its
+  /// status, as in Consul, because the application reports it and may not do so soon.
+  private void restartProbes(String serviceId, Change change) {
+    for (String id : checksOf(serviceId)) {
+      CheckMonitor.Running before = running(id);
+      Change.NewCheck next =
+          change.checks.getOrDefault(id, new Change.NewCheck(before.definition, before.source));
+      if (next.definition().probe() instanceof Probe.Periodic
+          && next.definition().serviceId().equals(serviceId)) {
+        checks.put(id, monitor.restart(before, next.definition(), next.source()));
+        onChange.accept(CatalogKey.ofCheck(node, id));
+      }
+    }
   }
 
   private void startCheck(Change.NewCheck check) {

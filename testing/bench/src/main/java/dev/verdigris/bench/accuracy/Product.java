@@ -40,10 +40,13 @@ public enum Product {
     return Isolation.execute(program, "--version").lines().findFirst().orElse(title);
   }
 
-  /// Returns the name and version for a report, with the year of the default Consul release.
+  /// Returns the name for a report, with Consul's version and the year of its default release.
   ///
   /// @param version the result of [#version]
   String label(String version) {
+    if (this == VERDIGRIS) {
+      return title; // a build between two releases prints the number of the earlier one
+    }
     String label = version.replaceFirst("(?i)^" + title + " v?", title + " ");
     return label.equals("Consul 1.7.3") ? label + " (2020)" : label;
   }
