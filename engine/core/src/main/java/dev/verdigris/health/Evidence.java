@@ -15,9 +15,9 @@ enum Evidence {
   CONFIRMED,
   /// No prober confirms the instance, and at least one has seen it fail a check.
   FAILING,
-  /// No prober reaches the instance, or can confirm it any more.
+  /// No prober reaches the instance.
   UNREACHABLE,
-  /// No prober reaches the instance or its owner.
+  /// The owner is silent, and no prober reaches the instance, or can confirm it any more.
   LOST;
 
   /// The failures of a prober that has just entered the ring are ignored for this long. It may
@@ -41,7 +41,7 @@ enum Evidence {
           || now.isAfter(ring.enteredAt(prober).plus(PROBATION))) {
         trusted++;
         failed += finding == Finding.WITHDRAWN ? 0 : 1;
-        lost += finding == Finding.LOST ? 1 : 0;
+        lost += finding == Finding.LOST || finding == Finding.EXPIRED ? 1 : 0;
         isFailing |= finding == Finding.FAILING;
       }
     }

@@ -119,7 +119,7 @@ final class Outage {
       drop(instance);
       return false;
     }
-    return !isDown || backing.until.isAfter(now);
+    return (!isDown && evidence != Evidence.FAILING) || backing.until.isAfter(now);
   }
 
   /// Returns the owner's instances to its own checks, except for those that it has not checked

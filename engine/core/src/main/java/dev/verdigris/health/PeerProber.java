@@ -80,6 +80,16 @@ final class PeerProber {
       this.assignment = assignment;
       this.owner = owner;
     }
+
+    /// A member that has been suspected recently takes much longer to be declared down, so the pings
+    /// of this node count too.
+    boolean isOwnerSilent() {
+      return switch (assignment.supervision()) {
+        case ACTIVE -> false;
+        case IN_DOUBT -> unansweredPings >= ATTEMPTS;
+        case RESTARTING, DOWN -> true;
+      };
+    }
   }
 
   private static final class Target {
@@ -257,7 +267,8 @@ final class PeerProber {
       return;
     }
     Assignment assignment = target.duty.assignment;
-    boolean mayHang = assignment.supervision() == Supervision.DOWN;
+    boolean mayHang =
+        target.duty.isOwnerSilent() && assignment.supervision() != Supervision.RESTARTING;
     for (int i = 0; i < target.checks.size() && checksRunning < CHECKS_RUNNING_MAX; i++) {
       CheckRun check = target.checks.get(i);
       if (check.isDue(mayHang, now)) {
@@ -323,17 +334,22 @@ final class PeerProber {
   }
 
   private static Finding findingOf(Target target, Finding before) {
-    Assignment assignment = target.duty.assignment;
-    Supervision supervision = assignment.supervision();
+    Supervision supervision = target.duty.assignment.supervision();
+    boolean isSilent = target.duty.isOwnerSilent();
     if (target.isReachable == null) {
       return Finding.WITHDRAWN;
     } else if (!target.isReachable) {
-      boolean isSilent =
-          supervision == Supervision.DOWN
-              || supervision == Supervision.RESTARTING
-              || target.duty.unansweredPings >= ATTEMPTS;
       return isSilent ? Finding.LOST : Finding.UNREACHABLE;
     }
+    Finding finding = findingOfOpenPort(target, before);
+    // A suspected owner that answers pings still runs the checks itself.
+    return finding.confirms() || isSilent || supervision == Supervision.ACTIVE
+        ? finding
+        : Finding.WITHDRAWN;
+  }
+
+  private static Finding findingOfOpenPort(Target target, Finding before) {
+    Assignment assignment = target.duty.assignment;
     boolean isPending = false;
     boolean isConclusive = true;
     for (CheckRun check : target.checks) {
@@ -346,15 +362,18 @@ final class PeerProber {
     boolean acceptsOpenPort = assignment.acceptsOpenPort().test(target.instance);
     if (!(target.plan.isComplete() && isConclusive) && !acceptsOpenPort) {
       return Finding.EXPIRED;
+    } else if (!isPending) {
+      return isConclusive && !target.checks.isEmpty() ? Finding.PASSING : Finding.OPEN;
+    } else if (!acceptsOpenPort && assignment.supervision() == Supervision.IN_DOUBT) {
+      return Finding.FAILING; // the check's timeout may be much longer than a pause
     }
     // A first result may be slow, which must cost nothing when the owner has stopped on purpose.
-    boolean mayWait =
-        supervision == Supervision.RESTARTING
-            || (supervision == Supervision.ACTIVE && before.confirms());
-    if (isPending) {
-      return mayWait && acceptsOpenPort ? Finding.OPEN : Finding.WITHDRAWN;
-    }
-    return isConclusive && !target.checks.isEmpty() ? Finding.PASSING : Finding.OPEN;
+    Supervision supervision = assignment.supervision();
+    return acceptsOpenPort
+            && (supervision == Supervision.RESTARTING
+                || (supervision == Supervision.ACTIVE && before.confirms()))
+        ? Finding.OPEN
+        : Finding.WITHDRAWN;
   }
 
   private void announce(Target target, Finding finding, Moment now) {
