@@ -30,6 +30,7 @@ import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Commit;
 import dev.verdigris.sync.SyncStats;
 import dev.verdigris.time.PauseDetector;
+import dev.verdigris.swim.MemberView;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -158,6 +159,10 @@ final class SimProcess {
   /// Returns the node's current identity.
   Identity self() {
     return node.self();
+  }
+
+  List<MemberView> members() {
+    return node.members();
   }
 
   /// Returns the state of every other member, as this node sees it.
