@@ -174,13 +174,15 @@ public final class HealthTracker implements AutoCloseable {
           directory
               .namesOf(owner)
               .forEach(name -> thread.editor().putAnnounced(name, change, false));
-      // The new run announces the registrations that contradict its rows, but withdraws no old
-      // ones.
-      case HealthEffect.AnnouncementsStarted(var owner) ->
+      case HealthEffect.AnnouncementsStarted(var owner) -> {
+        if (directory.keepsByPort(
+            owner)) { // a new run of 0.3.0 does not announce its registrations
           directory
               .namesOf(owner)
               .forEach(
                   name -> thread.editor().removeAnnounced(name, Registration.class::isInstance));
+        }
+      }
       case HealthEffect.AnnouncementsEnded(var owner) ->
           directory
               .namesOf(owner)

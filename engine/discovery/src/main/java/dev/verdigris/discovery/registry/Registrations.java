@@ -310,21 +310,19 @@ final class Registrations implements AutoCloseable {
     }
   }
 
-  /// Starts to announce each registration. Until now, peers have relied on the rows, so the
-  /// registrations that contradict one are announced first.
+  /// Announces each registration, now and from now on, and the rows that have none. A peer may have
+  /// older rows than this node, or an announcement of the previous run that no longer holds.
   ///
   /// @param rows this node's instances in the database
   void startAnnouncing(List<ServiceRow> rows) {
     isAnnouncing = true;
+    services.forEach((id, each) -> monitor.announceRegistration(id, each.row().service(), false));
     for (ServiceRow row : rows) {
       String id = row.service().id();
-      Registered current = services.get(id);
-      Service service = current == null ? null : current.row().service();
-      boolean isGone = service == null && (isComplete || row.origin() != Origin.API);
-      if (HealthEntry.canCarry(id)
-          && (isGone
-              || (service != null && service.endpointHash() != row.service().endpointHash()))) {
-        monitor.announceRegistration(id, service, false);
+      if (!services.containsKey(id)
+          && (isComplete || row.origin() != Origin.API)
+          && HealthEntry.canCarry(id)) {
+        monitor.announceRegistration(id, null, false);
       }
     }
   }
