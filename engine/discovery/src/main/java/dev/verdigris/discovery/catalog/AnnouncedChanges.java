@@ -30,13 +30,16 @@ final class AnnouncedChanges {
     }
   }
 
+  /// @param age the number of calls of [#age] since the owner last announced it
+  private record Held(Registration registration, int age) {}
+
   /// By check ID, as are the maintenances.
   private final Map<String, Result> results = new HashMap<>();
 
   private final Map<String, Maintenance> maintenances = new HashMap<>();
 
   /// By instance ID.
-  private final Map<String, Registration> registrations = new HashMap<>();
+  private final Map<String, Held> registrations = new HashMap<>();
 
   /// Replaces the previous result of a check, whatever its time: the protocol has ordered them.
   void put(CheckResult result, boolean hasWholeOutput, @Nullable Check row) {
@@ -52,7 +55,7 @@ final class AnnouncedChanges {
   }
 
   void put(Registration registration, @Nullable Service row) {
-    registrations.put(registration.instance(), registration);
+    registrations.put(registration.instance(), new Held(registration, 0));
     if (row != null) {
       onRow(row);
     }
@@ -64,14 +67,20 @@ final class AnnouncedChanges {
         row.id(), (_, each) -> each.changedAtMillis() > row.changedAtMillis() ? each : null);
   }
 
+  /// An old announcement yields to a new row, because this node may have missed the one that
+  /// replaced it, and that one may have expired.
   void onRow(Service row) {
-    if (!hides(row)) {
-      registrations.remove(row.id());
-    }
+    registrations.computeIfPresent(row.id(), (_, each) -> hides(row) && each.age < 2 ? each : null);
+  }
+
+  /// Call this at the interval at which owners repeat the announcements that their rows lack.
+  void age() {
+    registrations.replaceAll((_, each) -> new Held(each.registration, each.age + 1));
   }
 
   boolean hides(Service row) {
-    Registration announced = registrations.isEmpty() ? null : registrations.get(row.id());
+    Held held = registrations.isEmpty() ? null : registrations.get(row.id());
+    Registration announced = held == null ? null : held.registration;
     return announced != null
         && (!announced.isRegistered()
             || (announced.endpointHash() != 0 && announced.endpointHash() != row.endpointHash()));
@@ -82,7 +91,8 @@ final class AnnouncedChanges {
   }
 
   List<Change> all() {
-    var all = new ArrayList<Change>(registrations.values());
+    var all = new ArrayList<Change>();
+    registrations.values().forEach(each -> all.add(each.registration));
     all.addAll(maintenances.values());
     results.values().forEach(each -> all.add(each.result));
     return all;

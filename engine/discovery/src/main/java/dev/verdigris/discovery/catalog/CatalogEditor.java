@@ -143,6 +143,14 @@ public final class CatalogEditor {
         };
   }
 
+  /// See [AnnouncedChanges#age].
+  public void ageAnnounced(String node) {
+    NodeEntry entry = entries.get(node);
+    if (entry != null) {
+      entry.announced.age();
+    }
+  }
+
   /// Discards announced changes of a node, so that only its rows count.
   public CatalogEditor removeAnnounced(String node, Predicate<Change> isRemoved) {
     NodeEntry entry = entries.get(node);

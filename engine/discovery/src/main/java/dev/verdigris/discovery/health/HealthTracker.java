@@ -237,7 +237,9 @@ public final class HealthTracker implements AutoCloseable {
         editor.removeAnnounced(
             name,
             each -> !editor.hasRow(name, each) && !current.contains(HealthProtocol.shorten(each)));
-        if (owner.equals(node.actor())) {
+        if (!owner.equals(node.actor())) {
+          editor.ageAnnounced(name);
+        } else {
           editor.announced(name).stream()
               .filter(each -> !(each instanceof CheckResult) && editor.hasRow(name, each))
               .forEach(each -> protocol().announce(each, node.now()));
