@@ -14,9 +14,14 @@ final class CheckRun {
   /// The same limit for complete connections, which a server may count as errors of this host.
   private static final Duration THOROUGH_RETRY_MAX = Duration.ofMinutes(1);
 
+  /// A check that has passed fails after this many inconclusive runs, because packet loss causes some.
+  /// They follow each other at once.
+  private static final int MISSES_MAX = 4;
+
   private final ProbePlan.Check check;
   private Moment dueAt;
   private Duration retry = FIRST_RETRY;
+  private int misses;
   private boolean hasPassed;
   private boolean hasPassedThoroughly;
 
@@ -64,6 +69,14 @@ final class CheckRun {
       return;
     }
     running = null;
+    misses = result == Outcome.INCONCLUSIVE ? misses + 1 : 0;
+    if (result == Outcome.INCONCLUSIVE
+        && hasPassed
+        && outcome != Outcome.FAILED
+        && misses < MISSES_MAX) {
+      dueAt = now;
+      return;
+    }
     // An endpoint that has answered this peer is not for the owner alone.
     outcome = result == Outcome.INCONCLUSIVE && hasPassed ? Outcome.FAILED : result;
     if (result == Outcome.PASSED) {
