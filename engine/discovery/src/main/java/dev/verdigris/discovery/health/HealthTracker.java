@@ -398,6 +398,18 @@ public final class HealthTracker implements AutoCloseable {
     thread.execute(() -> protocol().requestDeregistration(request, node.now()));
   }
 
+  /// Returns whether an instance of this node is left out only because neither its first check nor
+  /// a peer's confirmation has arrived.
+  public boolean awaitsOwnEvidence() {
+    return Objects.requireNonNull(
+        call(
+            () ->
+                protocol()
+                    .statusOf(node.actor())
+                    .exceptions()
+                    .containsValue(OwnerStatus.Verdict.DROPPED)));
+  }
+
   /// Returns whether a member runs discovery, as far as this node knows.
   public boolean isAnnouncing(ActorId member) {
     return Objects.requireNonNull(call(() -> protocol().isAnnouncing(member)));

@@ -46,6 +46,12 @@ public final class CatalogLoader implements AutoCloseable {
   /// members gradually, and would otherwise report the missing ones as failed.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
 
+  /// How long a node that has restarted waits for evidence that its own instances work. It would
+  /// otherwise begin with answers that lack them.
+  private static final Duration EVIDENCE_WAIT_MAX = Duration.ofSeconds(1);
+
+  private static final Duration EVIDENCE_POLL_INTERVAL = Duration.ofMillis(20);
+
   /// A catalog that does not fit is loaded again after this time, plus 20 times that of its last load.
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
 
@@ -186,8 +192,17 @@ public final class CatalogLoader implements AutoCloseable {
       LOG.log(Level.ERROR, "lookups of some services fail reason={0}", Catalog.INCOMPLETE);
     }
     updateRoundTrips();
-    if (!isAnnounced
-        && (node.now().nanos() - firstLoadNanos > MEMBERS_WAIT_MAX.toNanos() || knowsAllOwners())) {
+    startServingIfInformed();
+  }
+
+  private void startServingIfInformed() {
+    long waitedNanos = node.now().nanos() - firstLoadNanos;
+    if (isAnnounced || (waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && !knowsAllOwners())) {
+      return;
+    }
+    if (waitedNanos <= EVIDENCE_WAIT_MAX.toNanos() && health.awaitsOwnEvidence()) {
+      var _ = worker.schedule(EVIDENCE_POLL_INTERVAL, this::startServingIfInformed);
+    } else {
       isAnnounced = true;
       health.startServing(storedDownNodes);
       listener.loaded();
