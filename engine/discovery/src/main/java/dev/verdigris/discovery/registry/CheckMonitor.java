@@ -289,7 +289,10 @@ final class CheckMonitor {
     whileOpen(
         () -> {
           check.start();
-          check.setUnchecked(earlier != null && definition.probe() instanceof Probe.Periodic);
+          check.setUnchecked(
+              earlier != null
+                  && (definition.probe() instanceof Probe.Periodic
+                      || definition.probe() instanceof Probe.Alias));
           if (heartbeat != null && definition.probe() instanceof Probe.Ttl(Duration ttl)) {
             check.resume(heartbeat, ttl);
           }
