@@ -21,7 +21,8 @@ enum Evidence {
   LOST;
 
   /// The failures of a prober that has just entered the ring are ignored for this long. It may
-  /// return from the far side of a partition, and not have withdrawn its findings yet.
+  /// return from the far side of a partition, and not have withdrawn its findings yet. Or it
+  /// may return from a pause, so its confirmations do not outweigh a check that others see fail.
   static final Duration PROBATION = Duration.ofSeconds(5);
 
   static Evidence of(
@@ -30,20 +31,25 @@ enum Evidence {
     int failed = 0;
     int lost = 0;
     boolean isFailing = false;
+    boolean isConfirmedOnProbation = false;
     for (ActorId prober : probers) {
       HealthLog log = gossip.logOf(prober);
       Observation seen = log == null ? null : log.observation(owner, instance);
       Finding finding = seen == null ? Finding.WITHDRAWN : seen.finding();
-      if (finding.confirms()) {
+      if (!prober.equals(ring.self().actor())
+          && !now.isAfter(ring.enteredAt(prober).plus(PROBATION))) {
+        isConfirmedOnProbation |= finding.confirms();
+      } else if (finding.confirms()) {
         return CONFIRMED;
-      }
-      if (prober.equals(ring.self().actor())
-          || now.isAfter(ring.enteredAt(prober).plus(PROBATION))) {
+      } else {
         trusted++;
         failed += finding == Finding.WITHDRAWN ? 0 : 1;
         lost += finding == Finding.LOST || finding == Finding.EXPIRED ? 1 : 0;
         isFailing |= finding == Finding.FAILING;
       }
+    }
+    if (isConfirmedOnProbation && !isFailing) {
+      return CONFIRMED;
     }
     if (trusted == 0 || failed < trusted) {
       return INCOMPLETE;
