@@ -89,8 +89,12 @@ final class LocalProber {
         now);
   }
 
+  /// Once the first tests have had time to fail, an instance that appears or recovers must pass one.
   boolean isUnreachable(ActorId owner, String instance) {
-    return prober.findingOn(owner, instance) == Finding.UNREACHABLE;
+    Finding finding = prober.findingOn(owner, instance);
+    int rounds = Objects.requireNonNull(watched.get(owner)).rounds;
+    return finding == Finding.UNREACHABLE
+        || (!finding.confirms() && rounds > PINGS_BEFORE_TESTS + 2 * PeerProber.ATTEMPTS);
   }
 
   boolean isBusy() {

@@ -374,6 +374,9 @@ final class Supervisor {
   private void judgeFromHere(
       Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
     ActorId actor = owner.actor;
+    if (!isDown && owner.identity != null && isolation.isCutOffFrom(actor)) {
+      localProber.watch(owner.identity); // a node that cannot send may still hear a refutation
+    }
     if (!localProber.isTesting(actor)) {
       return;
     }
@@ -385,7 +388,7 @@ final class Supervisor {
         tested.add(id);
       }
     }
-    if (isolation.isCutOffFrom(actor)
+    if ((isDown && isolation.isCutOffFrom(actor))
         || (tested.isEmpty() && ring.find(actor) == null)
         || !directory.isOwner(actor)) {
       localProber.unwatch(actor, now);
