@@ -49,7 +49,7 @@ final class Outage {
   final Set<String> dropped = new LinkedHashSet<>();
 
   /// Whether this node saw the outage begin, so that [#since] is its real start.
-  private boolean isWitnessed = true;
+  boolean isWitnessed = true;
 
   Outage(@Nullable Timestamp generation, Moment now) {
     this.generation = generation;

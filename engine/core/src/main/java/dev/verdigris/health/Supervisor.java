@@ -186,6 +186,8 @@ final class Supervisor {
   private static Outage beginOutage(Owner owner, Moment now) {
     if (owner.outage == null) {
       owner.outage = new Outage(owner.identity == null ? null : owner.identity.generation(), now);
+      // A node that has just started may know the owner only from its stored members.
+      owner.outage.isWitnessed = owner.hasAnnounced;
     } else if (owner.outage.isEnding) {
       owner.outage.since = now;
     }
