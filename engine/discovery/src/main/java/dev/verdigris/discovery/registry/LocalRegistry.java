@@ -93,7 +93,7 @@ public final class LocalRegistry implements AutoCloseable {
             settings,
             counters,
             deferred::checkChanged,
-            check -> worker.execute(() -> parts().registrations().removeIfStillCritical(check)));
+            check -> worker.execute(() -> removeIfStillCritical(check)));
     this.loader = new CatalogLoader(node, catalog, health, new LoaderEvents());
     this.foreignRows = new ForeignRows(node, catalog, loader, health);
   }
@@ -302,6 +302,14 @@ public final class LocalRegistry implements AutoCloseable {
   private void onDeregistrationRequest(HealthEntry.DeregistrationRequest request) {
     if (parts != null) {
       var _ = submit(_ -> parts().rows().onDeregistrationRequest(request), true);
+    }
+  }
+
+  private void removeIfStillCritical(CheckMonitor.Running check) {
+    try {
+      parts().registrations().removeIfStillCritical(check);
+    } catch (SqliteException _) { // the disk is full or failing, which is no bug
+      var _ = worker.schedule(MAINTENANCE_INTERVAL, () -> removeIfStillCritical(check));
     }
   }
 

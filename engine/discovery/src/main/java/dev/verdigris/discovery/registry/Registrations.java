@@ -340,12 +340,12 @@ final class Registrations implements AutoCloseable {
     if (checks.get(check.id()) != running || running.state.status() != Status.CRITICAL) {
       return;
     }
+    remove(check.serviceId());
     LOG.log(
         Level.WARNING,
         "deregistering a service that has been critical for too long service={0} check={1}",
         check.serviceId(),
         check.id());
-    remove(check.serviceId());
   }
 
   private void commit(Change change, long registeredAtMillis) {
