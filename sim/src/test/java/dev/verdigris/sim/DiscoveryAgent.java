@@ -1,0 +1,305 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.environment.Environment;
+import dev.verdigris.discovery.environment.Probes;
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.registry.LocalRegistry;
+import dev.verdigris.discovery.registry.RegistrySettings;
+import dev.verdigris.health.HealthPacket;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.sim.schedule.Schedule;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.swim.MemberView;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a production [LocalRegistry] in one simulated process, as the discovery component of the
+/// server does, and is its [Environment].
+final class DiscoveryAgent implements Environment, CatalogStore {
+  static final Duration KEEP_UNSUPERVISED = Duration.ofMinutes(10);
+  static final Duration RESTART_GRACE = Duration.ofSeconds(30);
+
+  private static final RegistrySettings SETTINGS =
+      new RegistrySettings(
+          1_000,
+          1_000,
+          Duration.ofHours(72),
+          Duration.ofMinutes(1),
+          KEEP_UNSUPERVISED,
+          RESTART_GRACE);
+
+  /// The catalog's tables on one host.
+  interface Database {
+    Connection connection();
+
+    long hybridMillis();
+
+    /// Completes and returns `result`. Writes nothing if that has timed out before its turn.
+    <T> CompletableFuture<T> write(
+        SimProcess process, CompletableFuture<T> result, Transaction<T> work);
+
+    CompletableFuture<Boolean> replaceDownNodes(SimProcess process, Map<String, Long> sinceMillis);
+
+    Changes subscribe(Runnable wake);
+  }
+
+  final SimProcess process;
+  final MemoryCatalog catalog;
+  final LocalRegistry registry;
+  final DiscoveryProbes probes;
+
+  /// The registry's queue waits for the disk until this moment.
+  long diskStalledUntilNanos;
+
+  private final DiscoveryCluster cluster;
+  private final DiscoveryHost host;
+  private final Database database;
+  private final Schedule schedule;
+  private final RandomGenerator random;
+  private final List<DiscoveryQueue> queues = new ArrayList<>();
+  private final DiscoveryQueue io;
+  private final List<Consumer<Event>> membershipListeners = new ArrayList<>();
+  private final List<Runnable> catchUpListeners = new ArrayList<>();
+  private final Connection registrations = Connection.openMemory();
+  private Consumer<HealthPacket> receiver = _ -> {};
+  private boolean hasStoppedWaiting;
+  private boolean areRegistrationsWritable = true;
+
+  DiscoveryAgent(DiscoveryCluster cluster, DiscoveryHost host, Database database) {
+    this.cluster = cluster;
+    this.host = host;
+    this.database = database;
+    process = Objects.requireNonNull(host.machine.process());
+    schedule = cluster.world.schedule;
+    random =
+        cluster.world.seededRandom.stream(
+            "discovery " + host.name + " " + host.machine.processCount);
+    if (host.registrationFile.length > 0) {
+      registrations.deserialize(host.registrationFile);
+    }
+    io = newQueue("io");
+    probes = new DiscoveryProbes(cluster, host, io);
+    catalog =
+        new MemoryCatalog(Node.of(host.name, host.address), this::unixMillis, this::reportBug);
+    registry = new LocalRegistry(this, catalog, SETTINGS);
+  }
+
+  void start(Definitions files) {
+    registry.start();
+    CompletableFuture<?> applied = registry.replaceFiles(files, true);
+    queues.forEach(queue -> queue.run(() -> {}));
+    if (!applied.isDone() || applied.isCompletedExceptionally()) {
+      throw new AssertionError("the definition files were not applied: " + applied);
+    }
+    registry.startPublishing(() -> {});
+  }
+
+  /// Ends the process. Only the file of registrations survives.
+  void kill() {
+    queues.forEach(DiscoveryQueue::discardTasks);
+    registry.health().close(); // returns the memory of its logs to the plan of this JVM
+    queues.forEach(DiscoveryQueue::kill);
+    host.registrationFile = registrations.serialize();
+    registrations.close();
+  }
+
+  boolean canWriteRegistrations() {
+    return areRegistrationsWritable && diskStalledUntilNanos <= schedule.elapsedNanos();
+  }
+
+  void setRegistrationsWritable(boolean isWritable) {
+    areRegistrationsWritable = isWritable;
+    registrations.exec("PRAGMA query_only = " + !isWritable);
+  }
+
+  /// Runs a request or a callback as soon as the process has the CPU.
+  void submit(Runnable task) {
+    io.execute(task);
+  }
+
+  void onPacket(HealthPacket packet) {
+    submit(() -> receiver.accept(packet));
+  }
+
+  void onEvent(Event event) {
+    if (event instanceof Event.CaughtUp || event instanceof Event.CatchUpTimedOut) {
+      hasStoppedWaiting = true;
+      catchUpListeners.forEach(Runnable::run);
+    } else {
+      membershipListeners.forEach(listener -> listener.accept(event));
+    }
+  }
+
+  /// Returns whether a lookup of an instance's service includes it.
+  boolean returns(DiscoveryInstance instance) {
+    for (Instance each : catalog.service(instance.service).available(null, false)) {
+      if (instance.is(each)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public ActorId actor() {
+    return host.machine.actor;
+  }
+
+  @Override
+  public NodeAddress gossipAddress() {
+    return host.machine.address;
+  }
+
+  @Override
+  public Moment now() {
+    return schedule.now();
+  }
+
+  @Override
+  public long unixMillis() {
+    return host.machine.unixNanos() / 1_000_000;
+  }
+
+  @Override
+  public long hybridMillis() {
+    return database.hybridMillis();
+  }
+
+  @Override
+  public RandomGenerator newRandom() {
+    return new SplittableRandom(random.nextLong());
+  }
+
+  @Override
+  public DiscoveryQueue newQueue(String name) {
+    boolean usesDisk = name.equals("discovery-registry");
+    var queue =
+        new DiscoveryQueue(
+            schedule,
+            random,
+            () -> Math.max(host.machine.pausedUntilNanos, usesDisk ? diskStalledUntilNanos : 0),
+            this::reportBug);
+    queues.add(queue);
+    return queue;
+  }
+
+  @Override
+  public CatalogStore store() {
+    return this;
+  }
+
+  @Override
+  public Probes probes() {
+    return probes;
+  }
+
+  @Override
+  public List<MemberView> members() {
+    return process.members();
+  }
+
+  @Override
+  public int localHealthScore() {
+    return process.stats().swim().health();
+  }
+
+  @Override
+  public void followMembership(
+      BiConsumer<Identity, List<MemberView>> initial, Consumer<Event> listener) {
+    initial.accept(process.self(), members());
+    membershipListeners.add(listener);
+  }
+
+  @Override
+  public boolean isCaughtUp() {
+    return process.isCaughtUp();
+  }
+
+  @Override
+  public boolean isReady() {
+    return hasStoppedWaiting || isCaughtUp();
+  }
+
+  @Override
+  public void followCatchUp(Runnable listener) {
+    catchUpListeners.add(listener);
+    if (isReady()) {
+      listener.run();
+    }
+  }
+
+  @Override
+  public void sendHealth(NodeAddress to, HealthPacket packet) {
+    cluster.sendHealth(host, to, packet);
+  }
+
+  @Override
+  public void setHealthReceiver(Consumer<HealthPacket> newReceiver) {
+    receiver = newReceiver;
+  }
+
+  @Override
+  public void reportNameConflict(@Nullable String message) {
+    if (message != null) {
+      reportBug(new AssertionError(message));
+    }
+  }
+
+  @Override
+  public void reportBug(Throwable failure) {
+    cluster.bugs.add(new AssertionError(host + " reported a bug: " + failure, failure));
+  }
+
+  @Override
+  public Connection openReader() {
+    return database.connection();
+  }
+
+  @Override
+  public Connection openRegistrations() {
+    return registrations;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction) {
+    var result = new CompletableFuture<T>();
+    var _ =
+        io.schedule(
+            timeout,
+            () -> {
+              if (!result.isDone()) {
+                result.completeExceptionally(
+                    new StoreException(StoreException.Reason.DEADLINE, "the writer is busy"));
+              }
+            });
+    return database.write(process, result, transaction);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> replaceDownNodes(Map<String, Long> sinceMillis) {
+    return database.replaceDownNodes(process, sinceMillis);
+  }
+
+  @Override
+  public Changes subscribe(boolean includesImported, Runnable wake) {
+    return database.subscribe(wake);
+  }
+}

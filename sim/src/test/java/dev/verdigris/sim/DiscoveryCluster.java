@@ -1,0 +1,374 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.health.HealthPacket;
+import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Message;
+import dev.verdigris.sim.DiscoveryHost.Exit;
+import dev.verdigris.sim.network.UniformLatency;
+import dev.verdigris.sim.schedule.SeededRandom;
+import dev.verdigris.statemachine.ProtocolConfig;
+import dev.verdigris.wire.HealthCodec;
+import dev.verdigris.wire.WireFormat;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Hosts with applications, whose nodes run the production code of discovery, replication and
+/// membership. It holds the truth, and has the operations from which faults are built.
+final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable {
+  /// How long a stopping agent waits for its last rows.
+  private static final Duration STOP_WAIT = Duration.ofSeconds(2);
+
+  /// In a larger cluster, the history leaves out the membership's events to save memory.
+  private static final int HISTORY_HOSTS_MAX = 20;
+
+  /// Held here because the logging framework would forget its level. The history replaces the log.
+  private static final Logger PRODUCT_LOG = Logger.getLogger("dev.verdigris.agent");
+
+  static {
+    PRODUCT_LOG.setLevel(Level.OFF);
+  }
+
+  /// Something that happened.
+  ///
+  /// @param subject the instance that it concerns, if only one
+  /// @param observer the host whose view has changed; null if the truth has
+  record Note(
+      long nanos,
+      @Nullable DiscoveryInstance subject,
+      @Nullable DiscoveryHost observer,
+      String text) {}
+
+  final World world;
+  final List<DiscoveryHost> hosts = new ArrayList<>();
+
+  /// Every instance that has ever existed.
+  final List<DiscoveryInstance> instances = new ArrayList<>();
+
+  final List<Note> history = new ArrayList<>();
+  final List<AssertionError> bugs = new ArrayList<>();
+
+  /// The number of faults so far that the membership protocol can notice.
+  int membershipFaults;
+
+  /// The number of times that a cut has begun or ended.
+  int cutChanges;
+
+  long datagrams;
+
+  /// The longest time that an application takes to answer a check.
+  Duration checkDurationMax = Duration.ofMillis(5);
+
+  private final Function<SimHost, DiscoveryAgent.Database> databases;
+  private final RandomGenerator random;
+  private final Map<String, DiscoveryInstance> listeners = new HashMap<>();
+
+  /// The pairs of hosts between which TCP fails, once for each cut.
+  private final List<Set<DiscoveryHost>> tcpCuts = new ArrayList<>();
+
+  /// Creates a cluster in which each host has a production database. No agent runs yet.
+  DiscoveryCluster(int size, long seed) {
+    this(
+        size,
+        seed,
+        (_, actor) -> new DiscoveryStore(actor),
+        machine -> (DiscoveryStore) machine.store);
+  }
+
+  DiscoveryCluster(
+      int size,
+      long seed,
+      WorldConfig.StoreFactory stores,
+      Function<SimHost, DiscoveryAgent.Database> databases) {
+    this.databases = databases;
+    world =
+        new World(
+            new WorldConfig(
+                UniformLatency.lan(size),
+                ProtocolConfig.DEFAULT,
+                ServiceTimes.MEASURED,
+                stores,
+                false,
+                false,
+                this,
+                this),
+            new SeededRandom(seed));
+    random = world.seededRandom.stream("discovery network");
+    world.hosts.forEach(machine -> hosts.add(new DiscoveryHost(machine)));
+  }
+
+  long now() {
+    return world.schedule.elapsedNanos();
+  }
+
+  void after(Duration delay, Runnable action) {
+    world.schedule.after(delay, action);
+  }
+
+  void note(@Nullable DiscoveryInstance subject, String text) {
+    history.add(new Note(now(), subject, null, text));
+  }
+
+  // Applications.
+
+  /// Starts an application. It takes the port from any earlier one.
+  DiscoveryInstance add(DiscoveryInstance instance) {
+    instances.add(instance);
+    listeners.put(instance.endpoint(), instance);
+    return instance;
+  }
+
+  @Nullable DiscoveryInstance listenerAt(String address, int port) {
+    return listeners.get(address + ":" + port);
+  }
+
+  void setState(DiscoveryInstance instance, DiscoveryInstance.State state) {
+    instance.state = state;
+    note(instance, instance + " is " + state);
+  }
+
+  Duration checkDuration() {
+    return SeededRandom.between(Duration.ofMillis(1), checkDurationMax, random);
+  }
+
+  // Agents and hosts.
+
+  void start(DiscoveryHost host) {
+    note(null, host + " starts its agent");
+    host.state = DiscoveryHost.State.RUNNING;
+    world.start(host.machine);
+    var agent = new DiscoveryAgent(this, host, databases.apply(host.machine));
+    host.agent = agent;
+    agent.start(
+        new Definitions(
+            instances.stream()
+                .filter(each -> each.host == host && each.isInFile)
+                .flatMap(each -> each.definitions().stream())
+                .toList(),
+            List.of()));
+  }
+
+  /// Shuts an agent down as the server does, and then runs `next`.
+  void stop(DiscoveryHost host, boolean leaves, Runnable next) {
+    DiscoveryAgent agent = Objects.requireNonNull(host.agent);
+    beginOutage(host, leaves ? Exit.LEFT : Exit.STOPPED, leaves ? "leaves" : "stops its agent");
+    host.isStopping = true;
+    if (leaves) {
+      agent.registry.health().announcePresence(true);
+    }
+    Runnable exit =
+        () -> {
+          if (host.agent == agent) {
+            agent.process.handle(new Input.Leave());
+            kill(host);
+            next.run();
+          }
+        };
+    var _ = agent.registry.stop().whenComplete((_, _) -> after(Duration.ofMillis(5), exit));
+    after(STOP_WAIT, exit);
+  }
+
+  void crash(DiscoveryHost host) {
+    beginOutage(host, Exit.UNANNOUNCED, "loses its agent in a crash");
+    kill(host);
+  }
+
+  void powerOff(DiscoveryHost host) {
+    beginOutage(host, Exit.UNANNOUNCED, "loses power");
+    kill(host);
+    host.state = DiscoveryHost.State.OFF;
+  }
+
+  /// Takes the CPU from an agent, and puts its host into `state` meanwhile.
+  void pause(DiscoveryHost host, DiscoveryHost.State state, Duration duration) {
+    beginOutage(host, Exit.UNANNOUNCED, "pauses its agent for " + duration + ", and is " + state);
+    host.machine.pausedUntilNanos = now() + duration.toNanos();
+    host.state = state;
+    after(
+        duration,
+        () -> {
+          host.state = DiscoveryHost.State.RUNNING;
+          note(null, host + " resumes");
+        });
+  }
+
+  private void beginOutage(DiscoveryHost host, Exit exit, String text) {
+    membershipFaults++;
+    host.exit = exit;
+    note(null, host + " " + text);
+  }
+
+  private void kill(DiscoveryHost host) {
+    Objects.requireNonNull(host.agent).kill();
+    host.agent = null;
+    host.isStopping = false;
+    host.storeStalledUntilNanos = 0;
+    world.crash(host.machine);
+  }
+
+  /// Returns the agent of a host if it runs checks and serves requests now.
+  @Nullable DiscoveryAgent runningAgent(DiscoveryHost host) {
+    return host.isStopping || host.machine.pausedUntilNanos > now() ? null : host.agent;
+  }
+
+  // Stores.
+
+  /// @param includesDisk whether the file of registrations is stalled too
+  void stallStore(DiscoveryHost host, Duration duration, boolean includesDisk) {
+    DiscoveryAgent agent = Objects.requireNonNull(host.agent);
+    note(null, host + " stalls its " + (includesDisk ? "disk" : "database") + " for " + duration);
+    host.storeStalledUntilNanos = now() + duration.toNanos();
+    agent.diskStalledUntilNanos = includesDisk ? host.storeStalledUntilNanos : 0;
+    ((DiscoveryStore) host.machine.store).stall(agent.process, duration);
+  }
+
+  /// @param includesFile whether the running agent cannot write its file of registrations either
+  void setDiskFull(DiscoveryHost host, boolean isFull, boolean includesFile) {
+    note(null, host + (isFull ? " has a full disk" : " has disk space"));
+    host.machine.applyFailureRate = isFull ? 1 : 0;
+    if (host.agent != null) {
+      host.agent.setRegistrationsWritable(!(isFull && includesFile));
+    }
+  }
+
+  boolean isStoreWorking(DiscoveryHost host) {
+    return host.storeStalledUntilNanos <= now() && host.machine.applyFailureRate == 0;
+  }
+
+  // The network.
+
+  /// Drops the packets from each host of one group to each of the other.
+  ///
+  /// @param includesTcp false to drop only UDP, which carries all traffic between nodes
+  /// @return an action that ends the cut
+  Runnable cut(
+      List<DiscoveryHost> from, List<DiscoveryHost> to, boolean isTwoWay, boolean includesTcp) {
+    membershipFaults++;
+    String name =
+        "the cut of %s from %s %s %s"
+            .formatted(
+                includesTcp ? "all traffic" : "UDP", from, isTwoWay ? "to and from" : "to", to);
+    note(null, name + " begins");
+    cutChanges++;
+    var undo = new ArrayList<Runnable>();
+    for (DiscoveryHost one : from) {
+      for (DiscoveryHost other : to) {
+        world.network.cut(one.index, other.index);
+        undo.add(() -> world.network.restore(one.index, other.index));
+        if (isTwoWay) {
+          world.network.cut(other.index, one.index);
+          undo.add(() -> world.network.restore(other.index, one.index));
+        }
+        if (includesTcp) {
+          tcpCuts.add(Set.of(one, other));
+          undo.add(() -> tcpCuts.remove(Set.of(one, other)));
+        }
+      }
+    }
+    return () -> {
+      note(null, name + " ends");
+      cutChanges++;
+      undo.forEach(Runnable::run);
+    };
+  }
+
+  boolean isTcpCut(DiscoveryHost one, DiscoveryHost other) {
+    return one != other && !tcpCuts.isEmpty() && tcpCuts.contains(Set.of(one, other));
+  }
+
+  boolean hasTcpCut(DiscoveryHost host) {
+    return !tcpCuts.isEmpty() && tcpCuts.stream().anyMatch(pair -> pair.contains(host));
+  }
+
+  /// Returns whether packets can travel between a host and an instance's port.
+  boolean canConnect(DiscoveryHost from, DiscoveryInstance to) {
+    return from == to.host
+        || (to.host.state != DiscoveryHost.State.OFF
+            && !to.isFirewalled
+            && !isTcpCut(from, to.host));
+  }
+
+  /// Decides at random whether one packet is lost.
+  boolean isLost(DiscoveryHost from, DiscoveryHost to) {
+    return from != to
+        && from.loss + to.loss > 0
+        && random.nextDouble() >= (1 - from.loss) * (1 - to.loss);
+  }
+
+  void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
+    datagrams++;
+    byte[] encoded = HealthCodec.encode(packet);
+    if (encoded.length > WireFormat.DATAGRAM_BYTES_SAFE) {
+      bugs.add(new AssertionError("a datagram has " + encoded.length + " bytes"));
+    }
+    world.trace.add(now(), from.index, Arrays.hashCode(encoded));
+    DiscoveryHost to = hosts.get(SimHost.indexOf(address));
+    DiscoveryAgent agent = to.agent;
+    if (agent != null && !isLost(from, to)) {
+      world.network.datagram(from.index, to.index, 0, () -> agent.onPacket(decode(encoded)));
+    }
+  }
+
+  private static HealthPacket decode(byte[] encoded) {
+    try {
+      return Objects.requireNonNull(HealthCodec.decode(encoded));
+    } catch (MalformedMessageException malformed) {
+      throw new AssertionError(malformed);
+    }
+  }
+
+  /// Applies the hosts' packet loss to the datagrams of the membership protocol.
+  @Override
+  public List<Effect> filterEffect(int host, Effect effect) {
+    return effect instanceof Effect.Send(var to, Message.SwimPacket _)
+            && isLost(hosts.get(host), hosts.get(SimHost.indexOf(to)))
+        ? List.of()
+        : List.of(effect);
+  }
+
+  @Override
+  public void onEvent(SimHost machine, Event event) {
+    DiscoveryHost host = hosts.get(machine.index);
+    String view =
+        switch (event) {
+          case Event.MemberUp up -> nameOf(up.member()) + " up";
+          case Event.MemberCleared cleared -> nameOf(cleared.member()) + " cleared";
+          case Event.MemberSuspected suspected -> nameOf(suspected.member()) + " suspected";
+          case Event.MemberDown down -> nameOf(down.member()) + " down (" + down.reason() + ")";
+          case Event.Rejoined _ -> "itself rejoined";
+          default -> null;
+        };
+    if (view != null && hosts.size() <= HISTORY_HOSTS_MAX) {
+      history.add(new Note(now(), null, host, host + " sees " + view));
+    }
+    if (host.agent != null) {
+      host.agent.onEvent(event);
+    }
+  }
+
+  private String nameOf(Identity member) {
+    return hosts.get(SimHost.indexOf(member.address())).name;
+  }
+
+  @Override
+  public void close() {
+    hosts.stream().map(host -> host.agent).filter(Objects::nonNull).forEach(DiscoveryAgent::kill);
+    world.hosts.forEach(SimHost::close);
+  }
+}

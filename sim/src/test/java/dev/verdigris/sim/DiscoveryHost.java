@@ -1,0 +1,56 @@
+package dev.verdigris.sim;
+
+import org.jspecify.annotations.Nullable;
+
+/// The true state of a host in a [DiscoveryCluster].
+final class DiscoveryHost {
+  enum State {
+    RUNNING,
+    /// No process runs, but the kernel accepts connections.
+    HUNG,
+    /// Powered off, or a paused virtual machine.
+    OFF
+  }
+
+  /// How the agent last ceased to run.
+  enum Exit {
+    UNANNOUNCED,
+    STOPPED,
+    LEFT
+  }
+
+  final SimHost machine;
+  final int index;
+  final String name;
+  final String address;
+
+  State state = State.RUNNING;
+  Exit exit = Exit.UNANNOUNCED;
+  @Nullable DiscoveryAgent agent;
+
+  /// Whether the agent is shutting down, and no longer runs checks or serves requests.
+  boolean isStopping;
+
+  byte[] registrationFile = {};
+
+  /// The share of the packets from and to this host that are lost.
+  double loss;
+
+  long storeStalledUntilNanos;
+  boolean isInMaintenance;
+
+  /// Whether a request to change [#isInMaintenance] is in progress.
+  boolean isMaintenancePending;
+
+  DiscoveryHost(SimHost machine) {
+    this.machine = machine;
+    index = machine.index;
+    name = "host" + index;
+    address = "10.0." + index / 250 + "." + (index % 250 + 1);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

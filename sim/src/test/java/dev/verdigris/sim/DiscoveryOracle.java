@@ -1,0 +1,384 @@
+package dev.verdigris.sim;
+
+import static dev.verdigris.sim.DiscoveryAgent.KEEP_UNSUPERVISED;
+import static dev.verdigris.sim.DiscoveryAgent.RESTART_GRACE;
+import static dev.verdigris.sim.DiscoveryTimeline.SETTLE;
+
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.sim.DiscoveryCluster.Note;
+import dev.verdigris.sim.DiscoveryHost.Exit;
+import dev.verdigris.sim.DiscoveryInstance.Kind;
+import dev.verdigris.sim.DiscoveryInstance.State;
+import dev.verdigris.sim.DiscoveryTimeline.HostFacts;
+import dev.verdigris.sim.DiscoveryTimeline.InstanceFacts;
+import dev.verdigris.sim.DiscoveryTimeline.PairFacts;
+import dev.verdigris.sim.DiscoveryTimeline.Streak;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Compares each host's answers with the truth. At any moment a host must return an instance, must
+/// leave it out, or may do either because a time bound has not passed.
+///
+/// Both obligations last. Once a host must return an instance, it may not leave it out for a
+/// moment, unless the evidence for it ends. Once it must leave one out, it may not return it again
+/// until the instance recovers.
+final class DiscoveryOracle {
+  static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
+
+  /// The time for an announcement to reach every node, including the repair of a lost one.
+  private static final Duration SPREAD = Duration.ofSeconds(4);
+
+  /// The time for a silent node to be declared down, if that is the first fault, and otherwise.
+  private static final Duration DOWN_ALONE = Duration.ofSeconds(6);
+
+  private static final Duration DOWN = Duration.ofSeconds(25);
+
+  /// The time for a host to notice that it cannot reach an owner, if that is the first fault.
+  private static final Duration SEVERED_ALONE = Duration.ofSeconds(15);
+
+  /// The time for a host to act on a failure under any combination of faults.
+  private static final Duration WORST_CASE = Duration.ofSeconds(45);
+
+  /// How long an instance that peers cannot check is kept after a crash.
+  private static final Duration CRASH_GRACE = Duration.ofSeconds(4);
+
+  /// The time for rows to reach a host after both stores work again.
+  private static final Duration ROWS = Duration.ofSeconds(20);
+
+  private static final int HISTORY_LINES = 60;
+
+  /// What one host has to answer about one instance.
+  private static final class Obligation {
+    boolean mustReturn;
+    boolean hasRows;
+    boolean wasReturned;
+
+    /// Why the instance must stay out while it fails, or while it is withdrawn.
+    @Nullable String whileFailing;
+
+    @Nullable String whileWithdrawn;
+  }
+
+  /// The numbers of answers so far that had to include an instance, had to leave it out, or were free.
+  long required;
+
+  long forbidden;
+  long free;
+
+  private final DiscoveryCluster cluster;
+  private final DiscoveryTimeline timeline;
+  private final Map<DiscoveryInstance, Obligation[]> obligations = new IdentityHashMap<>();
+
+  /// @param cluster has settled, and returns all its instances
+  DiscoveryOracle(DiscoveryCluster cluster) {
+    this.cluster = cluster;
+    timeline = new DiscoveryTimeline(cluster);
+  }
+
+  /// Advances the simulation, and checks the answers meanwhile.
+  void observe(Duration duration) {
+    for (long end = cluster.now() + duration.toNanos(); cluster.now() < end; ) {
+      check();
+      cluster.world.run(SAMPLE_INTERVAL);
+    }
+  }
+
+  private void check() {
+    if (!cluster.bugs.isEmpty()) {
+      throw new AssertionError(
+          cluster.bugs.getFirst().getMessage() + history(null, null), cluster.bugs.getFirst());
+    }
+    timeline.update();
+    for (DiscoveryHost asker : cluster.hosts) {
+      DiscoveryAgent agent = timeline.of(asker).serving.holds() ? asker.agent : null;
+      for (DiscoveryInstance instance : cluster.instances) {
+        Obligation obligation =
+            obligations
+                .computeIfAbsent(
+                    instance,
+                    _ ->
+                        Stream.generate(Obligation::new)
+                            .limit(cluster.hosts.size())
+                            .toArray(Obligation[]::new))[asker.index];
+        updateMustReturn(asker, instance, obligation);
+        String reason = whyLeftOut(asker, instance, obligation);
+        if (agent != null) {
+          compare(asker, instance, obligation, reason, agent.returns(instance));
+        }
+      }
+    }
+  }
+
+  private void compare(
+      DiscoveryHost asker,
+      DiscoveryInstance instance,
+      Obligation obligation,
+      @Nullable String reason,
+      boolean isReturned) {
+    if (isReturned != obligation.wasReturned) {
+      obligation.wasReturned = isReturned;
+      cluster.history.add(
+          new Note(
+              cluster.now(),
+              instance,
+              asker,
+              asker + (isReturned ? " returns it" : " leaves it out")));
+      cluster.world.trace.add(cluster.now(), asker.index, instance.endpoint().hashCode());
+    }
+    if (reason != null) {
+      forbidden++;
+      if (isReturned) {
+        throw violation(asker, instance, "returns " + instance + ", although " + reason);
+      }
+    } else if (obligation.mustReturn) {
+      required++;
+      if (!isReturned) {
+        throw violation(asker, instance, "leaves out " + instance + ", which it can use");
+      }
+    } else {
+      free++;
+    }
+  }
+
+  /// Returns the time from a change of an application until every node has its check's result.
+  private static Duration checkBound(DiscoveryInstance instance) {
+    return instance.period.plus(DiscoveryInstance.CHECK_TIMEOUT).plus(SPREAD);
+  }
+
+  private boolean isFirstFault() {
+    return cluster.membershipFaults <= 1;
+  }
+
+  // When a host must return an instance.
+
+  private void updateMustReturn(
+      DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
+    Streak good = timeline.of(instance).good;
+    Streak heard = timeline.of(asker, instance.host).heard;
+    obligation.hasRows &= instance.isRegistered;
+    if (!good.holds() || !cluster.canConnect(asker, instance) || !hasEvidence(asker, instance)) {
+      obligation.mustReturn = false;
+    } else if (!obligation.mustReturn && good.lasts(checkBound(instance)) && heard.holds()) {
+      obligation.mustReturn =
+          obligation.hasRows
+              || (timeline.of(asker).storeWorking.lasts(ROWS)
+                  && timeline.of(instance.host).storeWorking.lasts(ROWS));
+      obligation.hasRows = obligation.mustReturn;
+    }
+  }
+
+  /// Returns whether a host that has learned of a healthy instance still has evidence for it.
+  private boolean hasEvidence(DiscoveryHost asker, DiscoveryInstance instance) {
+    DiscoveryHost host = instance.host;
+    HostFacts owner = timeline.of(host);
+    boolean isOpenToPeers = timeline.of(instance).open.lasts(SETTLE);
+    if (instance.kind == Kind.HTTP_REMOTE && !isOpenToPeers) {
+      return false;
+    }
+    if (timeline.of(asker, host).linked.lasts(SETTLE)
+        && owner.serving.lasts(SETTLE)
+        && timeline.orderly.lasts(SETTLE)) {
+      return true;
+    }
+    boolean hasLeft = host.exit == Exit.LEFT && !owner.serving.lasts(SETTLE);
+    // After a crash, the owner has no evidence of its own until its first checks have ended.
+    boolean hasSeenOutageBegin =
+        asker == host
+            ? host.exit == Exit.STOPPED && owner.isSingleOutage
+            : timeline.of(asker).serving.lasts(SETTLE);
+    if (!isOpenToPeers || hasLeft || !hasSeenOutageBegin || !doAllHaveRows(instance)) {
+      return false;
+    }
+    if (instance.kind.outlivesOwner()) {
+      return (isFirstFault() || timeline.orderly.lasts(SETTLE))
+          && !timeline.of(asker, host).unheard.lasts(KEEP_UNSUPERVISED.minus(DOWN))
+          && (owner.serving.lasts(SETTLE)
+              || owner.outage.compareTo(KEEP_UNSUPERVISED.minus(DOWN)) < 0);
+    }
+    // The first check after the start must end within the grace period too.
+    Duration grace = (host.exit == Exit.STOPPED ? RESTART_GRACE : CRASH_GRACE).minusSeconds(1);
+    return timeline.clean.lasts(SETTLE)
+        && owner.isSingleOutage
+        && owner.outage.compareTo(grace) < 0;
+  }
+
+  private boolean doAllHaveRows(DiscoveryInstance instance) {
+    return Stream.of(Objects.requireNonNull(obligations.get(instance)))
+        .allMatch(each -> each.hasRows);
+  }
+
+  // When a host must leave an instance out.
+
+  private @Nullable String whyLeftOut(
+      DiscoveryHost asker, DiscoveryInstance instance, Obligation obligation) {
+    InstanceFacts facts = timeline.of(instance);
+    PairFacts pair = timeline.of(asker, instance.host);
+    if (!facts.withdrawn.holds() || asker.agent == null) {
+      obligation.whileWithdrawn = null;
+    } else if (facts.withdrawn.lasts(SPREAD) && isWithdrawalHeard(asker, instance)) {
+      obligation.whileWithdrawn = "it was deregistered, moved or put into maintenance";
+    }
+    if (!facts.failing.holds() || asker.agent == null) {
+      obligation.whileFailing = null;
+    } else if (facts.failing.lasts(checkBound(instance))
+        && pair.heard.lasts(checkBound(instance))) {
+      obligation.whileFailing = "it fails its owner's check";
+    }
+    if (obligation.whileWithdrawn != null || obligation.whileFailing != null) {
+      return obligation.whileWithdrawn != null
+          ? obligation.whileWithdrawn
+          : obligation.whileFailing;
+    }
+    if (lasts(asker, pair.unheard, KEEP_UNSUPERVISED.plus(WORST_CASE))) {
+      return "its owner has been silent for longer than any instance is kept";
+    }
+    if (facts.good.holds() && pair.heard.holds() && !facts.closed.holds()
+        || mayUseLastKnown(asker, instance)) {
+      return null;
+    }
+    String reason = pair.unheard.holds() ? whyLeftOutWithoutOwner(asker, instance) : null;
+    return reason != null ? reason : whyLeftOutUnderAnyFault(asker, instance);
+  }
+
+  private boolean isWithdrawalHeard(DiscoveryHost asker, DiscoveryInstance instance) {
+    DiscoveryHost via = instance.isRegistered ? null : instance.deregisteredAt;
+    if (via == null) {
+      return timeline.of(asker, instance.host).heard.lasts(SPREAD);
+    }
+    // An owner obeys a request only once it has stored that. Until then, only the request's row
+    // acts.
+    return timeline.of(asker, via).heard.lasts(SPREAD)
+        && timeline.clean.lasts(SETTLE)
+        && (timeline.of(instance.host).fileWorking.lasts(ROWS)
+            || (timeline.of(asker).storeWorking.lasts(ROWS)
+                && timeline.of(via).storeWorking.lasts(ROWS)));
+  }
+
+  private @Nullable String whyLeftOutWithoutOwner(DiscoveryHost asker, DiscoveryInstance instance) {
+    DiscoveryHost host = instance.host;
+    InstanceFacts facts = timeline.of(instance);
+    Streak unheard = timeline.of(asker, host).unheard;
+    Duration down =
+        !isFirstFault() ? DOWN : timeline.of(host).silent.holds() ? DOWN_ALONE : SEVERED_ALONE;
+    if (host.exit == Exit.LEFT
+        && isFirstFault()
+        && lasts(asker, timeline.of(host).silent, SPREAD)) {
+      return "its owner has left";
+    }
+    if (!lasts(asker, unheard, down) || !timeline.orderly.lasts(down)) {
+      return null;
+    }
+    if (facts.closed.lasts(SPREAD)) {
+      return "its owner is silent and its port is closed";
+    }
+    boolean isGraceOver =
+        lasts(
+            asker,
+            unheard,
+            down.plus(host.exit == Exit.STOPPED ? RESTART_GRACE : Duration.ZERO).plusSeconds(1));
+    if (!instance.kind.outlivesOwner()) {
+      return isGraceOver ? "its owner is silent and peers cannot check it" : null;
+    }
+    if (instance.kind == Kind.TCP
+        && host.state == DiscoveryHost.State.HUNG
+        && timeline.of(host).silent.lasts(down.plus(SPREAD))) {
+      return "its host hangs";
+    }
+    // Peers run the check at once, so its interval matters only for a later failure.
+    boolean hasFailedPeers =
+        facts.failing.covers(unheard) || facts.failing.lasts(checkBound(instance));
+    return hasFailedPeers && (isGraceOver || instance.state != State.REPLACED)
+        ? "its owner is silent and it fails its check"
+        : null;
+  }
+
+  private @Nullable String whyLeftOutUnderAnyFault(
+      DiscoveryHost asker, DiscoveryInstance instance) {
+    InstanceFacts facts = timeline.of(instance);
+    PairFacts pair = timeline.of(asker, instance.host);
+    if (lasts(asker, pair.severed, isFirstFault() ? SEVERED_ALONE : WORST_CASE)) {
+      return "it cannot reach that host";
+    }
+    if (instance.kind == Kind.HTTP_REMOTE
+        && facts.closed.lasts(checkBound(instance))
+        && timeline.clean.lasts(SETTLE)
+        && cluster.hosts.stream()
+            .allMatch(each -> timeline.of(asker, each).heard.lasts(checkBound(instance)))
+        && doAllHaveRows(instance)) {
+      return "it asks for remote probes and no peer can connect to it";
+    }
+    // An agent that resumes after a pause stands by its last results until it has new ones.
+    Streak running = timeline.of(instance.host).running;
+    boolean hasJustResumed = running.holds() && !running.lasts(checkBound(instance));
+    return !hasJustResumed && lasts(asker, facts.failing, checkBound(instance).plus(WORST_CASE))
+        ? "it has failed its check for long"
+        : null;
+  }
+
+  /// Returns whether a host may consider itself isolated, and the service may have no other instance.
+  private boolean mayUseLastKnown(DiscoveryHost asker, DiscoveryInstance instance) {
+    if (instance.service.equals(DiscoveryFaults.COMMON)
+        && timeline.of(asker).inService.lasts(SPREAD)) {
+      return false;
+    }
+    long lost =
+        cluster.hosts.stream().filter(each -> !timeline.of(each).serving.lasts(SETTLE)).count();
+    return !timeline.clean.lasts(SETTLE)
+        || 2 * lost >= cluster.hosts.size()
+        || !timeline.of(asker).serving.lasts(SETTLE);
+  }
+
+  /// A host cannot notice anything while it does not run, so only the time since then counts.
+  private boolean lasts(DiscoveryHost asker, Streak fact, Duration duration) {
+    return fact.lasts(duration) && timeline.of(asker).serving.lasts(duration);
+  }
+
+  // Reports.
+
+  private AssertionError violation(
+      DiscoveryHost asker, DiscoveryInstance instance, String problem) {
+    DiscoveryAgent agent = Objects.requireNonNull(asker.agent);
+    Instance listed = agent.catalog.instance(instance.host.name, instance.id);
+    String view =
+        listed == null
+            ? "nothing"
+            : listed.address()
+                + ":"
+                + listed.service().port()
+                + " "
+                + listed.host().liveness()
+                + " "
+                + listed.allChecks().stream()
+                    .map(each -> each.id() + "=" + each.status() + " (" + each.output() + ")")
+                    .toList();
+    return new AssertionError(
+        asker + " " + problem + "\n  its catalog has " + view + history(asker, instance));
+  }
+
+  /// Lists the recent faults, what happened to an instance's ID, and what a host made of them.
+  String history(@Nullable DiscoveryHost asker, @Nullable DiscoveryInstance instance) {
+    List<String> lines =
+        cluster.history.stream()
+            .filter(note -> note.observer() == null || note.observer() == asker)
+            .filter(
+                note ->
+                    note.observer() == null || note.subject() == null || note.subject() == instance)
+            .filter(
+                note ->
+                    instance == null
+                        || note.subject() == null
+                        || (note.subject().host == instance.host
+                            && note.subject().id.equals(instance.id)))
+            .map(
+                note ->
+                    String.format(Locale.ROOT, "%n  %8.3f s  %s", note.nanos() / 1e9, note.text()))
+            .toList();
+    return String.join("", lines.subList(Math.max(0, lines.size() - HISTORY_LINES), lines.size()));
+  }
+}

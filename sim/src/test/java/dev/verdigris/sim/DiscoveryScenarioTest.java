@@ -1,0 +1,231 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.sim.DiscoveryInstance.Kind;
+import dev.verdigris.sim.DiscoveryInstance.State;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Scripts the cases in which the product promises more than [DiscoveryOracle] demands, or which
+/// random faults rarely produce. The oracle watches these runs too.
+@Tag("long")
+class DiscoveryScenarioTest {
+  private static final int HOSTS = 5;
+
+  private final DiscoveryCluster cluster = new DiscoveryCluster(HOSTS, 1);
+  private final DiscoveryClients clients = new DiscoveryClients(cluster);
+  private final List<DiscoveryHost> hosts = cluster.hosts;
+  private final List<DiscoveryInstance> webs =
+      hosts.stream().map(host -> add(host, DiscoveryFaults.COMMON, "web", 80)).toList();
+  private final DiscoveryHost owner = hosts.getLast();
+  private final DiscoveryInstance web = webs.getLast();
+  private final DiscoveryInstance only = add(owner, DiscoveryFaults.RARE, "only", 90);
+  private final DiscoveryOracle oracle = start();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void instanceOfAHungHostLeavesWithinFourSeconds() {
+    cluster.pause(owner, DiscoveryHost.State.HUNG, Duration.ofSeconds(30));
+
+    assertAnswersWithin(4, web, false);
+  }
+
+  @Test
+  void passBringsAnInstanceBackWhileItsAgentIsDead() {
+    cluster.crash(owner);
+    observe(8);
+    cluster.setState(web, State.FAILING);
+    assertAnswersWithin(2, web, false);
+    observe(40);
+
+    cluster.setState(web, State.HEALTHY);
+
+    assertAnswersWithin(2, web, true);
+  }
+
+  @Test
+  void deadAddressStaysOutWhenItsIdMovesWhileTheDatabaseIsBusy() {
+    cluster.setState(web, State.DEAD);
+    observe(8);
+    cluster.stallStore(owner, Duration.ofSeconds(20), false);
+    DiscoveryInstance moved = add(owner, web.service, web.id, 81);
+
+    clients.register(moved, web, () -> {});
+
+    observe(20);
+    assertAnswersWithin(2, moved, true);
+  }
+
+  @Test
+  void deregistrationOutlastsTheLogWhileItsRowIsStuck() {
+    cluster.setDiskFull(owner, true, false);
+
+    clients.deregister(web, owner, () -> {});
+
+    assertAnswersWithin(1, web, false);
+    observe(16 * 60);
+    assertAnswersWithin(0, web, false);
+  }
+
+  @Test
+  void nodeReturnsARegistrationWhoseAnnouncementExpiredDuringAPartition() {
+    cluster.setDiskFull(hosts.getFirst(), true, false); // so that it keeps the old row
+    clients.deregister(web, owner, () -> {});
+    observe(2);
+    Runnable heal = cluster.cut(hosts.subList(0, 1), hosts.subList(1, HOSTS), true, true);
+    DiscoveryInstance moved = add(owner, web.service, web.id, 81);
+    clients.register(moved, null, () -> {});
+    observe(11 * 60);
+
+    cluster.setDiskFull(hosts.getFirst(), false, false);
+    heal.run();
+
+    assertAnswersWithin(45, moved, true);
+  }
+
+  @Test
+  void instanceWithAnAliasCheckStaysOutUntilItsRestartedNodeHasEvaluatedIt() {
+    var alias =
+        cluster.add(
+            new DiscoveryInstance(
+                owner, web.service, "alias", Kind.ALIAS, owner.address, 82, web.period));
+    clients.register(alias, null, () -> {});
+    assertAnswersWithin(2, alias, true);
+    observe(2);
+    cluster.powerOff(owner);
+    cluster.setState(alias, State.DEAD);
+    observe(10);
+    clients.setMaintenance(webs.getFirst(), true, () -> {}); // a row that the owner has to fetch
+    observe(2);
+    cluster.setDiskFull(owner, true, false);
+
+    cluster.start(owner);
+
+    observe(3);
+    assertAnswersWithin(0, alias, false);
+  }
+
+  @Test
+  void criticalInstanceIsDeregisteredOnceAFullDiskHasSpace() throws InvalidDefinitionException {
+    Definitions expiring =
+        Definitions.parseFile(
+            """
+            {"Name": "job", "Check": {"TTL": "1s", "DeregisterCriticalServiceAfter": "1m"}}
+            """,
+            false);
+    DiscoveryAgent agent = Objects.requireNonNull(owner.agent);
+    var _ = agent.registry.register(expiring, true);
+    observe(2);
+    cluster.setDiskFull(owner, true, true);
+    observe(70);
+    assertThat(agent.catalog.instance(owner.name, "job")).isNotNull();
+
+    cluster.setDiskFull(owner, false, false);
+
+    observe(3);
+    assertThat(agent.catalog.instance(owner.name, "job")).isNull();
+  }
+
+  @Test
+  void deregistrationAtAnotherNodeWaitsForNoDatabase() {
+    hosts.forEach(host -> cluster.stallStore(host, Duration.ofSeconds(30), false));
+
+    clients.deregister(web, hosts.getFirst(), () -> {});
+
+    assertAnswersWithin(1, web, false);
+    observe(1);
+    assertThat(web.isRegistered).isFalse();
+  }
+
+  @Test
+  void isolatedNodeReturnsLastKnownInstancesForTenMinutes() {
+    hosts.subList(1, HOSTS).forEach(cluster::powerOff);
+    observe(9 * 60);
+    assertAnswersWithin(0, only, true);
+    assertAnswersWithin(0, web, false);
+
+    assertAnswersWithin(90, only, false);
+  }
+
+  @Test
+  void answersAreRightTenSecondsAfterAPartitionHeals() {
+    Runnable heal = cluster.cut(hosts.subList(0, 2), hosts.subList(2, HOSTS), true, true);
+    observe(13);
+    cluster.setState(web, State.FAILING);
+    observe(13);
+
+    heal.run();
+
+    observe(10);
+    webs.forEach(each -> assertAnswersWithin(0, each, each != web));
+  }
+
+  @Test
+  void answersAreRightTenSecondsAfterMostHostsLosePowerOrReturn() {
+    List<DiscoveryHost> victims = hosts.subList(1, HOSTS);
+    victims.forEach(cluster::powerOff);
+    observe(10);
+    webs.forEach(each -> assertAnswersWithin(0, each, !victims.contains(each.host)));
+    cluster.setState(web, State.DEAD);
+
+    victims.forEach(cluster::start);
+
+    observe(10);
+    webs.forEach(each -> assertAnswersWithin(0, each, each != web));
+  }
+
+  private DiscoveryInstance add(DiscoveryHost host, String service, String id, int port) {
+    return cluster.add(
+        new DiscoveryInstance(
+            host, service, id, Kind.HTTP, host.address, port, Duration.ofSeconds(1)));
+  }
+
+  private DiscoveryOracle start() {
+    hosts.forEach(cluster::start);
+    cluster.instances.forEach(each -> clients.register(each, null, () -> {}));
+    return DiscoveryRun.settle(cluster, clients);
+  }
+
+  private void observe(int seconds) {
+    oracle.observe(Duration.ofSeconds(seconds));
+  }
+
+  /// Waits until all running agents return an instance, or until none does.
+  private void assertAnswersWithin(int seconds, DiscoveryInstance instance, boolean isReturned) {
+    long end = cluster.now() + Duration.ofSeconds(seconds).toNanos();
+    while (cluster.now() < end && !hostsThatDiffer(instance, isReturned).isEmpty()) {
+      oracle.observe(DiscoveryOracle.SAMPLE_INTERVAL);
+    }
+    assertThat(hostsThatDiffer(instance, isReturned))
+        .as(
+            () ->
+                "hosts that "
+                    + (isReturned ? "leave out " : "return ")
+                    + instance
+                    + oracle.history(hosts.getFirst(), instance))
+        .isEmpty();
+  }
+
+  private List<DiscoveryHost> hostsThatDiffer(DiscoveryInstance instance, boolean isReturned) {
+    return hosts.stream()
+        .filter(
+            host -> {
+              DiscoveryAgent agent = cluster.runningAgent(host);
+              return agent != null
+                  && agent.catalog.isReady()
+                  && agent.returns(instance) != isReturned;
+            })
+        .toList();
+  }
+}

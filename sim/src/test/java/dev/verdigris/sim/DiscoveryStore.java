@@ -1,0 +1,352 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.tables.CatalogKey;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Change;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.Need;
+import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.sim.check.RowKey;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.ContentDigest;
+import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.SqlNames;
+import dev.verdigris.store.database.Replica;
+import dev.verdigris.time.HybridClock;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A production database in memory with the catalog's tables, and discovery's access to it. Local
+/// transactions wait for the process's writer and are replicated like those of any client.
+///
+/// An in-memory database has one connection, which the readers share with the writer. No event
+/// interrupts another, so they see only committed rows.
+final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
+  private static final Map<String, CatalogKey.Kind> KINDS =
+      Map.of(
+          CatalogTables.NODES, CatalogKey.Kind.NODE,
+          CatalogTables.SERVICES, CatalogKey.Kind.SERVICE,
+          CatalogTables.DEREGISTRATIONS, CatalogKey.Kind.SERVICE,
+          CatalogTables.CHECKS, CatalogKey.Kind.CHECK);
+
+  private static final String DOWN_NODES_TABLE =
+      "CREATE TABLE "
+          + SqlNames.DOWN_NODES
+          + " (name TEXT PRIMARY KEY NOT NULL, since INTEGER NOT NULL) WITHOUT ROWID";
+
+  /// The actor of the template. Its bytes occur only where a host's actor ID belongs.
+  private static final ActorId PLACEHOLDER_ACTOR =
+      new ActorId(0x5eed_7e3a_91c4_0b2dL, 0x8f1d_63a9_4c5e_72b7L);
+
+  /// Creating the tables for each host would be a large part of a run's cost.
+  private static final String TEMPLATE = latin1(template());
+
+  private final ActorId actor;
+  private final ArrayDeque<Supplier<@Nullable Commit>> writes = new ArrayDeque<>();
+  private byte[] disk;
+  private HybridClock clock = new HybridClock(() -> 0);
+  private @Nullable Replica replica;
+  private @Nullable Subscription subscription;
+
+  DiscoveryStore(ActorId actor) {
+    this.actor = actor;
+    // ISO 8859-1 maps bytes to characters one to one.
+    disk =
+        TEMPLATE
+            .replace(latin1(PLACEHOLDER_ACTOR.toBytes()), latin1(actor.toBytes()))
+            .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /// Opens a database with the tables and no rows.
+  static Replica openEmpty() {
+    Replica empty = Replica.open(ReplicaConfig.memory(PLACEHOLDER_ACTOR), new HybridClock(() -> 0));
+    empty.applySchema(List.of(CatalogTables.SCHEMA));
+    empty.connection().exec(DOWN_NODES_TABLE);
+    return empty;
+  }
+
+  private static String latin1(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  private static byte[] template() {
+    try (Replica empty = openEmpty()) {
+      return empty.image();
+    }
+  }
+
+  @Override
+  public Connection connection() {
+    return replica().connection();
+  }
+
+  @Override
+  public long hybridMillis() {
+    return clock.now().unixMillis();
+  }
+
+  @Override
+  public <T> CompletableFuture<T> write(
+      SimProcess process, CompletableFuture<T> result, CatalogStore.Transaction<T> work) {
+    submit(
+        process,
+        () -> {
+          if (result.isDone()) {
+            return null;
+          }
+          if (process.host().applyFailureRate > 0) {
+            result.completeExceptionally(SqliteException.error("database or disk is full"));
+            return null;
+          }
+          LocalResult<T> done;
+          try {
+            done =
+                replica()
+                    .<T, Exception>transact(session -> work.run(new CatalogRows(session::prepare)));
+          } catch (Exception failure) {
+            result.completeExceptionally(failure);
+            return null;
+          }
+          Commit commit = done.commit();
+          if (commit != null) {
+            report(read(commit.version()));
+          }
+          result.complete(done.value());
+          return commit;
+        });
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> replaceDownNodes(
+      SimProcess process, Map<String, Long> sinceMillis) {
+    var result = new CompletableFuture<Boolean>();
+    submit(
+        process,
+        () -> {
+          if (process.host().applyFailureRate > 0) {
+            result.completeExceptionally(SqliteException.error("database or disk is full"));
+          } else {
+            var rows = new CatalogRows(connection()::cached);
+            rows.execute("DELETE FROM " + SqlNames.DOWN_NODES);
+            sinceMillis.forEach(
+                (name, since) ->
+                    rows.execute(
+                        "INSERT INTO " + SqlNames.DOWN_NODES + " VALUES (?, ?)", name, since));
+            result.complete(true);
+          }
+          return null;
+        });
+    return result;
+  }
+
+  /// Keeps the writer busy, as a long transaction does.
+  void stall(SimProcess process, Duration duration) {
+    process.host().commitDelay = duration;
+    submit(process, () -> null);
+    process.host().commitDelay = Duration.ZERO;
+  }
+
+  /// The writer calls [#transact] once for each submission, in order.
+  private void submit(SimProcess process, Supplier<@Nullable Commit> write) {
+    writes.add(write);
+    process.transact(List.of());
+  }
+
+  @Override
+  public @Nullable Commit transact(List<Workload.Sql> statements) {
+    return writes.remove().get();
+  }
+
+  @Override
+  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
+    SortedMap<ActorId, ActorVersions> updated = replica().apply(batch, epochs).updatedVersions();
+    Subscription current = subscription;
+    if (current != null
+        && batch.stream()
+            .anyMatch(
+                each -> each instanceof Changeset.Full full && !full.coversWholeTransaction())) {
+      current.hasLostKeys = true; // the last chunk also applies those that were buffered
+    }
+    report(batch);
+    return updated;
+  }
+
+  @Override
+  public CatalogStore.Changes subscribe(Runnable wake) {
+    var created = new Subscription(wake);
+    subscription = created;
+    return created;
+  }
+
+  private final class Subscription implements CatalogStore.Changes {
+    final Runnable wake;
+    Set<CatalogKey> keys = new LinkedHashSet<>();
+    boolean hasLostKeys;
+
+    Subscription(Runnable wake) {
+      this.wake = wake;
+    }
+
+    @Override
+    public CatalogStore.@Nullable Batch take() {
+      var batch = new CatalogStore.Batch(keys, Set.of());
+      keys = new LinkedHashSet<>();
+      return hasLostKeys ? null : batch;
+    }
+
+    @Override
+    public void close() {
+      subscription = null;
+    }
+  }
+
+  private void report(List<? extends Changeset> changesets) {
+    Subscription current = subscription;
+    if (current != null) {
+      for (Changeset each : changesets) {
+        if (each instanceof Changeset.Full full) {
+          full.changes().forEach(change -> current.keys.add(keyOf(change)));
+        }
+      }
+      current.wake.run();
+    }
+  }
+
+  private static CatalogKey keyOf(Change change) {
+    try {
+      List<String> key =
+          change.key().unpack().stream()
+              .map(value -> new String(((SqlValue.Text) value).utf8(), StandardCharsets.UTF_8))
+              .toList();
+      return new CatalogKey(
+          Objects.requireNonNull(KINDS.get(change.table())),
+          key.getFirst(),
+          key.size() > 1 ? CatalogRows.deregisteredInstance(key.get(1)) : "");
+    } catch (MalformedMessageException malformed) {
+      throw new AssertionError(malformed);
+    }
+  }
+
+  @Override
+  public void open(HybridClock processClock) {
+    clock = processClock;
+    replica =
+        Replica.open(
+            new ReplicaConfig(
+                new ReplicaConfig.Location.Image(disk),
+                actor,
+                ReplicaConfig.CACHE_KIB_MIN,
+                ReplicaConfig.Durability.NORMAL),
+            clock);
+  }
+
+  @Override
+  public void crash() {
+    disk = replica().image();
+    close();
+  }
+
+  @Override
+  public void close() {
+    writes.clear();
+    subscription = null;
+    if (replica != null) {
+      replica.close();
+      replica = null;
+    }
+  }
+
+  @Override
+  public EpochState loadEpochs() {
+    return replica().loadEpochs();
+  }
+
+  @Override
+  public SortedMap<ActorId, ActorVersions> versionVector() {
+    return replica().versionVector();
+  }
+
+  @Override
+  public List<Changeset.Full> read(DbVersion own) {
+    var chunks = new ArrayList<Changeset.Full>();
+    replica()
+        .readVersion(
+            own,
+            each -> {
+              if (each instanceof Changeset.Full full) {
+                chunks.add(full);
+              }
+            });
+    return chunks;
+  }
+
+  @Override
+  public void read(Need need, ChunkSink sink) {
+    replica().read(need, sink);
+  }
+
+  @Override
+  public void saveMembers(List<PersistedMember> members) {
+    replica().saveMembers(members);
+  }
+
+  @Override
+  public List<PersistedMember> loadMembers() {
+    return replica().loadMembers();
+  }
+
+  @Override
+  public void saveGcState(TombstoneGcState gcState) {
+    replica().saveGcState(gcState);
+  }
+
+  @Override
+  public TombstoneGcState loadGcState() {
+    return replica().loadGcState();
+  }
+
+  @Override
+  public SortedMap<RowKey, SortedMap<String, SqlValue>> rows() {
+    throw new UnsupportedOperationException("this store lacks the tables of the workload");
+  }
+
+  @Override
+  public List<List<@Nullable String>> query(String sql) {
+    return SqlAccess.query(replica(), sql);
+  }
+
+  @Override
+  public ContentDigest digest() {
+    return replica().digest();
+  }
+
+  private Replica replica() {
+    return Objects.requireNonNull(replica, "the node is down");
+  }
+}

@@ -1,0 +1,226 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.sim.DiscoveryInstance.Kind;
+import dev.verdigris.sim.DiscoveryInstance.State;
+import dev.verdigris.sim.network.SimNetwork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// For how long each fact about a [DiscoveryCluster] has been true. It reads only the truth, and of
+/// the product only whether a catalog is ready to serve.
+final class DiscoveryTimeline {
+  /// How long the nodes get to agree on the members after an agent or a link has returned.
+  static final Duration SETTLE = Duration.ofSeconds(15);
+
+  /// Up to this share of lost packets, a host's network counts as working.
+  private static final double LIGHT_LOSS = 0.05;
+
+  private static final long FOREVER_NANOS = Duration.ofDays(1).toNanos();
+
+  /// The time for which a condition has held without interruption.
+  final class Streak {
+    private long sinceNanos = Long.MAX_VALUE;
+
+    void update(boolean holds) {
+      sinceNanos =
+          holds ? Math.min(sinceNanos, isFirstUpdate ? -FOREVER_NANOS : nowNanos) : Long.MAX_VALUE;
+    }
+
+    boolean holds() {
+      return sinceNanos != Long.MAX_VALUE;
+    }
+
+    boolean lasts(Duration duration) {
+      return sinceNanos <= nowNanos - duration.toNanos();
+    }
+
+    boolean covers(Streak other) {
+      return sinceNanos <= other.sinceNanos;
+    }
+  }
+
+  final class HostFacts {
+    final Streak running = new Streak();
+    final Streak serving = new Streak();
+    final Streak silent = new Streak();
+    final Streak storeWorking = new Streak();
+    final Streak fileWorking = new Streak();
+
+    /// The node is not in maintenance.
+    final Streak inService = new Streak();
+
+    /// How long the agent did not serve, the last time or so far.
+    Duration outage = Duration.ZERO;
+
+    /// Whether the cluster had settled since the outage before that one.
+    boolean isSingleOutage = true;
+
+    private long outageStartNanos;
+    private int processCount;
+
+    /// Whether the agent has started or resumed since the last update, even if it has ended again.
+    private boolean hasJustReturned;
+
+    private void update(DiscoveryHost host) {
+      DiscoveryAgent agent = cluster.runningAgent(host);
+      if (agent == null && running.holds()) {
+        isSingleOutage = serving.lasts(SETTLE);
+        outageStartNanos = isSingleOutage ? nowNanos : outageStartNanos;
+      }
+      hasJustReturned =
+          host.machine.processCount != processCount || (agent != null && !running.holds());
+      processCount = host.machine.processCount;
+      running.update(agent != null);
+      silent.update(agent == null && !hasJustReturned);
+      fileWorking.update(host.agent == null || host.agent.canWriteRegistrations());
+      serving.update(agent != null && agent.catalog.isReady());
+      storeWorking.update(cluster.isStoreWorking(host));
+      inService.update(!host.isInMaintenance && !host.isMaintenancePending);
+      outage = serving.holds() ? outage : Duration.ofNanos(nowNanos - outageStartNanos);
+    }
+  }
+
+  /// The facts about an owner from the position of a host that asks.
+  final class PairFacts {
+    /// UDP works in both directions.
+    final Streak linked = new Streak();
+
+    /// Both agents have served and been linked for [#SETTLE], in an orderly network.
+    final Streak heard = new Streak();
+
+    /// The owner does not run, or is on the other side of a partition.
+    final Streak unheard = new Streak();
+
+    /// Neither UDP nor TCP works, and no cut has begun or ended.
+    final Streak severed = new Streak();
+  }
+
+  final class InstanceFacts {
+    /// It is registered, out of maintenance, healthy, and has reported in time.
+    final Streak good = new Streak();
+
+    /// Its own check fails, on any node that runs it.
+    final Streak failing = new Streak();
+
+    /// No other host can connect to its port.
+    final Streak closed = new Streak();
+
+    /// Every host can connect to its port.
+    final Streak open = new Streak();
+
+    /// A deregistration, a move or the beginning of maintenance has been acknowledged.
+    final Streak withdrawn = new Streak();
+
+    private void update(DiscoveryInstance each) {
+      DiscoveryHost host = each.host;
+      boolean isHealthy = each.state == State.HEALTHY && host.state == DiscoveryHost.State.RUNNING;
+      boolean isListed = each.isRegistered && !each.isInMaintenance;
+      boolean isFresh =
+          each.kind != Kind.TTL
+              || nowNanos - each.reportedNanos < each.period.minusSeconds(1).toNanos();
+      good.update(
+          isListed
+              && !each.isPending
+              && !host.isInMaintenance
+              && !host.isMaintenancePending
+              && isHealthy
+              && isFresh);
+      failing.update(
+          switch (each.kind) {
+            case NO_CHECK -> false;
+            case TCP -> each.state == State.DEAD;
+            default -> each.state != State.HEALTHY || host.state == DiscoveryHost.State.HUNG;
+          });
+      DiscoveryInstance listener =
+          Objects.requireNonNull(cluster.listenerAt(each.address, each.port));
+      closed.update(
+          listener.state == State.DEAD
+              || listener.isFirewalled
+              || host.state == DiscoveryHost.State.OFF);
+      open.update(!closed.holds() && !cluster.hasTcpCut(host));
+      withdrawn.update(
+          (!isListed && !each.isPending) || (host.isInMaintenance && !host.isMaintenancePending));
+    }
+  }
+
+  /// No link is cut, and no host loses many packets.
+  final Streak clean = new Streak();
+
+  /// No host loses many packets, and UDP is cut, if at all, between whole groups in both directions.
+  final Streak orderly = new Streak();
+
+  private final DiscoveryCluster cluster;
+  private final List<HostFacts> hosts = new ArrayList<>();
+  private final List<PairFacts> pairs = new ArrayList<>();
+  private final Map<DiscoveryInstance, InstanceFacts> instances = new IdentityHashMap<>();
+  private long nowNanos;
+  private int cutChanges;
+  private boolean isFirstUpdate = true;
+
+  /// @param cluster has settled, so what is true now counts as having always been true
+  DiscoveryTimeline(DiscoveryCluster cluster) {
+    this.cluster = cluster;
+    for (DiscoveryHost _ : cluster.hosts) {
+      hosts.add(new HostFacts());
+      cluster.hosts.forEach(_ -> pairs.add(new PairFacts()));
+    }
+    update();
+    isFirstUpdate = false;
+  }
+
+  HostFacts of(DiscoveryHost host) {
+    return hosts.get(host.index);
+  }
+
+  PairFacts of(DiscoveryHost asker, DiscoveryHost owner) {
+    return pairs.get(asker.index * hosts.size() + owner.index);
+  }
+
+  InstanceFacts of(DiscoveryInstance instance) {
+    return instances.computeIfAbsent(instance, _ -> new InstanceFacts());
+  }
+
+  void update() {
+    nowNanos = cluster.now();
+    boolean isLossy = false;
+    boolean isCut = false;
+    boolean isIrregular = false;
+    SimNetwork network = cluster.world.network;
+    for (DiscoveryHost host : cluster.hosts) {
+      of(host).update(host);
+      isLossy |= host.loss > LIGHT_LOSS;
+      for (DiscoveryHost other : cluster.hosts) {
+        boolean isLinked = !network.isCutEitherWay(host.index, other.index);
+        isCut |= !isLinked;
+        isIrregular |= !isLinked && !network.isCut(host.index, other.index);
+        for (int third = 0; isLinked && third < hosts.size(); third++) {
+          isIrregular |= network.isCut(host.index, third) != network.isCut(other.index, third);
+        }
+      }
+    }
+    clean.update(!isLossy && !isCut);
+    orderly.update(!isLossy && !isIrregular);
+    for (DiscoveryHost asker : cluster.hosts) {
+      for (DiscoveryHost owner : cluster.hosts) {
+        PairFacts pair = of(asker, owner);
+        pair.linked.update(!network.isCutEitherWay(asker.index, owner.index));
+        pair.severed.update(cluster.isTcpCut(asker, owner) && cutChanges == cluster.cutChanges);
+
+        pair.unheard.update(
+            of(owner).silent.holds()
+                || (orderly.holds() && !pair.linked.holds() && !of(owner).hasJustReturned));
+        pair.heard.update(
+            of(asker).serving.lasts(SETTLE)
+                && of(owner).serving.lasts(SETTLE)
+                && pair.linked.lasts(SETTLE)
+                && orderly.lasts(SETTLE));
+      }
+    }
+    cutChanges = cluster.cutChanges;
+    cluster.instances.forEach(each -> of(each).update(each));
+  }
+}
