@@ -246,13 +246,18 @@ public final class CatalogEditor {
     NodeEntry entry = entry(node);
     if (!service.equals(entry.services.get(service.id()))) {
       limit.memory.add(bytesOf(service) - bytesOf(entry.services.put(service.id(), service)));
-      entry.announced.onRow(service);
+
       entry.remotelyProbed.remove(service.id());
       if ("true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
         entry.remotelyProbed.add(service.id());
       }
       markOutdated(entry, service.id());
     }
+    // Also for an equal row, which may have been deleted and written again.
+    if (entry.announced.hides(service)) {
+      markOutdated(entry, service.id());
+    }
+    entry.announced.onRow(service);
     return this;
   }
 

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.health.HealthEntry;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
 import java.lang.management.ManagementFactory;
@@ -246,5 +247,22 @@ class MemoryCatalogTest {
 
     assertThat(bugs).containsExactly(failure);
     assertThat(calls).hasValue(1);
+  }
+
+  @Test
+  void deregistrationHidesAStuckRowWithoutEndButYieldsToARowThatIsWrittenMuchLater() {
+    Service db = Service.of("2", "db", "", 5432);
+    catalog.edit(
+        edit ->
+            edit.putAnnounced("a", new HealthEntry.Registration("2", false, 0), false)
+                .putService("a", db));
+    for (int i = 0; i < 5; i++) {
+      catalog.edit(edit -> edit.ageAnnounced("a"));
+    }
+    assertThat(catalog.instance("a", "2")).isNull();
+
+    catalog.edit(edit -> edit.putService("a", db));
+
+    assertThat(catalog.instance("a", "2")).isNotNull();
   }
 }
