@@ -89,6 +89,16 @@ def test_example(cluster: Cluster, language: str) -> None:
     assert output == "web runs on host-1:80\nweb moved to port 8000\n"
 
 
+def test_python_client_reaches_loopback_without_the_proxy(cluster: Cluster) -> None:
+    with socket.socket() as unreachable:
+        unreachable.bind(("127.0.0.1", 0))
+        proxy = f"http://127.0.0.1:{unreachable.getsockname()[1]}"
+        environment = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}
+        environment |= {"ALL_PROXY": proxy, "VERDIGRIS_API_TOKEN": cluster.token}
+        command = [*EXAMPLES["python"], cluster.addresses["a"]]
+        subprocess.run(command, env=environment, check=True, timeout=WAIT_SECONDS)
+
+
 def test_blocking_python_client_works_after_fork(cluster: Cluster) -> None:
     program = """if True:
         import os, sys, verdigris

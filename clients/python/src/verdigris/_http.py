@@ -1,5 +1,6 @@
 """Sends one request to one node."""
 
+import ipaddress
 import os
 import re
 import ssl
@@ -45,7 +46,8 @@ class Transport:
         # Concurrent requests get a pool each, because the cost of a request in HTTPX grows with the
         # square of its pool's connections.
         self._pools: list[httpx.AsyncClient] = []
-        self._idle: list[httpx.AsyncClient] = []
+        self._idle: dict[bool, list[httpx.AsyncClient]] = {False: [], True: []}
+        """By whether they use the proxy that the environment specifies."""
         self._is_closed = False
 
     async def send(self, node: str, call: Call, after: str = "") -> httpx.Response:
@@ -69,10 +71,14 @@ class Transport:
         )
         if self._is_closed:
             raise RuntimeError("the client is closed")
-        if not self._idle:
-            self._pools.append(httpx.AsyncClient(verify=self._tls, limits=_LIMITS))
-            self._idle.append(self._pools[-1])
-        pool = self._idle.pop()
+        may_use_proxy = not _is_loopback(request.url.host)
+        idle = self._idle[may_use_proxy]
+        if not idle:
+            self._pools.append(
+                httpx.AsyncClient(verify=self._tls, limits=_LIMITS, trust_env=may_use_proxy)
+            )
+            idle.append(self._pools[-1])
+        pool = idle.pop()
         try:
             with translating_errors(node):
                 response = await pool.send(request, stream=True)
@@ -80,12 +86,19 @@ class Transport:
                 await read_all(node, response)
             return response
         finally:
-            self._idle.append(pool)
+            idle.append(pool)
 
     async def aclose(self) -> None:
         self._is_closed = True
         for pool in self._pools:
             await pool.aclose()
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host.rstrip(".") == "localhost"
 
 
 async def read_all(node: str, response: httpx.Response) -> bytes:
