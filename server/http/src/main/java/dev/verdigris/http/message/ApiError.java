@@ -27,7 +27,6 @@ public record ApiError(
     int status = response.status();
     ErrorCode code =
         switch (status) {
-          case 401 -> ErrorCode.UNAUTHENTICATED;
           case 403 -> ErrorCode.FORBIDDEN;
           case 404 -> ErrorCode.NOT_FOUND;
           case 413 -> ErrorCode.TOO_LARGE;
@@ -45,7 +44,7 @@ public record ApiError(
   private static String describe(Response response) {
     return switch (response.status()) {
       case 400, 421 -> "this node is not the endpoint in the header " + RequestHead.ENDPOINT_HEADER;
-      case 401 -> "the request has no valid token: send the header `authorization: Bearer TOKEN`";
+
       case 404 -> "there is no such route: /v1/openapi.json lists the routes";
       case 405 -> "the method is not allowed for this route: use " + response.allow();
       default -> HttpResponseStatus.valueOf(response.status()).reasonPhrase();

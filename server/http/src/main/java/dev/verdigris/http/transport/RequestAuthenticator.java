@@ -5,6 +5,7 @@ import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
 import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Role;
+import dev.verdigris.http.message.ErrorCode;
 import dev.verdigris.http.message.HttpStatusException;
 import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.RequestPrincipal;
@@ -48,7 +49,9 @@ public final class RequestAuthenticator {
             .guard()
             .rejectToken(Protocol.HTTP, exchange.clientAddress(), exchange.head().token())
         ? HttpStatusException.text(429, "too many failed logins from this address; retry later")
-        : new HttpStatusException(Response.empty(401));
+        : HttpStatusException.json(
+            ErrorCode.UNAUTHENTICATED,
+            "the request has no valid token: send the header `authorization: Bearer TOKEN`");
   }
 
   /// @return null if the request has no valid token
