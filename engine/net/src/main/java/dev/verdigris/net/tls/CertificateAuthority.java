@@ -28,6 +28,7 @@ import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -229,7 +230,7 @@ public final class CertificateAuthority {
     }
     try {
       builder.addExtension(NodeSubject.REVOKED_NODE, false, new DERUTF8String(id));
-      return new JcaX509CRLConverter().getCRL(builder.build(signer(credentials.key())));
+      return sign(builder, null, now);
     } catch (CertIOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a revocation list", e);
     }
@@ -300,16 +301,34 @@ public final class CertificateAuthority {
           builder.addCRLEntry(each.getSerialNumber(), Date.from(now), CRLReason.unspecified);
         }
       }
-      return new JcaX509CRLConverter().getCRL(builder.build(signer(credentials.key())));
+      return sign(builder, previous, now);
     } catch (SignatureException | InvalidKeyException foreign) {
       throw new TlsException(
           Code.MISMATCH,
           "the certificate to revoke, or the existing revocation list, was not signed by the CA "
               + authority.getSubjectX500Principal(),
           foreign);
-    } catch (GeneralSecurityException e) {
+    } catch (CertIOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a revocation list", e);
     }
+  }
+
+  /// Adds the extensions that RFC 5280 section 5.2 requires. The number is the time in milliseconds,
+  /// so that it increases without a stored counter, and always exceeds that of `previous`.
+  private X509CRL sign(X509v2CRLBuilder builder, @Nullable X509CRL previous, Instant now)
+      throws CertIOException, GeneralSecurityException {
+    BigInteger number = BigInteger.valueOf(now.toEpochMilli());
+    byte[] last = previous == null ? null : previous.getExtensionValue(Extension.cRLNumber.getId());
+    if (last != null) {
+      byte[] inner = ASN1OctetString.getInstance(last).getOctets();
+      number = number.max(CRLNumber.getInstance(inner).getCRLNumber().add(BigInteger.ONE));
+    }
+    builder.addExtension(Extension.cRLNumber, false, new CRLNumber(number));
+    builder.addExtension(
+        Extension.authorityKeyIdentifier,
+        false,
+        new AuthorityKeyIdentifier(identifierOf(credentials.certificate())));
+    return new JcaX509CRLConverter().getCRL(builder.build(signer(credentials.key())));
   }
 
   private Credentials issue(
