@@ -115,5 +115,7 @@ public final class WireFormat {
   static final int RECOVERY_REQUEST = 52;
   static final int RECOVERY_REPORT = 53;
 
+  // The driver uses the kinds 70 and 71 for the records that it relays past the database.
+
   private WireFormat() {}
 }

@@ -33,6 +33,7 @@ public final class PeerLink implements TransportHandler {
   private volatile @Nullable SyncSessions sessions;
   private volatile @Nullable QuicTransport transport;
   private volatile @Nullable Consumer<HealthPacket> healthReceiver;
+  private volatile @Nullable RecordRelay relay;
 
   public PeerLink(Inbox inbox) {
     this.inbox = inbox;
@@ -43,6 +44,11 @@ public final class PeerLink implements TransportHandler {
   public void attach(QuicTransport quicTransport, SyncSessions syncSessions) {
     transport = quicTransport;
     sessions = syncSessions;
+  }
+
+  /// Sets the receiver of relayed records, which are ignored until then.
+  public void setRelay(RecordRelay receiver) {
+    relay = receiver;
   }
 
   /// Sets the receiver of health packets, which are ignored until then.
@@ -70,6 +76,11 @@ public final class PeerLink implements TransportHandler {
   @Override
   public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrameException {
     if (isRejected(from) || LargeRowLimits.isLarge(FrameCompressor.decompressedBytes(frame))) {
+      return;
+    }
+    RecordRelay currentRelay = relay;
+    if (currentRelay != null && RecordRelay.accepts(frame)) {
+      currentRelay.receive(frame);
       return;
     }
     Message message = receive(frame, false);

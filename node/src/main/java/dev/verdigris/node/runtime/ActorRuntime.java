@@ -21,6 +21,7 @@ import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.Loop;
 import dev.verdigris.node.peers.PeerLink;
+import dev.verdigris.node.peers.RecordRelay;
 import dev.verdigris.node.peers.SnapshotReceiver;
 import dev.verdigris.node.peers.SnapshotSender;
 import dev.verdigris.node.peers.SyncSessions;
@@ -65,6 +66,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -102,6 +104,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final Bootstrap bootstrap;
   private final Driver driver;
   private final ChangeApplier applier;
+  private final RecordRelay relay;
   private final Positions positions;
   private final Loop loop;
   private final ReplicaVerifier verifier;
@@ -174,6 +177,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     peerLink.attach(transport, sessions);
     bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
     applier = new ChangeApplier(store, inbox, catchUp, termination::fail);
+    relay = new RecordRelay(new RelayHost(this, transport, applier));
+    peerLink.setRelay(relay);
     positions = resources.add("positions", new Positions(store, inbox));
     driver =
         resources.add(
@@ -260,6 +265,10 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
           loop.close();
         });
     store().setOutdatedMembers(() -> OutdatedMembers.of(loop));
+    resources.add(
+        "record relay",
+        scheduler.repeat(
+            "record-relay", RecordRelay.POLL_PERIOD, RecordRelay.POLL_PERIOD, relay::poll));
     verifier.start();
     resources.add("verifier", verifier);
     clock.pauses().start(() -> new SecureRandom().nextLong());
@@ -513,6 +522,16 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public void reloadCertificates() throws ReloadFailedException {
     certificates.reloadFiles();
+  }
+
+  @Override
+  public void setUnsavedRevocations(List<X509CRL> lists) {
+    certificates.setUnsavedRevocations(lists);
+  }
+
+  @Override
+  public RecordRelay recordRelay() {
+    return relay;
   }
 
   private void tuneProtocols(ProtocolConfig config) throws InterruptedException {

@@ -20,11 +20,22 @@ import org.jspecify.annotations.Nullable;
 final class ChangeApplier {
   private static final System.Logger LOG = System.getLogger(ChangeApplier.class.getName());
 
+  /// A batch that waits for longer counts as stalled.
+  private static final long STALL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// How long a failure counts after other batches have succeeded, as on a nearly full disk.
+  private static final long FAILURE_NANOS = Duration.ofSeconds(30).toNanos();
+
   private final Replication store;
   private final Inbox inbox;
   private final Consumer<Throwable> onStoreFailure;
   private final RecentLag lag;
   private volatile MergeListener listener = MergeListener.NONE;
+
+  /// When the first batch since the last success was queued; null if there is none.
+  private volatile @Nullable Long unappliedSinceNanos;
+
+  private volatile long failedNanos = System.nanoTime() - FAILURE_NANOS;
 
   /// @param onStoreFailure called if the database can no longer be written
   ChangeApplier(
@@ -43,9 +54,19 @@ final class ChangeApplier {
     listener = new ListenerPair(listener, added);
   }
 
+  /// Returns whether changes fail, or wait for the disk. Thread-safe.
+  boolean isUnableToApply() {
+    Long since = unappliedSinceNanos;
+    long now = System.nanoTime();
+    return (since != null && now - since > STALL_NANOS) || now - failedNanos < FAILURE_NANOS;
+  }
+
   /// Queues a batch for the writer. Called on the event loop; does not block.
   void apply(List<Changeset> batch, List<Epoch> epochs) {
     long queuedAt = System.nanoTime();
+    if (unappliedSinceNanos == null) {
+      unappliedSinceNanos = queuedAt;
+    }
     try {
       store.apply(batch, epochs, result -> onApplied(batch, queuedAt, result));
     } catch (StoreException rejected) {
@@ -63,9 +84,11 @@ final class ChangeApplier {
   /// Runs on the writer thread.
   private void onApplied(List<Changeset> batch, long queuedAt, @Nullable RemoteResult result) {
     if (result == null) {
+      failedNanos = System.nanoTime();
       inbox.submit(new Input.ApplyFailed());
       return;
     }
+    unappliedSinceNanos = null;
     long nanos = System.nanoTime() - queuedAt;
     MergeListener current = listener;
     current.merged(nanos);

@@ -10,6 +10,7 @@ import dev.verdigris.node.health.CatchUpStatus;
 import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.peers.RecordRelay;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
@@ -22,6 +23,7 @@ import dev.verdigris.store.database.Store;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.LagView;
 import java.net.InetSocketAddress;
+import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -129,6 +131,13 @@ public interface NodeContext {
 
   /// Reads the gossip certificate files now, and disconnects the peers that they no longer admit.
   void reloadCertificates() throws ReloadFailedException;
+
+  /// Sets the authentic revocations that could not be written to the files. They apply from the next
+  /// [#reloadCertificates].
+  void setUnsavedRevocations(List<X509CRL> lists);
+
+  /// Returns the path that revocations take while a database cannot be written.
+  RecordRelay recordRelay();
 
   /// Adds a listener for the rest of this actor's lifetime.
   void addMergeListener(MergeListener listener);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class Certificates implements AutoCloseable {
   private final Scheduler.Task expiryWarnings;
   private volatile @Nullable TlsFiles files;
   private volatile TlsIdentity identity;
+  private volatile List<X509CRL> unsavedRevocations = List.of();
 
   /// Logs any reason why peers would reject the certificates, and watches the files until closed.
   ///
@@ -82,12 +84,17 @@ public final class Certificates implements AutoCloseable {
     reconfigure(files);
   }
 
+  /// Sets the revocations that each load adds to those in the files.
+  public void setUnsavedRevocations(List<X509CRL> lists) {
+    unsavedRevocations = List.copyOf(lists);
+  }
+
   private static List<Path> paths(@Nullable TlsFiles files) {
     return files == null ? List.of() : files.all();
   }
 
   private void load(@Nullable TlsFiles source) throws TlsException {
-    TlsIdentity next = read(source);
+    TlsIdentity next = read(source).withRevocations(unsavedRevocations);
     listener.accept(next);
     identity = next;
     LOG.log(

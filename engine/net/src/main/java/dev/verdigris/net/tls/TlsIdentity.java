@@ -2,8 +2,10 @@ package dev.verdigris.net.tls;
 
 import dev.verdigris.net.tls.TlsException.Code;
 import java.nio.file.Path;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,14 @@ public record TlsIdentity(
   /// Traffic is still encrypted, which protects against eavesdropping but not impersonation.
   public static TlsIdentity ephemeral() {
     return new TlsIdentity(CertificateAuthority.selfSigned(Instant.now()), List.of(), null);
+  }
+
+  /// Returns this identity with further authentic lists, which are in no file.
+  public TlsIdentity withRevocations(List<X509CRL> unsaved) {
+    var lists = new ArrayList<>(revocations.lists());
+    unsaved.forEach(
+        each -> lists.add(new Revocations.RevocationList(Path.of("an unsaved list"), each)));
+    return new TlsIdentity(server, authorities, new Revocations(lists), client);
   }
 
   /// Returns, without duplicates, all certificates whose expiry matters to peers: this node's and
