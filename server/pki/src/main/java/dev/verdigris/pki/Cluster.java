@@ -40,6 +40,14 @@ interface Cluster {
 
   void update(String space, Consumer<SortedMap<String, String>> edit);
 
+  /// Returns the revocations that have reached this node past its database.
+  default Map<String, String> relayedRevocations() {
+    return Map.of();
+  }
+
+  /// Sends revocations that this node cannot store to the running members.
+  default void announceRevocations(Map<String, String> records) {}
+
   /// Returns the nodes in the replicated records.
   default List<Ledger.Entry> nodes() {
     return read(NODES).entrySet().stream()
@@ -104,6 +112,16 @@ interface Cluster {
     @Override
     public void update(String space, Consumer<SortedMap<String, String>> edit) {
       node.store().protectedRecords().update(space, edit);
+    }
+
+    @Override
+    public Map<String, String> relayedRevocations() {
+      return node.recordRelay().received(REVOCATIONS);
+    }
+
+    @Override
+    public void announceRevocations(Map<String, String> records) {
+      node.recordRelay().announce(REVOCATIONS, records);
     }
   }
 

@@ -5,6 +5,8 @@ import dev.verdigris.component.Component;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.pki.SigningKeys.Issuer;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.GeneralSecurityException;
@@ -14,6 +16,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,8 +123,19 @@ record PkiOperations(ManagedNode node, NodePki pki) {
     } else {
       node.send(new SignerProtocol.Request.Revoke(nameOrId), List.of());
     }
-    node.sync().synchronize(true);
-    Set<Endpoint> unreported = pki.roster().unreported();
+    try {
+      node.sync().synchronize(true);
+    } catch (StoreException | SqliteException | TlsException failure) {
+      throw new PkiException(
+          "revoked "
+              + nameOrId
+              + " and notified the running members, but this node cannot store that yet: "
+              + failure.getMessage()
+              + "; confirm it with `verdigris node list` on another node",
+          failure);
+    }
+    Set<Endpoint> unreported = new HashSet<>(pki.roster().unreported());
+    unreported.removeAll(pki.roster().revokedMembers());
     return "revoked "
         + nameOrId
         + "; each node disconnects it when the revocation arrives"
@@ -143,13 +157,22 @@ record PkiOperations(ManagedNode node, NodePki pki) {
     if (pki.trust().isRotating()) {
       requireAbandonedRotation();
     }
+    Set<Endpoint> revoked = pki.roster().revokedMembers();
+    if (!revoked.isEmpty()) {
+      throw new PkiException(
+          "the revoked nodes at "
+              + revoked
+              + " have not been declared down yet; try again in a minute. If this persists, another"
+              + " node has not received the revocation: check each with `verdigris node list`");
+    }
     Set<Endpoint> unreported = pki.roster().unreported();
     if (!unreported.isEmpty()) {
       throw new PkiException(
           "the nodes at "
               + unreported
-              + " run version 0.2.0, have just started or do not use [pki], and could"
-              + " not follow a rotation; upgrade them, or try again");
+              + " have not reported their certificates, and could not follow a rotation: they have"
+              + " just started, cannot write to their disks, do not use [pki] or run version"
+              + " 0.2.0");
     }
     Issuer parent =
         isToken(authority)

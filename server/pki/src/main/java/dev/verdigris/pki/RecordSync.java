@@ -58,6 +58,7 @@ final class RecordSync {
 
   void start() {
     removeListener = node.store().protectedRecords().onChange(this::request);
+    node.recordRelay().follow(Cluster.REVOCATIONS, this::request);
     node.catchUp().whenReady(this::request);
   }
 
@@ -101,14 +102,18 @@ final class RecordSync {
   synchronized void synchronize(boolean publishes)
       throws PkiException, TlsException, GeneralSecurityException, ReloadFailedException {
     try {
-      pki.trust().adopt(pki.cluster().read(Cluster.ROTATIONS).values());
-      exchange.receive();
+      try {
+        pki.trust().adopt(pki.cluster().read(Cluster.ROTATIONS).values());
+      } finally { // a failing disk must not keep a revoked node connected
+        receiveRevocations();
+      }
       if (publishes && !owner.isRevoked()) {
         publish();
       }
-    } finally { // a failing database must not keep a revoked node connected
+    } finally {
       apply();
     }
+    pki.revocations().save();
     // Unlike the removal of a member, a revocation survives a rollback and reaches later nodes.
     Roster roster = pki.roster();
     node.retireBootstrapPeers(
@@ -126,7 +131,19 @@ final class RecordSync {
     }
   }
 
+  /// Applies them before anything is written, because a write can wait for the disk.
+  private void receiveRevocations() throws ReloadFailedException {
+    exchange.receive();
+    apply();
+  }
+
   private void publish() throws PkiException, TlsException, GeneralSecurityException {
+    Signer signer = owner.signer().orElse(null);
+    try {
+      exchange.prune(exchange.obsoleteIds(), signer != null && pki.roster().unreported().isEmpty());
+    } finally { // a full disk must not keep a revocation from the peers
+      exchange.publish(signer == null ? null : signer.issuer());
+    }
     var rotations = new HashMap<String, String>();
     pki.trust()
         .rotations()
@@ -135,13 +152,10 @@ final class RecordSync {
       pki.cluster().update(Cluster.ROTATIONS, all -> all.putAll(rotations));
     }
     report();
-    Set<String> obsolete = exchange.obsoleteIds();
-    Signer signer = owner.signer().orElse(null);
     if (signer != null) {
-      signer.synchronize(obsolete);
+      signer.synchronize();
+      exchange.publish(signer.issuer()); // It may have retired a root.
     }
-    exchange.prune(obsolete, signer != null && pki.roster().unreported().isEmpty());
-    exchange.publish(signer == null ? null : signer.issuer());
   }
 
   private void report() throws TlsException {
@@ -180,6 +194,7 @@ final class RecordSync {
     if (roots.equals(appliedRoots) && revoked.equals(appliedRevocations)) {
       return;
     }
+    node.setUnsavedRevocations(pki.revocations().unsaved());
     node.reloadCertificates();
     if (!roots.equals(appliedRoots)) {
       LOG.log(

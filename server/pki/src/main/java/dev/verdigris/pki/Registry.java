@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,11 +119,9 @@ final class Registry {
   }
 
   /// Copies to the ledger and to the records what only the other has, and prunes both.
-  ///
-  /// @param obsolete the IDs of nodes to discard
-  void synchronize(Credentials signer, Set<String> obsolete) throws TlsException {
+  void synchronize(Credentials signer) throws TlsException {
     var nodes = new ArrayList<>(nodes());
-    nodes.removeIf(each -> obsolete.contains(each.id()));
+
     if (nodes.size() > NODES_MAX) {
       Roster roster = roster();
       nodes.sort(

@@ -2,6 +2,8 @@ package dev.verdigris.pki;
 
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.StoreException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -36,6 +38,7 @@ final class RevocationExchange {
   private final RevocationStore known;
   private final Map<String, String> verified = new HashMap<>(); // at most one value per known ID
   private List<X509Certificate> verifiedWith = List.of();
+  private Set<String> announced = Set.of();
 
   RevocationExchange(NodePki pki, InstantSource clock) {
     this.cluster = pki.cluster();
@@ -45,16 +48,19 @@ final class RevocationExchange {
   }
 
   /// Stores the authentic revocations that this node did not know.
-  void receive() throws TlsException {
+  void receive() {
+    receive(cluster.relayedRevocations()); // first, because the database may be unreadable
+    receive(cluster.read(Cluster.REVOCATIONS));
+  }
+
+  private void receive(Map<String, String> records) {
     var received = new ArrayList<X509CRL>();
-    cluster
-        .read(Cluster.REVOCATIONS)
-        .forEach(
-            (id, value) -> {
-              if (!known.isRevoked(id) && !hasEnded(value, clock.instant())) {
-                authenticate(id, value).ifPresent(received::add);
-              }
-            });
+    records.forEach(
+        (id, value) -> {
+          if (!known.isRevoked(id) && !hasEnded(value, clock.instant())) {
+            authenticate(id, value).ifPresent(received::add);
+          }
+        });
     known.add(received);
   }
 
@@ -96,6 +102,7 @@ final class RevocationExchange {
       verified.clear();
     }
     Map<String, String> stored = cluster.read(Cluster.REVOCATIONS);
+    Map<String, String> relayed = cluster.relayedRevocations();
     var missing = new HashMap<String, String>();
     for (var each : known.byId().entrySet()) {
       String id = each.getKey();
@@ -108,6 +115,8 @@ final class RevocationExchange {
         verified.put(id, found);
       } else if (authenticate(id, own).isPresent()) {
         missing.put(id, own);
+      } else if (authenticate(id, relayed.getOrDefault(id, "")).isPresent()) {
+        missing.put(id, relayed.get(id));
       } else if (issuer != null) {
         Instant from = each.getValue().getThisUpdate().toInstant();
         Instant until = each.getValue().getNextUpdate().toInstant();
@@ -115,8 +124,19 @@ final class RevocationExchange {
         missing.put(id, encode(list, issuer.path()));
       }
     }
-    if (!missing.isEmpty()) {
+    if (missing.isEmpty()) {
+      return;
+    }
+    try {
       cluster.update(Cluster.REVOCATIONS, all -> all.putAll(missing));
+    } catch (StoreException | SqliteException failure) {
+      var own = new HashMap<>(missing);
+      own.keySet().removeIf(id -> relayed.containsKey(id) || announced.contains(id));
+      if (!own.isEmpty()) {
+        cluster.announceRevocations(own); // The peers store them instead.
+      }
+      announced = Set.copyOf(missing.keySet());
+      throw failure;
     }
   }
 
@@ -156,8 +176,9 @@ final class RevocationExchange {
     }
   }
 
-  /// Returns the IDs that no longer need a revocation, because it preceded the current root and all
-  /// earlier roots are retired. The margin covers signers that had not yet received it.
+  /// Returns the IDs that no longer need a revocation, because it preceded the current root, all
+  /// earlier roots are retired, and the node's last certificate has expired. Until then a signer would
+  /// renew that certificate if it had it on record, as it does again after a restore.
   Set<String> obsoleteIds() {
     if (trust.isRotating() || !known.isRevoked(trust.retirementId())) {
       return Set.of();
@@ -166,11 +187,17 @@ final class RevocationExchange {
         trust.current().getNotAfter().toInstant().minus(Enrollment.AUTHORITY_LIFETIME);
     Instant retired =
         known.listsFor(List.of(trust.retirementId())).getFirst().getThisUpdate().toInstant();
-    Instant limit =
-        Collections.min(List.of(rotated, retired, clock.instant())).minus(Duration.ofDays(1));
+    Instant expired = clock.instant().minus(PkiConfig.CERTIFICATE_LIFETIME.multipliedBy(2));
+    Instant limit = Collections.min(List.of(rotated, retired, expired)).minus(Duration.ofDays(1));
+    Set<String> certified =
+        cluster.nodes().stream()
+            .filter(each -> each.expires().isAfter(clock.instant()))
+            .map(Ledger.Entry::id)
+            .collect(Collectors.toSet());
     return known.byId().entrySet().stream()
         .filter(each -> each.getValue().getThisUpdate().toInstant().isBefore(limit))
         .map(Map.Entry::getKey)
+        .filter(id -> !certified.contains(id))
         .collect(Collectors.toSet());
   }
 }

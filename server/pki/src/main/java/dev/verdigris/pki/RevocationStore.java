@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 ///
 /// Each revoked ID has its own CRL, which any signer may sign. An ID is that of a node, an unlimited
 /// token or a [retirement of roots][TrustStore#retirementId]. A list is discarded only when it
-/// [ends][Lifetimes] or the CA is replaced, so it does not matter in which order, how often or from
+/// [ends][Lifetimes] or is [obsolete][RevocationExchange#obsoleteIds], so it does not matter in which order, how often or from
 /// whom a node receives the lists.
 /// Thread-safe.
 final class RevocationStore {
@@ -28,6 +28,7 @@ final class RevocationStore {
   private final Path file;
   private volatile List<X509CRL> lists;
   private volatile Map<String, X509CRL> byId;
+  private volatile List<X509CRL> unsaved = List.of();
 
   RevocationStore(PkiFiles files) throws TlsException {
     this.file = files.revocations();
@@ -75,12 +76,33 @@ final class RevocationStore {
     return ids.stream().flatMap(id -> Stream.ofNullable(known.get(id))).toList();
   }
 
-  /// Durably adds those of the authentic lists that revoke a further ID.
-  synchronized void add(List<X509CRL> more) throws TlsException {
+  /// Adds those of the authentic lists that revoke a further ID. They apply even if the file cannot be
+  /// written; [#save] then reports that.
+  synchronized void add(List<X509CRL> more) {
     var added = new HashMap<>(index(more));
     added.keySet().removeAll(byId.keySet());
-    if (!added.isEmpty()) {
-      replace(Chains.concat(lists, List.copyOf(added.values())));
+    if (added.isEmpty()) {
+      return;
+    }
+    unsaved = Chains.concat(unsaved, List.copyOf(added.values()));
+    lists = Chains.concat(lists, List.copyOf(added.values()));
+    byId = index(lists);
+    try {
+      save();
+    } catch (TlsException _) {
+      // The next synchronization tries again, and logs the reason.
+    }
+  }
+
+  /// Returns the lists that the file lacks.
+  List<X509CRL> unsaved() {
+    return unsaved;
+  }
+
+  /// Writes the file if it lacks any list.
+  synchronized void save() throws TlsException {
+    if (!unsaved.isEmpty()) {
+      replace(lists);
     }
   }
 
@@ -93,6 +115,7 @@ final class RevocationStore {
 
   private void replace(List<X509CRL> all) throws TlsException {
     CertificateFiles.writeRevocations(file, all);
+    unsaved = List.of();
     lists = all;
     byId = index(all);
   }

@@ -20,6 +20,7 @@ final class Roster {
   private final Map<String, Ledger.Entry> byActor = new HashMap<>();
   private final Set<String> runningActors;
   private final Set<Endpoint> unreported;
+  private final Set<Endpoint> revokedMembers;
   private final Set<String> retired;
 
   /// @param running see [Cluster#running]
@@ -42,6 +43,19 @@ final class Roster {
             .filter(each -> !byActor.containsKey(each.actor()))
             .map(Cluster.Member::address)
             .collect(Collectors.toSet());
+    Set<String> reportedActors =
+        nodes.stream().map(Ledger.Entry::actor).collect(Collectors.toSet());
+    this.revokedMembers =
+        running.stream()
+            .filter(
+                each -> reportedActors.contains(each.actor()) && !byActor.containsKey(each.actor()))
+            .map(Cluster.Member::address)
+            .collect(Collectors.toSet());
+  }
+
+  /// Returns those of [#unreported] that are revoked, but have not been declared down.
+  Set<Endpoint> revokedMembers() {
+    return revokedMembers;
   }
 
   /// Returns the nodes that are not revoked.

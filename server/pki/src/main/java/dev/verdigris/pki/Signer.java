@@ -16,7 +16,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -433,7 +432,8 @@ final class Signer {
             > RevocationStore.NODES_MAX) {
       throw new PkiException(
           RevocationStore.NODES_MAX
-              + " nodes are revoked, which is the limit; run `verdigris ca rotate`");
+              + " nodes are revoked, which is the limit; block this node in the firewall until"
+              + " older revocations have ended");
     }
     CertificateAuthority authority = issuer().authority();
     known.add(
@@ -445,11 +445,9 @@ final class Signer {
 
   /// Exchanges tokens and nodes with the records, and ends a rotation once every running member has
   /// switched to the new root.
-  ///
-  /// @param obsolete the nodes to discard; see [RevocationExchange#obsoleteIds]
-  synchronized void synchronize(Set<String> obsolete) throws PkiException, TlsException {
+  synchronized void synchronize() throws PkiException, TlsException {
     Issuer issuer = issuer();
-    registry.synchronize(issuer.credentials(), obsolete);
+    registry.synchronize(issuer.credentials());
     if (pki.trust().isRotating() && registry.roster().haveAllSwitchedTo(pki.currentPin())) {
       X509CRL retirement =
           issuer

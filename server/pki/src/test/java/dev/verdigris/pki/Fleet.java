@@ -98,7 +98,7 @@ final class Fleet implements Cluster {
       exchange.receive();
       Set<String> obsolete = exchange.obsoleteIds();
       if (isSigner()) {
-        signer.synchronize(obsolete);
+        signer.synchronize();
       }
       exchange.prune(obsolete, isSigner());
       exchange.publish(isSigner() ? signer.issuer() : null);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,51 @@ class RotationTest {
     assertThatThrownBy(second.signer::serviceCredentials).hasMessageContaining("was retired");
     second.pki.trust().retireReplacedRoots();
     assertThatThrownBy(second.signer::issuer).hasMessageContaining("ca add-signer");
+  }
+
+  @Test
+  void restoredRecordsDoNotReadmitAHostThatWasRevokedBeforeARotation() throws Exception {
+    Host lost = fleet.join("lost", ONCE).start().stop();
+    Map<String, String> backup = fleet.read(Cluster.NODES);
+    revokeAndRotateTwoDaysLater("lost");
+
+    fleet.update(Cluster.REVOCATIONS, Map::clear);
+    fleet.update(Cluster.NODES, all -> all.putAll(backup));
+    first.sync();
+
+    assertThatThrownBy(() -> lost.renewAt(first)).hasMessageContaining("was revoked");
+  }
+
+  @Test
+  void revocationOfASignerIsDiscardedAfterARotationOnceItsCertificateHasExpired() throws Exception {
+    Host second = fleet.join("second", SIGNER).start().stop();
+    revokeAndRotateTwoDaysLater("second");
+    assertThat(first.sync()).contains(second.subject.id());
+
+    fleet.advanceDays(2 * 365);
+
+    assertThat(first.sync()).doesNotContain(second.subject.id());
+    assertThatThrownBy(() -> second.renewAt(first)).hasMessageContaining("has expired");
+  }
+
+  @Test
+  void revokedMemberIsNotMistakenForAnOldRelease() throws Exception {
+    Host stolen = fleet.join("stolen", ONCE).start();
+    first.revoke("stolen");
+
+    assertThat(first.pki.roster().revokedMembers()).containsExactly(stolen.endpoint);
+  }
+
+  private void revokeAndRotateTwoDaysLater(String name) throws Exception {
+    first.revoke(name);
+    first.sync();
+    fleet.advanceDays(2);
+    rotate(first);
+    first.renewAt(first);
+    first.report(line -> line);
+    first.sync();
+    first.pki.trust().retireReplacedRoots();
+    first.sync();
   }
 
   private void rotate(Host signer) throws Exception {

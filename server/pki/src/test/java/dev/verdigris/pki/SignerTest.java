@@ -25,7 +25,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -255,7 +254,7 @@ class SignerTest {
     Signer other = signerOf(second);
     JoinToken limited = token(5);
     JoinToken unlimited = token(new TokenLimits(HOUR, TokenLimits.UNLIMITED));
-    signer.synchronize(Set.of());
+    signer.synchronize();
     server.close();
     server = new SignerServer(ANY_PORT, other, new LongAdder());
 
@@ -267,7 +266,7 @@ class SignerTest {
 
     Map<String, String> records = cluster.read(Cluster.TOKENS);
     other.revokeToken(unlimited.id());
-    other.synchronize(Set.of());
+    other.synchronize();
     cluster.update(Cluster.TOKENS, all -> all.putAll(records)); // as a restored backup would
     assertRejected(via(unlimited), "was revoked");
   }
@@ -377,35 +376,6 @@ class SignerTest {
     assertThat(pki.trust().isCurrent(List.of(renew(genuine)))).isTrue();
     assertRejected(
         new JoinToken(List.of(address()), pki.currentPin(), token.secret()), "the signer rejected");
-  }
-
-  @Test
-  void revocationsFromBeforeARotationBecomeObsoleteWithTheirNodes() throws Exception {
-    Enrollment.join(host("gone"), applicant("gone", 2), token(1));
-    Enrollment.join(host("recent"), applicant("recent", 3), token(1));
-    clockOffset = Duration.ofDays(-2);
-    List<String> ids = signer.revoke("gone", self());
-    clockOffset = Duration.ZERO;
-    signer.revoke("recent", self());
-    var exchange = new RevocationExchange(pki, InstantSource.system());
-    pki.keys().rotate(pki.keys().requireRoot(), self(), Instant.now());
-    pki.revocations()
-        .add(
-            List.of(
-                signer
-                    .issuer()
-                    .authority()
-                    .revokeNode(
-                        pki.trust().retirementId(), null, Instant.now(), Lifetimes.FOREVER)));
-    assertThat(exchange.obsoleteIds()).isEmpty();
-
-    pki.trust().retireReplacedRoots();
-    assertThat(exchange.obsoleteIds()).containsExactlyElementsOf(ids);
-    signer.synchronize(exchange.obsoleteIds());
-    pki.revocations().remove(exchange.obsoleteIds());
-
-    assertThatThrownBy(() -> renew(host("gone").loadNode())).hasMessageContaining("was replaced");
-    assertThatThrownBy(() -> renew(host("recent").loadNode())).hasMessageContaining("was revoked");
   }
 
   @Test
