@@ -135,6 +135,7 @@ final class RecordSync {
   private void receiveRevocations() throws ReloadFailedException {
     exchange.receive();
     apply();
+    pki.revocations().trySave();
   }
 
   private void publish() throws PkiException, TlsException, GeneralSecurityException {

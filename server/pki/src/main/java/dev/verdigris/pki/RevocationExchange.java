@@ -47,7 +47,7 @@ final class RevocationExchange {
     this.clock = clock;
   }
 
-  /// Stores the authentic revocations that this node did not know.
+  /// Adds the authentic revocations that this node did not know. The caller saves them.
   void receive() {
     receive(cluster.relayedRevocations()); // first, because the database may be unreadable
     receive(cluster.read(Cluster.REVOCATIONS));
@@ -61,7 +61,7 @@ final class RevocationExchange {
             authenticate(id, value).ifPresent(received::add);
           }
         });
-    known.add(received);
+    known.addUnsaved(received);
   }
 
   /// Discards the revocations that are no longer needed.

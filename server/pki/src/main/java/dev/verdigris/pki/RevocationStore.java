@@ -79,14 +79,22 @@ final class RevocationStore {
   /// Adds those of the authentic lists that revoke a further ID. They apply even if the file cannot be
   /// written; [#save] then reports that.
   synchronized void add(List<X509CRL> more) {
+    addUnsaved(more);
+    trySave();
+  }
+
+  /// Does the same as [#add] without waiting for the disk.
+  synchronized void addUnsaved(List<X509CRL> more) {
     var added = new HashMap<>(index(more));
     added.keySet().removeAll(byId.keySet());
-    if (added.isEmpty()) {
-      return;
+    if (!added.isEmpty()) {
+      unsaved = Chains.concat(unsaved, List.copyOf(added.values()));
+      lists = Chains.concat(lists, List.copyOf(added.values()));
+      byId = index(lists);
     }
-    unsaved = Chains.concat(unsaved, List.copyOf(added.values()));
-    lists = Chains.concat(lists, List.copyOf(added.values()));
-    byId = index(lists);
+  }
+
+  void trySave() {
     try {
       save();
     } catch (TlsException _) {

@@ -96,6 +96,7 @@ final class Fleet implements Cluster {
     /// Exchanges the revocations with the records, and returns the revoked IDs.
     Set<String> sync() throws Exception {
       exchange.receive();
+      pki.revocations().save();
       Set<String> obsolete = exchange.obsoleteIds();
       if (isSigner()) {
         signer.synchronize();
