@@ -470,6 +470,11 @@ public final class Engine implements AutoCloseable {
     capture.touched().clear();
   }
 
+  /// See [Capture#setVeto].
+  public void setVeto(Capture.@Nullable Veto veto) {
+    capture.setVeto(veto);
+  }
+
   /// See [Capture#hasUnchangedRow].
   public boolean hasUnchangedRow() {
     return capture.hasUnchangedRow();

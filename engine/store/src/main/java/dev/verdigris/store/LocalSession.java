@@ -97,6 +97,11 @@ public interface LocalSession {
   /// @param policy null allows all tables, which is the default
   void restrictTables(@Nullable TablePolicy policy);
 
+  /// Fails later statements of this session that change a row which `guard` protects.
+  ///
+  /// @param guard null allows all rows, which is the default
+  void guardRows(@Nullable RowGuard guard);
+
   /// Sets whether later statements are rejected if they insert, update or delete in a table that is
   /// not replicated. Triggers may still write such tables.
   void requireReplicatedTables(boolean isRequired);

@@ -101,6 +101,16 @@ public final class Capture {
   /// Whether a failed statement has ended the transaction.
   private boolean transactionEnded;
 
+  private @Nullable Veto veto;
+
+  /// Decides whether a client may change a row.
+  public interface Veto {
+    /// Returns the error that fails the statement, or null.
+    ///
+    /// @param firstKey the position of the row's first key column in `arguments`
+    @Nullable String objectionTo(ReplicatedTable table, Arguments arguments, int firstKey);
+  }
+
   public Capture(EngineSql sql, Tables tables, ReplacedWrites replaced) {
     this.replaced = replaced;
     this.connection = sql.connection();
@@ -170,6 +180,12 @@ public final class Capture {
   public void end() {
     memory.set(0);
     capturing = false;
+    veto = null;
+  }
+
+  /// Sets the veto for the rest of the transaction.
+  public void setVeto(@Nullable Veto next) {
+    veto = next;
   }
 
   /// Writes the clocks that the triggers have deferred.
@@ -281,6 +297,15 @@ public final class Capture {
       return -1;
     }
     key.pack(arguments, firstKey, keys);
+    // After packing, because reading an argument as text may convert it.
+    String objection =
+        veto == null
+            ? null
+            : veto.objectionTo(tables.byId((int) arguments.longAt(0)), arguments, firstKey);
+    if (objection != null) {
+      result.setError(objection);
+      return -1;
+    }
     if (key.length() > WireFormat.KEY_BYTES_MAX) {
       result.setError("a primary key must have at most " + WireFormat.KEY_BYTES_MAX + " bytes");
       return -1;

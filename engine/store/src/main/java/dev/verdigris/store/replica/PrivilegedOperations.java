@@ -147,6 +147,14 @@ final class PrivilegedOperations {
     runUnrestricted(() -> work.accept(new IdempotencyTable(engine.sql())));
   }
 
+  void guardRows(@Nullable OwnedRows rows) {
+    engine.setVeto(rows);
+  }
+
+  void loadOwners(OwnedRows rows) {
+    runUnrestricted(() -> rows.loadOwners(engine.sql().connection()));
+  }
+
   boolean hasUnchangedRow() {
     return engine.hasUnchangedRow();
   }

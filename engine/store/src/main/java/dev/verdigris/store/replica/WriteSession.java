@@ -11,6 +11,7 @@ import dev.verdigris.store.GeneratedKey;
 import dev.verdigris.store.GeneratedValues;
 import dev.verdigris.store.IdempotencyKeys;
 import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.RowGuard;
 import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
@@ -27,6 +28,7 @@ public final class WriteSession implements LocalSession {
   private final PrivilegedOperations privileged;
   private final DbVersion version;
   private @Nullable TablePolicy policy;
+  private @Nullable OwnedRows ownedRows;
   private boolean requiresReplicatedTables;
   private boolean reliesOnStoredRows;
 
@@ -52,6 +54,7 @@ public final class WriteSession implements LocalSession {
   @Override
   public @Nullable Statement prepareFirst(String sql) {
     beginStatement();
+    loadOwnersFor(sql);
     Statement statement = authorizer.statements(connection).prepareFirst(sql, policy);
     if (statement != null) {
       try {
@@ -71,6 +74,7 @@ public final class WriteSession implements LocalSession {
   @Override
   public Statement prepare(String sql) {
     beginStatement();
+    loadOwnersFor(sql);
     authorizer.statements(connection).check(sql, policy);
     if (!LocalSession.changesRows(sql) && tryRunInternally(sql)) {
       reliesOnStoredRows = true;
@@ -86,6 +90,12 @@ public final class WriteSession implements LocalSession {
       statement.disableCaching(); // The next client may not be allowed to run DDL.
     }
     return statement;
+  }
+
+  private void loadOwnersFor(String sql) {
+    if (ownedRows != null && ownedRows.needsOwners(sql)) {
+      privileged.loadOwners(ownedRows);
+    }
   }
 
   private void checkReplicated(String sql) {
@@ -202,6 +212,14 @@ public final class WriteSession implements LocalSession {
   @Override
   public void restrictTables(@Nullable TablePolicy newPolicy) {
     policy = newPolicy;
+  }
+
+  @Override
+  public void guardRows(@Nullable RowGuard guard) {
+    if (ownedRows == null || !ownedRows.guard().equals(guard)) {
+      ownedRows = guard == null ? null : new OwnedRows(guard);
+      privileged.guardRows(ownedRows);
+    }
   }
 
   @Override
