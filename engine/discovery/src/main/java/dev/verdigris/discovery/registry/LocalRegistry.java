@@ -253,6 +253,14 @@ public final class LocalRegistry implements AutoCloseable {
     return written.thenRun(() -> timer.cancel());
   }
 
+  public @Nullable String serviceOfInstance(String serviceId) {
+    return parts().registrations().serviceOfInstance(serviceId);
+  }
+
+  public @Nullable String instanceOfCheck(String checkId) {
+    return parts().registrations().instanceOfCheck(checkId);
+  }
+
   public @Nullable String latestOutput(String checkId) {
     return monitor.latestOutput(checkId);
   }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -48,9 +49,9 @@ final class Registrations implements AutoCloseable {
   private final LongSupplier hybridMillis;
   private final RegistryCounters counters;
   private final Consumer<CatalogKey> onChange;
-  private final Map<String, Registered> services = new HashMap<>();
+  private final Map<String, Registered> services = new ConcurrentHashMap<>();
 
-  private final Map<String, CheckMonitor.Running> checks = new HashMap<>();
+  private final Map<String, CheckMonitor.Running> checks = new ConcurrentHashMap<>();
   private final Map<String, List<String>> checkIdsByService = new HashMap<>();
   private RegistrySettings settings;
   private boolean isComplete;
@@ -105,6 +106,18 @@ final class Registrations implements AutoCloseable {
 
   @Nullable Registered service(String id) {
     return services.get(id);
+  }
+
+  /// See [Registry#serviceOfInstance]. Thread-safe.
+  @Nullable String serviceOfInstance(String id) {
+    Registered instance = services.get(id);
+    return instance == null ? null : instance.row().service().name();
+  }
+
+  /// See [Registry#instanceOfCheck]. Thread-safe.
+  @Nullable String instanceOfCheck(String id) {
+    CheckMonitor.Running check = checks.get(id);
+    return check == null ? null : check.definition.serviceId();
   }
 
   /// Replaces the object of a registered instance with an equal one.

@@ -54,6 +54,14 @@ public interface Registry {
   /// catalog gets new output less often. Does not block.
   @Nullable String latestOutput(String checkId);
 
+  /// Returns the service name of an instance that is registered on this node, even if it has no row
+  /// yet, or null. Does not block.
+  @Nullable String serviceOfInstance(String serviceId);
+
+  /// Returns the instance ID of a check that is registered on this node: empty for a check of the
+  /// node, and null if there is no such check. Does not block.
+  @Nullable String instanceOfCheck(String checkId);
+
   /// Adds or removes the critical check that marks an instance on this node as in maintenance.
   ///
   /// @param reason empty for a default text

@@ -173,6 +173,16 @@ public final class RegistryService implements Registry, AutoCloseable {
   }
 
   @Override
+  public @Nullable String serviceOfInstance(String serviceId) {
+    return registry.serviceOfInstance(serviceId);
+  }
+
+  @Override
+  public @Nullable String instanceOfCheck(String checkId) {
+    return registry.instanceOfCheck(checkId);
+  }
+
+  @Override
   public @Nullable String latestOutput(String checkId) {
     return registry.latestOutput(checkId);
   }
