@@ -21,6 +21,7 @@ public final class Identities {
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final LoginGuard guard = new LoginGuard(this, System::nanoTime);
+  private final RefusalLog refusals = new RefusalLog();
   private volatile Registry registry;
 
   public Identities(List<User> users) {
@@ -30,6 +31,17 @@ public final class Identities {
   /// Returns the guard through which listeners authenticate their clients.
   public LoginGuard guard() {
     return guard;
+  }
+
+  /// Returns the log to which listeners report missing permissions.
+  public RefusalLog refusals() {
+    return refusals;
+  }
+
+  /// Returns the user whose policy applies to the Consul API's requests without a token, if any.
+  public @Nullable Identity anonymous() {
+    User found = registry.users().get(User.ANONYMOUS);
+    return found == null || found.policy() == null ? null : found.identity();
   }
 
   /// Replaces the users and notifies the listeners.

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param certificates the common names of client certificates
 /// @param mayRegister whether the user may register services and checks, whatever their role
 /// @param grants the tables to which the user is limited; null if the role applies to all tables
+/// @param policy the services, nodes and keys to which the user is limited; null for no limit
 public record User(
     String name,
     Role role,
@@ -16,8 +17,16 @@ public record User(
     List<TokenHash> tokens,
     List<String> certificates,
     boolean mayRegister,
-    @Nullable Grants grants) {
+    @Nullable Grants grants,
+    @Nullable Policy policy) {
+  /// The name of the user whose policy applies to requests without a token.
+  public static final String ANONYMOUS = "anonymous";
+
   public User {
+    if (policy != null && role == Role.ADMIN) {
+      throw new IllegalArgumentException(
+          "an admin can change the schema and cannot have a policy; use the role read or write");
+    }
     if (grants != null) {
       grants.checkRole(role);
     }
@@ -30,6 +39,18 @@ public record User(
             "the passwords of " + name + " must have the same salt and iteration count");
       }
     }
+  }
+
+  /// Creates a user without a policy.
+  public User(
+      String name,
+      Role role,
+      List<PasswordHash> passwords,
+      List<TokenHash> tokens,
+      List<String> certificates,
+      boolean mayRegister,
+      @Nullable Grants grants) {
+    this(name, role, passwords, tokens, certificates, mayRegister, grants, null);
   }
 
   /// Creates a user whose role applies to all tables.
@@ -58,7 +79,7 @@ public record User(
     return new User("bearer-token", Role.ADMIN, List.of(), List.of(TokenHash.of(token)), List.of());
   }
 
-  Identity identity() {
-    return new Identity(name, role, mayRegister, grants);
+  public Identity identity() {
+    return new Identity(name, role, mayRegister, grants, policy);
   }
 }

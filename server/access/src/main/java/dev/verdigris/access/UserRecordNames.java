@@ -15,7 +15,23 @@ public final class UserRecordNames {
   /// records start with that ID and a slash.
   public static final String NAME = "name/";
 
+  /// Follows an account ID in the record with the user's policy.
+  public static final String POLICY = "policy";
+
+  /// Follows an account ID in the record that marks a user with a policy. Version 0.3.0 knows no
+  /// policies, and skips such a user because it finds no token's hash in the record.
+  public static final String POLICY_MARK = "token/policy";
+
+  /// Stands between an account ID and the rest of a record's name, in the record that tells when and
+  /// through which node the former was written.
+  public static final String ORIGIN = "origin/";
+
   private UserRecordNames() {}
+
+  /// Returns the name of a record without its account ID.
+  public static String property(String record) {
+    return record.substring(record.indexOf('/') + 1);
+  }
 
   /// Returns the user of each record that has one, by the record's name.
   public static Map<String, String> owners(Map<String, String> records) {

@@ -27,6 +27,12 @@ import java.util.function.Supplier;
 /// reseed one node that knew of a removal suffices. Nothing that grants access is added, because
 /// this node may have missed its removal.
 final class UserRollback {
+  private static final Set<String> POLICY_RECORDS =
+      Set.of(
+          UserRecordNames.POLICY,
+          UserRecordNames.POLICY_MARK,
+          UserRecordNames.ORIGIN + UserRecordNames.POLICY);
+
   private final Set<String> removed = new HashSet<>();
   private final Map<String, String> replaced = new HashMap<>();
   private final Set<String> affectedUsers = new TreeSet<>();
@@ -77,17 +83,22 @@ final class UserRollback {
     for (String record : differing) {
       String user = Objects.requireNonNull(owners.get(record));
       String value = current.get(record);
+      boolean isAccess =
+          record.startsWith(NAME)
+              || !UserRecordNames.property(record).startsWith(UserRecordNames.ORIGIN);
+      if (isAccess) {
+        (superseded.contains(record) ? affectedUsers : unverified).add(user);
+      }
       if (!superseded.contains(record)) {
-        unverified.add(user);
         continue;
       }
-      affectedUsers.add(user);
       if (value == null || record.startsWith(NAME)) { // or another account has the name now
         removed.add(record);
       } else {
         replaced.put(record, value);
       }
     }
+    keepLaterPolicies(records);
     unverified.removeIf(user -> removed.contains(NAME + user));
     if (!unverified.isEmpty() && decision == UnverifiedUsers.REJECT) {
       throw new BackupRejectedException(
@@ -109,6 +120,21 @@ final class UserRollback {
     } else {
       keptUsers.addAll(unverified);
     }
+  }
+
+  /// A policy limits its user, so one that was added after the backup must stay.
+  private void keepLaterPolicies(Map<String, String> records) {
+    UserRecordNames.owners(current)
+        .forEach(
+            (record, user) -> {
+              if (!record.startsWith(NAME)
+                  && POLICY_RECORDS.contains(UserRecordNames.property(record))
+                  && !records.containsKey(record)
+                  && Objects.equals(records.get(NAME + user), current.get(NAME + user))) {
+                replaced.put(record, current.get(record));
+                affectedUsers.add(user);
+              }
+            });
   }
 
   private <T> T ifReadable(Supplier<T> read, T otherwise) {

@@ -171,6 +171,17 @@ class RestoreAccessTest {
         .hasMessageContaining("removed later: " + users + ". Add --unverified-users");
   }
 
+  @ParameterizedTest
+  @MethodSource("rollbacks")
+  void policyThatWasAddedAfterTheBackupSurvives(Identity identity) throws IOException {
+    Map<String, String> policy =
+        Map.of("2/policy", "service write blog", "2/token/policy", "policy");
+    edit(records -> records.putAll(policy));
+
+    assertThat(restore(identity, Policy.DEFAULT)).anyMatch(note -> note.endsWith(": bob"));
+    assertThat(records()).containsAllEntriesOf(policy);
+  }
+
   private List<String> restore(Identity identity, Policy policy) throws IOException {
     List<String> notes =
         Restore.run(backup, database, identity, policy, BackupProgress.NONE).notes();

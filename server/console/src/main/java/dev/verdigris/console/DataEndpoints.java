@@ -1,7 +1,7 @@
 package dev.verdigris.console;
 
-import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identity;
+import dev.verdigris.component.SqlAccess;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sqlite.SqliteException;
@@ -36,13 +36,12 @@ record DataEndpoints(Store store) {
     for (SchemaView.Table table : store.schemaView().tables()) {
       replicated.put(table.name(), table.statements());
     }
-    Grants grants = user.grants();
     return store.query(
         Deadline.after(TIMEOUT),
         session -> {
           var tables = new ArrayList<Map<String, Object>>();
           for (Relation relation : relations(session)) {
-            if (grants == null || mayRead(session, user, grants, relation.name())) {
+            if (!user.isLimitedToTables() || mayRead(session, user, relation.name())) {
               List<String> statements = replicated.get(relation.name());
               tables.add(
                   Map.of(
@@ -87,8 +86,8 @@ record DataEndpoints(Store store) {
   }
 
   /// Compiles a query with the user's grants, so that views follow the same rules as in the API.
-  private static boolean mayRead(QuerySession session, Identity user, Grants grants, String name) {
-    session.restrictTables(new TablePolicy(user.name(), grants::mayRead, grants::mayWrite));
+  private static boolean mayRead(QuerySession session, Identity user, String name) {
+    session.restrictTables(SqlAccess.tablePolicy(user));
     try (var _ = session.prepareFirst("SELECT * FROM " + SqlNames.quoted(name))) {
       return true;
     } catch (SqliteException _) {
@@ -129,8 +128,7 @@ record DataEndpoints(Store store) {
   /// column; see [Store#blame].
   Map<String, @Nullable Object> blame(Identity user, Parameters parameters) {
     String table = parameters.text("table");
-    Grants grants = user.grants();
-    if (grants != null && !TablePolicy.mayRead(table, grants::mayRead)) {
+    if (!TablePolicy.mayRead(table, user::mayReadTable)) {
       throw new RequestRejectedException(
           403,
           "permission denied for table %s: user %s has no grant to read it"

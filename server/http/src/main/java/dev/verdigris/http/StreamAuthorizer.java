@@ -1,6 +1,5 @@
 package dev.verdigris.http;
 
-import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identity;
 import dev.verdigris.http.message.RequestPrincipal;
 import dev.verdigris.live.LiveInfo;
@@ -51,8 +50,7 @@ final class StreamAuthorizer {
   ///
   /// @param tables returns the tables that the stream reads; called only for a user with grants
   static boolean mayContinue(Identity user, Supplier<List<String>> tables) {
-    Grants grants = user.grants();
-    return grants == null
-        || tables.get().stream().allMatch(table -> TablePolicy.mayRead(table, grants::mayRead));
+    return !user.isLimitedToTables()
+        || tables.get().stream().allMatch(table -> TablePolicy.mayRead(table, user::mayReadTable));
   }
 }

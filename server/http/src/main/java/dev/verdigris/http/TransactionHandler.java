@@ -1,6 +1,7 @@
 package dev.verdigris.http;
 
 import dev.verdigris.component.ClientObserver;
+import dev.verdigris.component.SqlAccess;
 import dev.verdigris.http.message.ApiError;
 import dev.verdigris.http.message.ApiPaths;
 import dev.verdigris.http.message.ErrorCode;
@@ -314,7 +315,7 @@ final class TransactionHandler implements Route.InlineHandler {
       RequestMemory.Reservation memory,
       RowFormat format) {
     long started = System.nanoTime();
-    session.restrictTables(principal.tablePolicy());
+    SqlAccess.restrict(session, principal.identity());
     String schemaChangeDenial = principal.schemaChangeDenial();
     if (schemaChangeDenial != null) {
       session.forbidSchemaChanges(schemaChangeDenial);

@@ -171,7 +171,7 @@ class TransportTest {
     try (HttpNode secured = HttpNode.withToken("s3cret")) {
       HttpResponse<String> without = secured.send(jsonTx(secured));
       assertThat(without.statusCode()).isEqualTo(401);
-      assertThat(without.body()).startsWith("{\"error\":\"the request has no valid token");
+      assertThat(without.body()).startsWith("{\"error\":\"authentication failed");
       assertThat(
               secured.send(jsonTx(secured).header("authorization", "bearer s3cret")).statusCode())
           .isEqualTo(200);

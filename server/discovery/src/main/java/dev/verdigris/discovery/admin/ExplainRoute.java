@@ -1,11 +1,12 @@
 package dev.verdigris.discovery.admin;
 
-import dev.verdigris.access.Grants;
+import dev.verdigris.access.Access;
+import dev.verdigris.access.Identity;
+import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.registry.RegistryException;
-import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -14,8 +15,6 @@ import java.util.Objects;
 
 /// Serves `service explain` on the HTTP API, for the web console.
 public final class ExplainRoute {
-  private static final List<String> TABLES =
-      List.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS);
 
   private ExplainRoute() {}
 
@@ -24,13 +23,15 @@ public final class ExplainRoute {
   }
 
   private static WebRoute.Response handle(ServiceCommands commands, WebRoute.Request request) {
-    Grants grants = Objects.requireNonNull(request.user()).grants();
-    if (grants != null && !TABLES.stream().allMatch(grants::mayRead)) {
-      return error(403, "the user needs a grant to read " + String.join(", ", TABLES));
-    }
+    Identity user = Objects.requireNonNull(request.user());
     List<String> service = request.parameters().getOrDefault("service", List.of());
     if (service.size() != 1) {
       return error(400, "specify the parameter service exactly once");
+    }
+    if (!user.allows(Access.READ, Resource.SERVICE, service.getFirst())) {
+      return error(403, user.describeRefusal(Access.READ, Resource.SERVICE, service.getFirst()));
+    } else if (!user.allowsAll(Access.READ, Resource.NODE, "")) { // It names the observers too.
+      return error(403, user.describeRefusal(Access.READ, Resource.NODE, "*"));
     }
     try {
       return response(200, "application/json", Json.write(commands.explain(service.getFirst())));

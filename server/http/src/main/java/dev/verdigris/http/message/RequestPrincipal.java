@@ -1,8 +1,9 @@
 package dev.verdigris.http.message;
 
-import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identity;
+import dev.verdigris.access.RefusalLog;
 import dev.verdigris.access.Role;
+import dev.verdigris.component.SqlAccess;
 import dev.verdigris.store.TablePolicy;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,13 +12,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param current returns the user as they are now, or null if the credential is no longer valid;
 ///     may be called from any thread
-public record RequestPrincipal(Identity identity, Supplier<@Nullable Identity> current) {
+/// @param refusals receives the responses with status 403
+public record RequestPrincipal(
+    Identity identity, Supplier<@Nullable Identity> current, RefusalLog refusals) {
   /// Returns the tables to which the user is limited, or null if there is no limit.
   public @Nullable TablePolicy tablePolicy() {
-    Grants grants = identity.grants();
-    return grants == null
-        ? null
-        : new TablePolicy(identity.name(), grants::mayRead, grants::mayWrite);
+    return SqlAccess.tablePolicy(identity);
   }
 
   public boolean hasRole(Role needed) {

@@ -275,6 +275,9 @@ public final class SqlFailureException extends RuntimeException {
       return new SqlFailureException(
           TablePolicy.isMissingGrant(reason) ? Kind.FORBIDDEN : Kind.NOT_ALLOWED, reason, failure);
     }
+    if (TablePolicy.isMissingGrant(message)) {
+      return new SqlFailureException(Kind.FORBIDDEN, message, failure);
+    }
     if (RESERVED_NAME_ERROR.matcher(message).matches()) {
       return new SqlFailureException(Kind.NOT_ALLOWED, message, failure);
     }

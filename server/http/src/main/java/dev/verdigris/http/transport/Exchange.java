@@ -1,6 +1,7 @@
 package dev.verdigris.http.transport;
 
 import dev.verdigris.access.Identity;
+import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.http.message.ClientDisconnectedException;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestHead;
@@ -24,6 +25,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -205,6 +207,10 @@ public final class Exchange implements ActiveExchange {
     }
     if (response.position() != null) {
       nettyResponse.headers().set(Response.POSITION_HEADER, response.position());
+    }
+    if (response.status() == HttpResponseStatus.FORBIDDEN.code() && principal != null) {
+      String reason = new String(response.body(), StandardCharsets.UTF_8);
+      principal.refusals().record(Protocol.HTTP, principal.identity().name(), reason);
     }
     if (response.status() == HttpResponseStatus.UNAUTHORIZED.code()) {
       nettyResponse.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"verdigris\"");

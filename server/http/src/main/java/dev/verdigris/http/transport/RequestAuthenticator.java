@@ -29,7 +29,9 @@ public final class RequestAuthenticator {
     this.identities = identities;
     this.origins = origins;
     var anyone = new Identity(ANONYMOUS, Role.ADMIN);
-    this.anonymous = new RequestPrincipal(anyone, () -> identities.requiresToken() ? null : anyone);
+    this.anonymous =
+        new RequestPrincipal(
+            anyone, () -> identities.requiresToken() ? null : anyone, identities.refusals());
   }
 
   /// Changes the endpoint name that subsequent requests must match.
@@ -51,7 +53,8 @@ public final class RequestAuthenticator {
         ? HttpStatusException.text(429, "too many failed logins from this address; retry later")
         : HttpStatusException.json(
             ErrorCode.UNAUTHENTICATED,
-            "the request has no valid token: send the header `authorization: Bearer TOKEN`");
+            "authentication failed: send a valid token in the header `authorization: Bearer"
+                + " TOKEN`");
   }
 
   /// @return null if the request has no valid token
@@ -72,7 +75,8 @@ public final class RequestAuthenticator {
     Login login = identities.guard().byToken(exchange.clientAddress(), head.token());
     return login == null
         ? null
-        : new RequestPrincipal(login.identity(), () -> identities.revalidate(login));
+        : new RequestPrincipal(
+            login.identity(), () -> identities.revalidate(login), identities.refusals());
   }
 
   private static boolean isVisibleAscii(String value) {

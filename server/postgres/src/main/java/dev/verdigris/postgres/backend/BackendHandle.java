@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.backend;
 
-import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
+import dev.verdigris.component.SqlAccess;
 import dev.verdigris.postgres.error.ClientDisconnectedException;
 import dev.verdigris.postgres.error.ErrorResponseWriter;
 import dev.verdigris.postgres.error.PgException;
@@ -71,9 +71,7 @@ public final class BackendHandle {
 
   /// Returns the tables to which the client is currently limited, or null if there is no limit.
   public @Nullable TablePolicy tablePolicy() {
-    Identity user = identity;
-    Grants grants = user.grants();
-    return grants == null ? null : new TablePolicy(user.name(), grants::mayRead, grants::mayWrite);
+    return SqlAccess.tablePolicy(identity);
   }
 
   /// Applies changed access rules to the session, and terminates it if its credential is no longer

@@ -12,6 +12,7 @@ import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.QuerySession;
 import dev.verdigris.store.SerializationFailureException;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TablePolicy;
 import dev.verdigris.store.TransactionRolledBackException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -125,6 +126,9 @@ public final class SqlStates {
     }
     if (failure.isDenied() && denialReason != null) {
       return new PgException(NO_PERMISSION, denialReason);
+    }
+    if (TablePolicy.isMissingGrant(message)) {
+      return new PgException(NO_PERMISSION, message);
     }
     if (failure.exceedsValueBudget()) {
       return new PgException(TOO_LARGE, message);

@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.session;
 
+import dev.verdigris.access.LoginGuard.Protocol;
+import dev.verdigris.access.RefusalLog;
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.backend.BackendHandle;
 import dev.verdigris.postgres.backend.Interruption;
@@ -56,6 +58,7 @@ public final class Session implements SessionState {
   private final Commands commands;
   private final StatementTracker tracker;
   private final SessionMemory memory;
+  private final RefusalLog refusals;
   private boolean skipsToSync;
   private boolean isOnWriterThread;
 
@@ -77,7 +80,8 @@ public final class Session implements SessionState {
     in.setAdmission(memory);
     reader.restrictTables(backend::tablePolicy);
     this.transaction =
-        new Transaction(services.store(), interruption, services.listener(), backend::tablePolicy);
+        new Transaction(services.store(), interruption, services.listener(), backend::identity);
+    this.refusals = services.identities().refusals();
     this.variables =
         new Variables(
             backend.identity().name(),
@@ -262,6 +266,9 @@ public final class Session implements SessionState {
 
   private void fail(Throwable failure, char kind) throws IOException {
     PgException error = toPgException(failure).in(variables.dialect());
+    if (error.sqlState().equals(SqlStates.NO_PERMISSION)) {
+      refusals.record(Protocol.POSTGRES, backend.identity().name(), error.message());
+    }
     transaction.fail();
     executor.locks().fail();
     endTransactionUnlessOpen(false);

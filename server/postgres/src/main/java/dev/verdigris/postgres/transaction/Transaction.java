@@ -1,5 +1,7 @@
 package dev.verdigris.postgres.transaction;
 
+import dev.verdigris.access.Identity;
+import dev.verdigris.component.SqlAccess;
 import dev.verdigris.postgres.backend.Interruption;
 import dev.verdigris.postgres.error.PgException;
 import dev.verdigris.store.ClientSql;
@@ -7,7 +9,6 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.TablePolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -41,7 +42,7 @@ public final class Transaction {
   }
 
   private final ClientSql store;
-  private final Supplier<@Nullable TablePolicy> tablePolicy;
+  private final Supplier<Identity> user;
   private final Interruption interruption;
   private final SessionListener listener;
   private Consumer<@Nullable Commit> afterCommit = _ -> {};
@@ -57,8 +58,8 @@ public final class Transaction {
       ClientSql store,
       Interruption interruption,
       SessionListener listener,
-      Supplier<@Nullable TablePolicy> tablePolicy) {
-    this.tablePolicy = tablePolicy;
+      Supplier<Identity> user) {
+    this.user = user;
     this.store = store;
     this.interruption = interruption;
     this.listener = listener;
@@ -113,7 +114,7 @@ public final class Transaction {
   /// @param isOnlyStatement whether it is the only statement of its transaction
   public <T extends @Nullable Object> T write(
       InteractiveTransaction.Step<T> unrestricted, boolean isOnlyStatement) {
-    var step = new RestrictedStep<T>(unrestricted, tablePolicy.get(), needsReplicas.getAsBoolean());
+    var step = new RestrictedStep<T>(unrestricted, user.get(), needsReplicas.getAsBoolean());
     if (isOnlyStatement && state == State.NONE) {
       return writeAutocommit(step);
     }
@@ -275,11 +276,11 @@ public final class Transaction {
 
   /// Applies the grants that the client has when it sends a statement.
   private record RestrictedStep<T extends @Nullable Object>(
-      InteractiveTransaction.Step<T> step, @Nullable TablePolicy policy, boolean needsReplicas)
+      InteractiveTransaction.Step<T> step, Identity user, boolean needsReplicas)
       implements InteractiveTransaction.Step<T> {
     @Override
     public T run(LocalSession session) {
-      session.restrictTables(policy);
+      SqlAccess.restrict(session, user);
       session.requireReplicatedTables(needsReplicas);
       return step.run(session);
     }

@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
+import dev.verdigris.access.Access;
+import dev.verdigris.access.Resource;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.ApiException;
@@ -63,7 +65,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         new Route("GET", "status/peers", Route.Permission.NONE, this::peers),
         Route.get("agent/self", this::self),
         Route.get("agent/version", _ -> version()),
-        new Route("PUT", "agent/reload", Route.Permission.ADMIN, _ -> reload()),
+        new Route("PUT", "agent/reload", Route.Permission.AGENT, this::reload),
         Route.get("agent/members", this::members),
         Route.get("agent/services", this::services),
         Route.get("agent/checks", this::checks),
@@ -87,6 +89,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   }
 
   private Reply self(Request request) {
+    request.caller().require(Access.READ, Resource.AGENT, localName());
     var config =
         new ObjectType<Node>()
             .string("Datacenter", Node::datacenter)
@@ -139,7 +142,8 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     return Response.json(version, agent.version());
   }
 
-  private Reply reload() {
+  private Reply reload(Request request) {
+    request.caller().require(Access.WRITE, Resource.AGENT, localName());
     return new Reply.Write(
         () -> {
           List<String> errors = agent.reload();
@@ -175,6 +179,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
               JsonType.listOf(MEMBER),
               catalog.nodes().stream()
                   .filter(each -> each.liveness() != NodeLiveness.EXTERNAL)
+                  .filter(each -> Visibility.ofNode(request, each.name()))
                   .filter(
                       each ->
                           isAllDatacenters || each.node().datacenter().equalsIgnoreCase(datacenter))
@@ -208,7 +213,11 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         () ->
             Response.json(
                 JsonType.mapOf(ConsulJson.AGENT_SERVICE),
-                CatalogEndpoints.byId(localInstances().filter(selector.start()).toList())));
+                CatalogEndpoints.byId(
+                    localInstances()
+                        .filter(each -> Visibility.ofService(request, each))
+                        .filter(selector.start())
+                        .toList())));
   }
 
   private Reply checks(Request request) {
@@ -216,7 +225,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     return read(
         () -> {
           var byId = new TreeMap<String, CheckEntry>();
-          localChecks().filter(selector.start()).forEach(each -> byId.put(each.check().id(), each));
+          localChecks()
+              .filter(each -> Visibility.ofLocalCheck(request, each))
+              .filter(selector.start())
+              .forEach(each -> byId.put(each.check().id(), each));
           return Response.json(JsonType.mapOf(ConsulJson.CHECK), byId);
         });
   }
@@ -233,7 +245,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     Reply.Read read =
         read(
             () -> {
-              Instance instance = localInstance(id);
+              Instance instance = localInstance(request, id);
               String hash = contentHash(instance);
               return Response.json(
                       ConsulJson.AGENT_SERVICE.string("ContentHash", _ -> hash), instance)
@@ -243,7 +255,10 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         listener -> catalog.watch(new Topic.OfNode(localName()), listener),
         () -> {
           Instance current = catalog.instance(localName(), id);
-          return known.isEmpty() || current == null || !contentHash(current).equals(known);
+          return known.isEmpty()
+              || current == null
+              || !Visibility.ofService(request, current)
+              || !contentHash(current).equals(known);
         },
         timeout,
         read);
@@ -258,12 +273,13 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     String id = request.argument("a service ID");
     return health(
         request,
-        () -> List.of(localInstance(id)),
+        () -> List.of(localInstance(request, id)),
         found -> Response.json(instanceHealth(), found.getFirst()));
   }
 
   private Reply healthByName(Request request) {
     String name = request.argument("a service name");
+    request.caller().require(Access.READ, Resource.SERVICE, name);
     return health(
         request,
         () ->
@@ -305,11 +321,12 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
     return new Reply.Read(render);
   }
 
-  private Instance localInstance(String id) {
+  private Instance localInstance(Request request, String id) {
     Instance instance = catalog.instance(localName(), id);
     if (instance == null) {
       throw new ApiException(404, "unknown service ID on this node: " + id);
     }
+    request.caller().require(Access.READ, Resource.SERVICE, instance.service().name());
     return instance;
   }
 

@@ -68,19 +68,29 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         Topic.Listing.NODES,
         ConsulJson.NODE,
         node -> node,
-        filter -> catalog.nodes().stream().filter(each -> nodes.test(each.node())).filter(filter));
+        filter ->
+            catalog.nodes().stream()
+                .filter(each -> nodes.test(each.node()) && Visibility.ofNode(request, each.name()))
+                .filter(filter));
   }
 
   private Reply services(Request request) {
     Predicate<Node> nodes = reader.nodes(request);
     Selector<Instance> selector = Selector.parse(request, ConsulJson.CATALOG_ENTRY);
+    // A filter could otherwise probe the fields of hidden nodes.
+    Predicate<Instance> visible =
+        each ->
+            selector.filter() == null
+                ? Visibility.ofService(request, each)
+                : Visibility.ofInstance(request, each);
     return reader.read(
         request,
         Topic.Listing.SERVICES,
         true,
         () ->
             Response.json(
-                JsonType.mapOf(ConsulJson.STRINGS), tagsByService(nodes, selector.start())));
+                JsonType.mapOf(ConsulJson.STRINGS),
+                tagsByService(nodes, visible.and(selector.start()))));
   }
 
   private Map<String, List<String>> tagsByService(
@@ -126,11 +136,16 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         true,
         () -> {
           NodeView node = catalog.node(name);
-          if (node == null || !nodes.test(node.node())) {
+          if (node == null
+              || !nodes.test(node.node())
+              || !Visibility.ofNode(request, node.name())) {
             return ifUnknown;
           }
           List<Instance> instances =
-              catalog.instancesOn(name).stream().filter(selector.start()).toList();
+              catalog.instancesOn(name).stream()
+                  .filter(each -> Visibility.ofService(request, each))
+                  .filter(selector.start())
+                  .toList();
           return Response.json(type, new NodeServices(node, instances));
         });
   }

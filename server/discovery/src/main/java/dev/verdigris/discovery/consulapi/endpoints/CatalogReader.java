@@ -82,7 +82,7 @@ final class CatalogReader {
         .toList();
   }
 
-  /// Reads `dc` and `node-meta`.
+  /// Reads `dc` and `node-meta`. The result does not test whether the caller may see a node.
   Predicate<Node> nodes(Request request) {
     requireReady();
     String datacenter = datacenter(request);
@@ -109,12 +109,13 @@ final class CatalogReader {
     return each -> each.node().datacenter().equalsIgnoreCase(datacenter) && selector.test(each);
   }
 
-  /// Reads `node-meta` and `tag`.
+  /// Reads `node-meta` and `tag`, and selects only what the caller may see.
   static Predicate<Instance> instancesAnywhere(Request request) {
     List<String> meta = request.values("node-meta");
     List<String> tags = request.values("tag");
     return each ->
-        (meta.isEmpty() || meta.stream().allMatch(pair -> hasMeta(each.node(), pair)))
+        Visibility.ofInstance(request, each)
+            && (meta.isEmpty() || meta.stream().allMatch(pair -> hasMeta(each.node(), pair)))
             && (tags.isEmpty()
                 || tags.stream().allMatch(tag -> tag.isEmpty() || each.service().hasTag(tag)));
   }

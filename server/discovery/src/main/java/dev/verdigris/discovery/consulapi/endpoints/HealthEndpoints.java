@@ -104,6 +104,10 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader, JsonType<Instance>
         topic,
         ConsulJson.CHECK,
         CheckEntry::node,
-        filter -> checks.get().filter(each -> nodes.test(each.node().node())).filter(filter));
+        filter ->
+            checks
+                .get()
+                .filter(each -> nodes.test(each.node().node()) && Visibility.ofCheck(request, each))
+                .filter(filter));
   }
 }

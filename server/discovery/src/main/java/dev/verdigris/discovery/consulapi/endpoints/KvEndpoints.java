@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
+import dev.verdigris.access.Access;
+import dev.verdigris.access.Resource;
 import dev.verdigris.discovery.consulapi.http.ApiException;
 import dev.verdigris.discovery.consulapi.http.Reply;
 import dev.verdigris.discovery.consulapi.http.Request;
@@ -13,7 +15,10 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /// `/v1/kv` and `/v1/txn`.
@@ -38,13 +43,19 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   private Reply get(Request request) {
     boolean isKeysOnly = request.flag("keys");
     KeyRange range = range(request, request.flag("recurse") || isKeysOnly);
+    requireReadable(request, range);
+    Predicate<String> visible = key -> request.caller().mayRead(Resource.KEY, key);
     Supplier<Response> render;
     if (isKeysOnly) {
       String separator = request.text("separator");
-      render = () -> keys(range, separator);
+      render = () -> keys(range, visible, separator);
     } else {
       boolean isRaw = !range.isPrefix() && request.flag("raw");
-      render = () -> entries(range, isRaw);
+      render =
+          () -> {
+            requireReadable(request, range); // The policy may have changed while the query waited.
+            return entries(range, visible, isRaw);
+          };
     }
     return reader.read(
         request,
@@ -54,9 +65,25 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
         guarded(render));
   }
 
-  private Response keys(KeyRange range, String separator) {
+  /// As in Consul, a hidden key is an error, while a list omits such keys.
+  private static void requireReadable(Request request, KeyRange range) {
+    if (!range.isPrefix()) {
+      request.caller().require(Access.READ, Resource.KEY, range.key());
+    }
+  }
+
+  private static void requireWritable(Request request, KeyRange range) {
+    if (range.isPrefix()) {
+      request.caller().requireAll(Access.WRITE, Resource.KEY, range.key());
+    } else {
+      request.caller().require(Access.WRITE, Resource.KEY, range.key());
+    }
+  }
+
+  private Response keys(KeyRange range, Predicate<String> visible, String separator) {
     List<String> keys =
         kv.keys(range).stream()
+            .filter(visible)
             .map(
                 key -> {
                   int end = separator.isEmpty() ? -1 : key.indexOf(separator, range.key().length());
@@ -69,8 +96,8 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
         : Response.json(ConsulJson.STRINGS, keys);
   }
 
-  private Response entries(KeyRange range, boolean isRaw) {
-    List<KvStore.Entry> entries = kv.entries(range, RESULT_BYTES_MAX);
+  private Response entries(KeyRange range, Predicate<String> visible, boolean isRaw) {
+    List<KvStore.Entry> entries = kv.entries(range, visible, RESULT_BYTES_MAX);
     if (entries == null) {
       throw ApiException.badRequest(
           "the values are larger than "
@@ -108,7 +135,9 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
 
   private Reply put(Request request) {
     rejectConditions(request, "cas", "acquire", "release");
-    String key = range(request, false).key();
+    KeyRange range = range(request, false);
+    requireWritable(request, range);
+    String key = range.key();
     long flags = request.unsigned("flags");
     requireCapacity(key);
     return write(() -> kv.put(key, request.body(), flags));
@@ -123,10 +152,42 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
 
   private Reply transact(Request request) {
     requireAvailable(request);
-    return new Reply.Write(guarded(() -> apply(Transactions.parse(request.body()))));
+    return new Reply.Write(guarded(() -> apply(request, Transactions.parse(request.body()))));
   }
 
-  private Response apply(List<KvChange> changes) {
+  /// Returns Consul's response to a transaction with forbidden operations, or null if it has none.
+  private static @Nullable Response refusal(Request request, List<KvChange> changes) {
+    var errors = new TreeMap<Integer, String>();
+    for (int i = 0; i < changes.size(); i++) {
+      try {
+        requireWritable(request, changes.get(i).range());
+      } catch (ApiException denied) {
+        errors.put(i, String.valueOf(denied.getMessage()));
+      }
+    }
+    return errors.isEmpty()
+        ? null
+        : Response.json(
+                out -> {
+                  out.writeStartObject()
+                      .writeNullProperty("Results")
+                      .writeArrayPropertyStart("Errors");
+                  errors.forEach(
+                      (index, what) ->
+                          out.writeStartObject()
+                              .writeNumberProperty("OpIndex", index)
+                              .writeStringProperty("What", what)
+                              .writeEndObject());
+                  out.writeEndArray().writeEndObject();
+                })
+            .withStatus(409);
+  }
+
+  private Response apply(Request request, List<KvChange> changes) {
+    Response refusal = refusal(request, changes);
+    if (refusal != null) {
+      return refusal;
+    }
     var puts = new ArrayList<KvChange.Put>();
     for (KvChange each : changes) {
       requireValid(each.range());
@@ -155,6 +216,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   private Reply delete(Request request) {
     rejectConditions(request, "cas");
     KeyRange range = range(request, request.flag("recurse"));
+    requireWritable(request, range);
     return write(() -> kv.delete(range));
   }
 

@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
+import dev.verdigris.access.Access;
+import dev.verdigris.access.Resource;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.consulapi.http.ApiException;
 import dev.verdigris.discovery.consulapi.http.Reply;
@@ -8,23 +10,36 @@ import dev.verdigris.discovery.consulapi.http.Response;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.consulapi.json.JsonType;
 import dev.verdigris.discovery.definition.CatalogRequests;
+import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.registry.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
 
 /// The writes of `/v1/agent` and `/v1/catalog`.
 record RegistrationEndpoints(
-    Catalog catalog, Registry registry, CatalogReader reader, Endpoints.Agent agent) {
+    Catalog catalog,
+    Registry registry,
+    CatalogReader reader,
+    Endpoints.Agent agent,
+    RegistrationGuard guard) {
   private static final Response TRUE = Response.json(JsonType.BOOLEAN, true);
 
   private interface Change {
     void apply() throws InvalidDefinitionException, RegistryException;
+  }
+
+  RegistrationEndpoints(
+      Catalog catalog, Registry registry, CatalogReader reader, Endpoints.Agent agent) {
+    this(catalog, registry, reader, agent, new RegistrationGuard(catalog, registry));
   }
 
   List<Route> routes() {
@@ -33,8 +48,7 @@ record RegistrationEndpoints(
         Route.put("agent/service/deregister/", this::deregisterService),
         Route.put("agent/service/maintenance/", this::serviceMaintenance),
         Route.put("agent/maintenance", this::nodeMaintenance),
-        new Route(
-            "PUT", "agent/leave", Route.Permission.ADMIN, _ -> write(Response.OK, registry::leave)),
+        new Route("PUT", "agent/leave", Route.Permission.AGENT, this::leave),
         Route.put("agent/check/register", this::registerCheck),
         Route.put("agent/check/deregister/", this::deregisterCheck),
         Route.put("agent/check/pass/", request -> report(request, Status.PASSING)),
@@ -46,29 +60,64 @@ record RegistrationEndpoints(
         Route.put("catalog/deregister", this::deregisterAnywhere));
   }
 
+  private Reply leave(Request request) {
+    request.caller().require(Access.WRITE, Resource.AGENT, catalog.localNode().name());
+    return agentWrite(registry::leave);
+  }
+
+  /// Runs a decision about an instance together with the write that it allows.
+  private void exclusively(String instanceId, Change change)
+      throws InvalidDefinitionException, RegistryException {
+    Lock lock = guard.lockOf(instanceId);
+    lock.lock();
+    try {
+      change.apply();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Reply changeInstance(Request request, String id, Change change) {
+    return agentWrite(
+        () ->
+            exclusively(
+                id,
+                () -> {
+                  guard.changeLocal(request.caller(), id);
+                  change.apply();
+                }));
+  }
+
   private Reply registerService(Request request) {
     boolean replaceChecks = request.flag("replace-existing-checks");
     return agentWrite(
-        () ->
-            registry.register(
-                Definitions.parseService(JsonBody.parse(request.body())), replaceChecks));
+        () -> {
+          ServiceDefinition definition = Definitions.parseService(JsonBody.parse(request.body()));
+          exclusively(
+              definition.service().id(),
+              () -> {
+                guard.registerService(request.caller(), definition);
+                registry.register(definition, replaceChecks);
+              });
+        });
   }
 
   private Reply deregisterService(Request request) {
     String id = request.argument("a service ID");
-    return agentWrite(() -> registry.deregister(catalog.localNode().name(), id));
+    return changeInstance(request, id, () -> registry.deregister(catalog.localNode().name(), id));
   }
 
   private Reply serviceMaintenance(Request request) {
     String id = request.argument("a service ID");
     boolean enable = isEnabling(request);
     String reason = request.text("reason");
-    return agentWrite(() -> registry.setServiceMaintenance(id, enable, reason));
+    return changeInstance(request, id, () -> registry.setServiceMaintenance(id, enable, reason));
   }
 
   private Reply nodeMaintenance(Request request) {
     boolean enable = isEnabling(request);
     String reason = request.text("reason");
+    guard.changeLocal(request.caller(), "");
     return agentWrite(() -> registry.setNodeMaintenance(enable, reason));
   }
 
@@ -82,18 +131,30 @@ record RegistrationEndpoints(
 
   private Reply registerCheck(Request request) {
     return agentWrite(
-        () -> registry.registerCheck(Definitions.check(JsonBody.parse(request.body()))));
+        () -> {
+          CheckDefinition check = Definitions.check(JsonBody.parse(request.body()));
+          exclusively(
+              check.serviceId(),
+              () -> {
+                guard.registerCheck(request.caller(), check);
+                registry.registerCheck(check);
+              });
+        });
   }
 
   private Reply deregisterCheck(Request request) {
     String id = request.argument("a check ID");
-    return agentWrite(() -> registry.deregisterCheck(id));
+    return agentWrite(
+        () -> {
+          guard.changeCheck(request.caller(), id);
+          registry.deregisterCheck(id);
+        });
   }
 
   private Reply report(Request request, Status status) {
     String id = request.argument("a check ID");
     String note = request.text("note");
-    return updateTtl(id, status, note);
+    return updateTtl(request, id, status, note);
   }
 
   private Reply updateCheck(Request request) {
@@ -101,14 +162,15 @@ record RegistrationEndpoints(
     try {
       CatalogRequests.CheckUpdate update =
           CatalogRequests.parseCheckUpdate(JsonBody.parse(request.body()));
-      return updateTtl(id, update.status(), update.output());
+      return updateTtl(request, id, update.status(), update.output());
     } catch (InvalidDefinitionException invalid) {
       return rejection(invalid);
     }
   }
 
   /// Goes straight from the event loop to the health thread, because watchers are waiting.
-  private Reply updateTtl(String id, Status status, String output) {
+  private Reply updateTtl(Request request, String id, Status status, String output) {
+    guard.changeCheck(request.caller(), id);
     return new Reply.AsyncWrite(
         () ->
             registry
@@ -133,8 +195,13 @@ record RegistrationEndpoints(
               CatalogRequests.parseRegistration(
                   JsonBody.parse(request.body()), datacenter, request::countIgnored);
           reader.requireKnown(entry.node().datacenter());
-          registry.registerExternal(
-              entry.node(), entry.keepNode(), entry.service(), entry.checks());
+          Service service = entry.service();
+          exclusively(
+              entry.node().name() + "/" + (service == null ? "" : service.id()),
+              () -> {
+                guard.registerExternal(request.caller(), entry);
+                registry.registerExternal(entry.node(), entry.keepNode(), service, entry.checks());
+              });
         });
   }
 
@@ -149,7 +216,8 @@ record RegistrationEndpoints(
                   JsonBody.parse(request.body()), requested, request::countIgnored);
           reader.requireKnown(target.datacenter());
           var node = catalog.node(target.node());
-          if (node == null
+          if (!guard.deregister(request.caller(), target)
+              || node == null
               || !(target.datacenter().isEmpty()
                   || target.datacenter().equalsIgnoreCase(node.node().datacenter()))) {
             return; // As in Consul, removing what does not exist succeeds.

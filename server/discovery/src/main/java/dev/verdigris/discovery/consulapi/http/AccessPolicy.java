@@ -1,13 +1,15 @@
 package dev.verdigris.discovery.consulapi.http;
 
-import dev.verdigris.access.Grants;
+import dev.verdigris.access.Access;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
 import dev.verdigris.access.LoginGuard.Protocol;
+import dev.verdigris.access.Policy;
+import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
+import dev.verdigris.access.User;
 import dev.verdigris.discovery.consulapi.http.Route.Permission;
-import dev.verdigris.discovery.tables.CatalogTables;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
@@ -20,9 +22,10 @@ import java.util.Locale;
 public final class AccessPolicy {
   private static final AsciiString TOKEN_HEADER = AsciiString.cached("x-consul-token");
   private static final String BEARER = "Bearer ";
-  private static final List<String> KV_TABLES = List.of(CatalogTables.KV);
-  private static final List<String> CATALOG_TABLES =
-      List.of(CatalogTables.NODES, CatalogTables.SERVICES, CatalogTables.CHECKS);
+  private static final Identity ANONYMOUS_READER = new Identity(User.ANONYMOUS, Role.READ);
+  private static final Identity ANONYMOUS_ADMIN = new Identity(User.ANONYMOUS, Role.ADMIN);
+  private static final Identity NO_PERMISSIONS =
+      new Identity(User.ANONYMOUS, Role.READ, false, null, new Policy(List.of()));
 
   private final Identities identities;
   private final boolean isLoopback;
@@ -54,61 +57,63 @@ public final class AccessPolicy {
   }
 
   /// @throws ApiException with status 403 if the client does not have the permission
-  void authorize(Client client, Route route) {
+  Caller authorize(Client client, Route route) {
     Permission permission = route.permission();
     if (permission == Permission.NONE) {
-      return;
+      return new Caller(NO_PERMISSIONS, identities.refusals());
     }
     // A browser sends Origin with every PUT and DELETE, even to what it considers the same origin.
     if (client.hasOrigin() && permission != Permission.READ) {
       throw denied("a web page may not write; send the request without an Origin header");
     }
     // Like Consul without ACLs, a node without tokens accepts clients that still send one.
-    if (client.token().isEmpty() || !identities.requiresToken()) {
-      authorizeAnonymous(client, permission);
-      return;
+    boolean isAnonymous = client.token().isEmpty() || !identities.requiresToken();
+    var caller =
+        new Caller(
+            isAnonymous ? admitAnonymous(client, permission) : logIn(client),
+            identities.refusals());
+    if (permission == Permission.ADMIN && !caller.user().hasRole(Role.ADMIN)) {
+      throw caller.refuse("the user " + caller.user().name() + " needs the role admin");
     }
+    if (!caller.hasPolicy()) { // The role and the grants apply to all names alike.
+      switch (permission) {
+        case READ ->
+            caller.require(
+                Access.READ, route.path().startsWith("kv/") ? Resource.KEY : Resource.SERVICE, "");
+        case WRITE -> caller.require(Access.WRITE, Resource.KEY, "");
+        case REGISTER -> caller.require(Access.WRITE, Resource.SERVICE, "");
+        case AGENT -> caller.require(Access.WRITE, Resource.AGENT, "");
+        case NONE, ADMIN -> {}
+      }
+    }
+    return caller;
+  }
+
+  private Identity logIn(Client client) {
     Login login = identities.guard().byToken(client.address(), client.token());
     if (login == null) {
       throw identities.guard().rejectToken(Protocol.CONSUL, client.address(), client.token())
           ? new ApiException(429, "too many failed logins from this address; retry later")
           : new ApiException(403, "ACL not found: no user of this node has that token");
     }
-    Identity user = login.identity();
-    if (permission == Permission.WRITE && !user.hasRole(Role.WRITE)) {
-      throw denied("the user " + user.name() + " needs the role write");
-    }
-    if (permission == Permission.REGISTER && !user.mayRegister()) {
-      throw denied("the user " + user.name() + " needs register = true, or the role admin");
-    }
-    if (permission == Permission.ADMIN && !user.hasRole(Role.ADMIN)) {
-      throw denied("the user " + user.name() + " needs the role admin");
-    }
-    Grants grants = user.grants();
-    if (grants != null && (permission == Permission.READ || permission == Permission.WRITE)) {
-      boolean writes = permission == Permission.WRITE;
-      for (String table : writes || route.path().startsWith("kv/") ? KV_TABLES : CATALOG_TABLES) {
-        if (!(writes ? grants.mayWrite(table) : grants.mayRead(table))) {
-          throw denied(
-              "the user "
-                  + user.name()
-                  + " has no grant to "
-                  + (writes ? "write " : "read ")
-                  + table);
-        }
-      }
-    }
+    return login.identity();
   }
 
-  private void authorizeAnonymous(Client client, Permission permission) {
-    boolean isAllowed =
-        switch (anonymous) {
-          case AUTO -> isLoopback && !identities.requiresToken();
-          case NONE -> false;
-          case READ -> permission == Permission.READ;
-          case WRITE -> true;
-        };
-    if (!isAllowed) {
+  private Identity admitAnonymous(Client client, Permission permission) {
+    Identity user =
+        identities.requiresToken() && anonymous != AnonymousAccess.NONE
+            ? identities.anonymous()
+            : null;
+    if (user == null) {
+      user =
+          switch (anonymous) {
+            case AUTO -> isLoopback && !identities.requiresToken() ? ANONYMOUS_ADMIN : null;
+            case NONE -> null;
+            case READ -> permission == Permission.READ ? ANONYMOUS_READER : null;
+            case WRITE -> ANONYMOUS_ADMIN;
+          };
+    }
+    if (user == null) {
       identities.guard().rejectToken(Protocol.CONSUL, client.address(), "");
       throw denied("send a user's token in the header X-Consul-Token");
     }
@@ -119,6 +124,7 @@ public final class AccessPolicy {
               + ", which a web page could send after DNS rebinding; connect to localhost or an IP"
               + " address, or set discovery.consul_api_anonymous");
     }
+    return user;
   }
 
   /// Returns whether a third party could control the DNS records of the name in a Host header.

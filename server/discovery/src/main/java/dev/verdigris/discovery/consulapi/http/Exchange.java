@@ -38,7 +38,7 @@ final class Exchange {
     request.setArgument(match.argument());
     route = route(match, head.method().name());
     client = AccessPolicy.Client.of(address, head.headers(), request);
-    shared.access().authorize(client, route);
+    request.setCaller(shared.access().authorize(client, route));
     isPretty = request.flag("pretty");
     requireBodySize(HttpUtil.getContentLength(head, 0L));
   }
@@ -82,12 +82,16 @@ final class Exchange {
   ///
   /// @param respond called at most once, on any thread
   void run(EventLoop eventLoop, Consumer<Response> respond) {
+    boolean hasBody = body != null;
     if (body != null) {
       request.setBody(body.toByteArray());
       body = null;
     }
     dispatch(
         () -> {
+          if (hasBody) { // The token may have been revoked while the body arrived.
+            request.setCaller(shared.access().authorize(client, route));
+          }
           Reply reply = route.handler().apply(request);
           request.finishReading();
           return reply;
@@ -125,7 +129,7 @@ final class Exchange {
   private void resume(Reply.Blocking query, Consumer<Response> respond) {
     try {
       // The token may have been revoked while the query waited.
-      shared.access().authorize(client, route);
+      request.setCaller(shared.access().authorize(client, route));
       read(query.read(), respond);
     } catch (RuntimeException failure) {
       respond.accept(ReplyRunner.errorResponse(failure));

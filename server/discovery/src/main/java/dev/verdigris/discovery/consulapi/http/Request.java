@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.access.Policy;
 import dev.verdigris.discovery.definition.GoDuration;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -42,6 +44,7 @@ public final class Request {
   private final List<Parameter> unread = new ArrayList<>();
   private String argument = "";
   private byte[] body = NO_BODY;
+  private volatile @Nullable Caller caller;
 
   /// @param target the request target, with one character for each byte
   /// @param accept the `Accept` header
@@ -104,6 +107,16 @@ public final class Request {
       throw ApiException.badRequest("the path must end with " + what);
     }
     return argument;
+  }
+
+  /// Returns the user with their current permissions, which may change while a blocking query waits.
+  /// So call this when the response is rendered. Any thread may.
+  public Caller caller() {
+    return Objects.requireNonNull(caller);
+  }
+
+  void setCaller(Caller authorized) {
+    caller = authorized;
   }
 
   public byte[] body() {
@@ -212,9 +225,14 @@ public final class Request {
     return path;
   }
 
-  /// Returns a key that is equal for requests that select the same data.
+  /// Returns a key that is equal for requests that select the same data, and may see the same of it.
   String cacheKey() {
-    return cacheKey;
+    Policy policy = caller().user().policy();
+    if (policy == null) {
+      return cacheKey;
+    }
+    boolean isCatalog = path.startsWith("/v1/health/") || path.startsWith("/v1/catalog/");
+    return isCatalog && policy.readsCatalog() ? cacheKey : policy.id() + cacheKey;
   }
 
   void setArgument(String newArgument) {

@@ -12,12 +12,15 @@ public record Route(
     String method, String path, Permission permission, Function<Request, Reply> handler) {
   public static final String ANY_METHOD = "*";
 
-  /// What a client must be allowed to do.
+  /// What a client must be allowed to do. Except for [#ADMIN], a user with a policy passes, and the
+  /// handler must consult the [Caller].
   public enum Permission {
     NONE,
     READ,
     WRITE,
     REGISTER,
+    /// Reload or stop this node.
+    AGENT,
     ADMIN
   }
 

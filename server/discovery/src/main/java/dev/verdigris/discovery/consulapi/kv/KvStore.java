@@ -27,6 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes keys, and follows the changes that other nodes and SQL clients make.
@@ -109,7 +110,7 @@ public final class KvStore implements AutoCloseable {
   /// Returns the entries of a range, in the byte order of their keys.
   ///
   /// @return null if their values are larger than `bytesMax` in total
-  public @Nullable List<Entry> entries(KeyRange range, long bytesMax) {
+  public @Nullable List<Entry> entries(KeyRange range, Predicate<String> keys, long bytesMax) {
     record Row(String key, byte[] value, long flags) {}
     var rows = new ArrayList<Row>();
     var bytes = new AtomicLong();
@@ -120,7 +121,7 @@ public final class KvStore implements AutoCloseable {
           range,
           row -> {
             byte[] value = value(row);
-            if (bytes.addAndGet(value.length) <= bytesMax) {
+            if (keys.test(key(row)) && bytes.addAndGet(value.length) <= bytesMax) {
               rows.add(new Row(key(row), value, row.columnLong(2)));
             }
           });

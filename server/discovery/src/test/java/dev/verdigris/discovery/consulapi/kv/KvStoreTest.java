@@ -76,7 +76,9 @@ class KvStoreTest {
     kv.put("k", new byte[] {1}, 0);
     long before = kv.index(KEY);
     execute("UPDATE discovery_kv SET value = x'0202'");
-    assertThat(kv.entries(KEY, 100)).singleElement().matches(each -> each.value().length == 2);
+    assertThat(kv.entries(KEY, _ -> true, 100))
+        .singleElement()
+        .matches(each -> each.value().length == 2);
     kv.put("k", new byte[] {1}, 0);
     assertThat(kv.index(KEY)).isGreaterThan(before);
   }
