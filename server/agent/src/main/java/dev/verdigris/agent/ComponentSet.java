@@ -57,7 +57,7 @@ final class ComponentSet implements ComponentContext {
   private ComponentSet(NodeContext node, Config latest, StopRequest stopRequest) {
     this.stopRequest = stopRequest;
     this.node = node;
-    this.users = new UserDirectory(node.store().protectedRecords(), latest.get(AccessConfig.class));
+    this.users = new UserDirectory(node, latest.get(AccessConfig.class));
     this.latestConfig = () -> latest;
   }
 

@@ -2,23 +2,37 @@ package dev.verdigris.agent.users;
 
 import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identities;
+import dev.verdigris.access.Identity;
 import dev.verdigris.access.LoginGuard.Protocol;
+import dev.verdigris.access.Policy;
 import dev.verdigris.access.User;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.config.AccessConfig;
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.NodeSubject;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.node.peers.RecordRelay;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.store.database.ProtectedRecords;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -30,7 +44,16 @@ public final class UserDirectory implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(UserDirectory.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  /// The space with the [fingerprints][UserRecords#fingerprints] of removed users and credentials, and
+  /// the times of their removal. It reaches a node that cannot store the removal itself.
+  private static final String REVOKED = "revoked-credentials";
+
+  /// Beyond this limit, the oldest fingerprints are deleted.
+  private static final int REVOKED_MAX = 10_000;
+
   private final ProtectedRecords records;
+  private final RecordRelay relay;
+  private final String nodeName;
   private final Identities identities = new Identities(List.of());
   private final Semaphore changes = new Semaphore(0);
   private final Runnable unsubscribe;
@@ -42,12 +65,30 @@ public final class UserDirectory implements AutoCloseable {
   private boolean hasHadClusterUsers;
 
   /// Loads the users that this node has stored, so that no listener starts without them.
-  public UserDirectory(ProtectedRecords records, AccessConfig config) {
-    this.records = records;
+  public UserDirectory(NodeContext node, AccessConfig config) {
+    this.records = node.store().protectedRecords();
+    this.relay = node.recordRelay();
+    this.nodeName = nameOf(node);
+    relay.follow(REVOKED, changes::release);
     this.config = config;
     this.unsubscribe = records.onChange(changes::release);
     load();
     this.thread = Thread.ofVirtual().name("users").start(this::followChanges);
+  }
+
+  /// Returns the name that `node list` shows, if the node has one, and its address.
+  private static String nameOf(NodeContext node) {
+    String address = Addresses.of(node.gossipAddress()).toString();
+    TlsFiles tls = node.settings().gossip().tls();
+    try {
+      return tls == null
+          ? address
+          : NodeSubject.of(CertificateFiles.readCertificates(tls.server().certificate()).getFirst())
+              .map(subject -> subject.name() + " (" + address + ")")
+              .orElse(address);
+    } catch (TlsException _) {
+      return address;
+    }
   }
 
   public Identities identities() {
@@ -65,16 +106,27 @@ public final class UserDirectory implements AutoCloseable {
   }
 
   public List<Metric> metrics() {
-    return Stream.of(Protocol.values())
-        .map(
-            protocol ->
-                new Metric(
-                    Metric.Kind.COUNTER,
-                    "verdigris_login_failures_total",
-                    "Failed logins, by `protocol`: `http`, `postgres` or `consul`.",
-                    Map.of("protocol", protocol.label()),
-                    () -> identities.guard().failureCount(protocol)))
-        .toList();
+    var metrics = new ArrayList<Metric>();
+    for (Protocol protocol : Protocol.values()) {
+      Map<String, String> labels = Map.of("protocol", protocol.label());
+      metrics.add(
+          new Metric(
+              Metric.Kind.COUNTER,
+              "verdigris_login_failures_total",
+              "Failed logins, by `protocol`: `http`, `postgres` or `consul`.",
+              labels,
+              () -> identities.guard().failureCount(protocol)));
+      metrics.add(
+          new Metric(
+              Metric.Kind.COUNTER,
+              "verdigris_permission_denials_total",
+              "Requests that a user lacked a permission for, by `protocol`: `http`, `postgres` or"
+                  + " `consul`.",
+              labels,
+              () -> identities.refusals().count(protocol)));
+    }
+    metrics.sort(Comparator.comparing(Metric::name));
+    return metrics;
   }
 
   private void followChanges() {
@@ -96,7 +148,7 @@ public final class UserDirectory implements AutoCloseable {
   }
 
   private synchronized void load() {
-    var stored = new UserRecords(records.read(UserRecords.SPACE));
+    UserRecords stored = readUsers();
     var users = new ArrayList<User>();
     for (String name : stored.names()) {
       try {
@@ -114,6 +166,13 @@ public final class UserDirectory implements AutoCloseable {
     publish();
   }
 
+  private UserRecords readUsers() {
+    var stored = new UserRecords(records.read(UserRecords.SPACE), nodeName);
+    stored.removeRevoked(relay.received(REVOKED).keySet());
+    stored.removeRevoked(records.read(REVOKED).keySet());
+    return stored;
+  }
+
   private void publish() {
     identities.replaceUsers(
         Stream.concat(
@@ -127,8 +186,8 @@ public final class UserDirectory implements AutoCloseable {
     return config.users().stream().anyMatch(user -> user.name().equals(name));
   }
 
-  private synchronized boolean isInCluster(String name) {
-    return clusterUsers.stream().anyMatch(user -> user.name().equals(name));
+  private synchronized Optional<User> clusterUser(String name) {
+    return clusterUsers.stream().filter(user -> user.name().equals(name)).findAny();
   }
 
   private void handle(UserRequest request, AdminHandler.Replies replies) throws IOException {
@@ -137,20 +196,24 @@ public final class UserDirectory implements AutoCloseable {
         requireAuthentication();
         requireNotConfigured(name);
         requireCurrentMembers(fields);
-        update(users -> users.add(name, fields));
+        update(name, users -> users.add(name, fields));
         LOG.log(Level.INFO, "added a cluster user name={0}", name);
+        warnAbout(name, fields, replies);
       }
       case UserRequest.Set(var name, var fields) -> {
         requireNotConfigured(name);
         requireCurrentMembers(fields);
-        update(users -> users.set(name, fields));
+        update(name, users -> users.set(name, fields));
         LOG.log(Level.INFO, "changed a cluster user name={0}", name);
+        if (fields.revoke() == null && fields.token() == null && fields.password() == null) {
+          warnAbout(name, fields, replies);
+        }
       }
       case UserRequest.Remove(var name) -> {
-        if (!isInCluster(name)) {
+        if (clusterUser(name).isEmpty()) {
           requireNotConfigured(name);
         }
-        update(users -> users.remove(name));
+        update(name, users -> users.remove(name));
         LOG.log(Level.INFO, "removed a cluster user name={0}", name);
       }
       case UserRequest.ListUsers() -> {
@@ -161,9 +224,47 @@ public final class UserDirectory implements AutoCloseable {
     }
   }
 
-  private void update(Consumer<UserRecords> edit) {
-    records.update(UserRecords.SPACE, stored -> edit.accept(new UserRecords(stored)));
+  private void update(String name, Consumer<UserRecords> edit) {
+    var revoked = new HashSet<String>();
+    records.update(
+        UserRecords.SPACE,
+        stored -> {
+          var users = new UserRecords(stored, nodeName);
+          revoked.addAll(users.fingerprints(name).keySet());
+          edit.accept(users);
+          revoked.removeAll(users.fingerprints(name).keySet());
+        });
     load(); // The change is in effect on this node when the command returns.
+    if (!revoked.isEmpty()) {
+      records.update(REVOKED, all -> addRevoked(all, revoked));
+    }
+  }
+
+  private static void addRevoked(Map<String, String> all, Set<String> fingerprints) {
+    String now = Instant.now().toString();
+    all.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .limit(Math.max(0, all.size() + fingerprints.size() - REVOKED_MAX))
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(all::remove);
+    fingerprints.forEach(each -> all.put(each, now));
+  }
+
+  private void warnAbout(String name, UserRequest.Changes fields, AdminHandler.Replies replies)
+      throws IOException {
+    Identity user = clusterUser(name).map(User::identity).orElse(null);
+    if (user != null && user.influenceOnAllServices() != null) {
+      replies.log(
+          "the user "
+              + name
+              + " can influence every service, because "
+              + user.influenceOnAllServices()
+              + (user.policy() == null ? "; to limit it, use --services or --policy" : ""));
+    }
+    if (user != null && user.policy() != null && Boolean.TRUE.equals(fields.register())) {
+      replies.log("--register has no effect while the user has a policy");
+    }
   }
 
   /// A node cannot know that users exist before they have reached it, so only its configuration can
@@ -194,25 +295,48 @@ public final class UserDirectory implements AutoCloseable {
   }
 
   private synchronized List<Map<String, @Nullable Object>> describeAll() {
-    return Stream.concat(
-            config.users().stream().map(user -> describe(user, "configuration")),
-            clusterUsers.stream()
-                .map(user -> describe(user, isConfigured(user.name()) ? "overridden" : "cluster")))
-        .toList();
+    UserRecords stored = readUsers();
+    var all = new ArrayList<Map<String, @Nullable Object>>();
+    config.users().forEach(user -> all.add(describe(user, "configuration", List.of())));
+    Set<String> names = Set.copyOf(stored.names());
+    for (User user : clusterUsers) {
+      if (names.contains(user.name())) {
+        all.add(
+            describe(
+                user,
+                isConfigured(user.name()) ? "overridden" : "cluster",
+                stored.origins(user.name())));
+      }
+    }
+    return all;
   }
 
-  private static Map<String, @Nullable Object> describe(User user, String source) {
+  private static Map<String, @Nullable Object> describe(UserRecords.Origin origin) {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("item", origin.item());
+    json.put("time", origin.time());
+    json.put("node", origin.node());
+    return json;
+  }
+
+  private static Map<String, @Nullable Object> describe(
+      User user, String source, List<UserRecords.Origin> origins) {
     Grants grants = user.grants();
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("name", user.name());
     json.put("source", source);
     json.put("role", user.role().name().toLowerCase(Locale.ROOT));
-    json.put("register", user.mayRegister());
+    json.put("register", user.mayRegister() && user.policy() == null);
     json.put("read", grants == null ? null : grants.read());
     json.put("write", grants == null ? null : grants.write());
     json.put("password", !user.passwords().isEmpty());
     json.put("tokens", user.tokens().stream().map(UserRecords::idOf).toList());
     json.put("certificates", user.certificates());
+    Policy policy = user.policy();
+    json.put(
+        "policy", policy == null ? null : policy.rules().stream().map(Policy.Rule::toHcl).toList());
+    json.put("influences_all_services", user.identity().influenceOnAllServices());
+    json.put("changes", origins.stream().map(UserDirectory::describe).toList());
     return json;
   }
 

@@ -2,15 +2,21 @@ package dev.verdigris.agent.users;
 
 import dev.verdigris.access.Grants;
 import dev.verdigris.access.PasswordHash;
+import dev.verdigris.access.Policy;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
 import dev.verdigris.access.UserRecordNames;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +35,21 @@ import org.jspecify.annotations.Nullable;
 /// | `ID/grants` | `all`, or one line per pattern that starts with `read ` or `write ` |
 /// | `ID/password`, `ID/token/RANDOM` | a hash |
 /// | `ID/certificate/COMMON_NAME` | `true` |
+/// | `ID/policy`, `ID/token/policy` | the rules; a [mark][UserRecordNames#POLICY_MARK] that is never updated, so it arrives with the first rules even if those were replaced |
+/// | `ID/origin/user`, and `ID/origin/REST` for `ID/REST` | the time of the write, a hash of the value, and the node |
 final class UserRecords {
   static final String SPACE = UserRecordNames.SPACE;
 
   /// Limits the work of each change, which reads all records.
-  private static final int RECORDS_MAX = 50_000;
+  private static final int RECORDS_MAX = 100_000;
 
   private static final String ENABLED = UserRecordNames.ENABLED;
   private static final String NAME = UserRecordNames.NAME;
+  private static final String POLICY = UserRecordNames.POLICY;
+  private static final String POLICY_MARK = UserRecordNames.POLICY_MARK;
+  private static final String ORIGIN = UserRecordNames.ORIGIN;
+  private static final String CREATION = "user";
+  private static final int FINGERPRINT_CHARS = 32;
   private static final String ALL_TABLES = "all";
   private static final String READ = "read ";
   private static final String WRITE = "write ";
@@ -46,8 +59,18 @@ final class UserRecords {
 
   private final SortedMap<String, String> records;
 
-  UserRecords(SortedMap<String, String> records) {
+  private final String node;
+
+  /// When and through which node a part of a user was last written.
+  ///
+  /// @param item `user` for the creation, a property such as `role`, or a credential
+  /// @param time null, like `node`, if the release that wrote it recorded neither
+  record Origin(String item, @Nullable String time, @Nullable String node) {}
+
+  /// @param node identifies this node in the origins of its edits
+  UserRecords(SortedMap<String, String> records, String node) {
     this.records = records;
+    this.node = node;
   }
 
   /// Returns the ID by which operators refer to a token.
@@ -72,7 +95,8 @@ final class UserRecords {
     String certificates = id + "certificate/";
     Role role = role(required(id + "role"));
     Grants grants = grants(required(id + "grants"));
-    if (grants != null && role == Role.ADMIN) {
+    Policy policy = hasPolicy(id) ? Policy.parse(required(id + POLICY)) : null;
+    if ((grants != null || policy != null) && role == Role.ADMIN) {
       role = Role.WRITE; // Concurrent changes can combine these. The narrower one wins.
     } else if (grants != null && role == Role.READ) {
       var tables = new ArrayList<>(grants.read());
@@ -83,12 +107,98 @@ final class UserRecords {
         name,
         role,
         password == null ? List.of() : List.of(PasswordHash.parse(password)),
-        below(id + "token/").values().stream().map(TokenHash::parse).toList(),
+        tokens(id).values().stream().map(TokenHash::parse).toList(),
         below(certificates).keySet().stream()
             .map(key -> key.substring(certificates.length()))
             .toList(),
         Boolean.parseBoolean(records.get(id + "register")),
-        grants);
+        grants,
+        policy);
+  }
+
+  private boolean hasPolicy(String id) {
+    return records.containsKey(id + POLICY_MARK) || records.containsKey(id + POLICY);
+  }
+
+  /// Returns a copy of the records that hold an account's tokens.
+  private Map<String, String> tokens(String id) {
+    var tokens = new TreeMap<>(below(id + "token/"));
+    tokens.remove(id + POLICY_MARK);
+    return tokens;
+  }
+
+  /// Returns the origin of a user, followed by those of its properties and credentials.
+  List<Origin> origins(String name) {
+    String id = accountOf(name);
+    var origins = new ArrayList<>(List.of(origin(id, CREATION, CREATION, name)));
+    below(id)
+        .forEach(
+            (key, value) -> {
+              String property = key.substring(id.length());
+              if (!property.startsWith(ORIGIN) && !property.equals(POLICY_MARK)) {
+                String item =
+                    property.startsWith("token/")
+                        ? "token " + idOf(TokenHash.parse(value))
+                        : property.replaceFirst("/", " ");
+                origins.add(origin(id, property, item, value));
+              }
+            });
+    return origins;
+  }
+
+  /// The hash reveals that an earlier release has changed the value, and left the origin as it was.
+  private Origin origin(String id, String property, String item, String value) {
+    String[] fields = records.getOrDefault(id + ORIGIN + property, "").split(" ", 3);
+    return fields.length == 3 && fields[1].equals(idOf(TokenHash.of(value)))
+        ? new Origin(item, fields[0], fields[2])
+        : new Origin(item, null, null);
+  }
+
+  private void put(String id, String property, String value) {
+    records.put(id + property, value);
+    putOrigin(id, property, value);
+  }
+
+  private void putOrigin(String id, String property, String value) {
+    records.put(
+        id + ORIGIN + property, Instant.now() + " " + idOf(TokenHash.of(value)) + " " + node);
+  }
+
+  private boolean delete(String id, String property) {
+    records.remove(id + ORIGIN + property);
+    return records.remove(id + property) != null;
+  }
+
+  /// Returns the records of a user that let a client log in, by a hash that no later record has.
+  Map<String, String> fingerprints(String name) {
+    var fingerprints = new HashMap<String, String>();
+    if (records.containsKey(NAME + name)) {
+      String id = accountOf(name);
+      var keys = new ArrayList<>(tokens(id).keySet());
+      keys.addAll(below(id + "certificate/").keySet());
+      keys.addAll(List.of(NAME + name, id + "password"));
+      keys.removeIf(key -> !records.containsKey(key));
+      for (String key : keys) {
+        String origin =
+            key.startsWith(id) ? records.get(id + ORIGIN + key.substring(id.length())) : "";
+        String unique = key + "\n" + records.get(key) + "\n" + origin;
+        fingerprints.put(TokenHash.of(unique).hex().substring(0, FINGERPRINT_CHARS), key);
+      }
+    }
+    return fingerprints;
+  }
+
+  /// Deletes the users and credentials that have one of these [#fingerprints].
+  void removeRevoked(Set<String> revoked) {
+    for (String name : revoked.isEmpty() ? List.<String>of() : names()) {
+      fingerprints(name)
+          .forEach(
+              (fingerprint, key) -> {
+                if (revoked.contains(fingerprint)) {
+                  records.remove(key);
+                }
+              });
+    }
   }
 
   void add(String name, UserRequest.Changes changes) {
@@ -105,15 +215,17 @@ final class UserRecords {
     }
     records.put(ENABLED, "true");
     records.put(NAME + name, UUID.randomUUID().toString());
-    records.put(accountOf(name) + "grants", ALL_TABLES);
+    putOrigin(accountOf(name), CREATION, name);
+    put(accountOf(name), "grants", ALL_TABLES);
     set(name, changes);
   }
 
   void set(String name, UserRequest.Changes changes) {
     String id = accountOf(name);
     setPermissions(id, changes);
+    setPolicy(id, changes);
     if (changes.register() != null) {
-      records.put(id + "register", changes.register().toString());
+      put(id, "register", changes.register().toString());
     }
     if (changes.revoke() != null) {
       revoke(name, changes.revoke());
@@ -123,13 +235,13 @@ final class UserRecords {
       if (records.containsValue(token.text())) {
         throw new IllegalArgumentException("a user already has this token");
       }
-      records.put(id + "token/" + UUID.randomUUID(), token.text());
+      put(id, "token/" + UUID.randomUUID(), token.text());
     }
     if (changes.password() != null) {
-      records.put(id + "password", PasswordHash.parse(changes.password()).text());
+      put(id, "password", PasswordHash.parse(changes.password()).text());
     }
     if (changes.certificate() != null) {
-      records.put(id + "certificate/" + changes.certificate(), "true");
+      put(id, "certificate/" + changes.certificate(), "true");
     }
     if (records.size() > RECORDS_MAX && changes.revoke() == null) {
       throw new IllegalArgumentException(
@@ -141,7 +253,7 @@ final class UserRecords {
 
   private void setPermissions(String id, UserRequest.Changes changes) {
     if (changes.role() != null) {
-      records.put(id + "role", role(changes.role()).name().toLowerCase(Locale.ROOT));
+      put(id, "role", role(changes.role()).name().toLowerCase(Locale.ROOT));
     }
     if (changes.read() != null || changes.write() != null) {
       if (changes.allTables()) {
@@ -155,9 +267,9 @@ final class UserRecords {
       if (lines.stream().anyMatch(line -> line.chars().anyMatch(Character::isISOControl))) {
         throw new IllegalArgumentException("a table name must not contain control characters");
       }
-      records.put(id + "grants", String.join("\n", lines));
+      put(id, "grants", String.join("\n", lines));
     } else if (changes.allTables()) {
-      records.put(id + "grants", ALL_TABLES);
+      put(id, "grants", ALL_TABLES);
     } else if (changes.role() == null) {
       return;
     }
@@ -167,15 +279,35 @@ final class UserRecords {
     }
   }
 
+  private void setPolicy(String id, UserRequest.Changes changes) {
+    if (changes.policy() != null && changes.noPolicy()) {
+      throw new IllegalArgumentException("specify either a policy or no policy");
+    } else if (changes.policy() != null) {
+      put(id, POLICY, Policy.parse(changes.policy()).text());
+      records.put(id + POLICY_MARK, "policy");
+    } else if (changes.noPolicy()) {
+      delete(id, POLICY);
+      delete(id, POLICY_MARK);
+    }
+    if ((changes.policy() != null || changes.role() != null)
+        && hasPolicy(id)
+        && role(required(id + "role")) == Role.ADMIN) {
+      throw new IllegalArgumentException(
+          "an admin can change the schema and cannot have a policy; use the role read or write");
+    }
+  }
+
   private void revoke(String name, String credential) {
     String id = accountOf(name);
-    boolean wasRemoved =
-        below(id + "token/")
-                .values()
-                .removeIf(hash -> idOf(TokenHash.parse(hash)).equals(credential))
-            || credential.equals("password") && records.remove(id + "password") != null
-            || records.remove(id + "certificate/" + credential) != null;
-    if (!wasRemoved) {
+    boolean wasRemoved = false;
+    for (Map.Entry<String, String> token : tokens(id).entrySet()) {
+      if (idOf(TokenHash.parse(token.getValue())).equals(credential)) {
+        wasRemoved |= delete(id, token.getKey().substring(id.length()));
+      }
+    }
+    if (!(wasRemoved
+        || (credential.equals("password") && delete(id, "password"))
+        || delete(id, "certificate/" + credential))) {
       throw new IllegalArgumentException(
           "the user " + name + " has no such credential; `verdigris user list` shows their IDs");
     }

@@ -27,6 +27,8 @@ public sealed interface UserRequest extends AdminRequest {
   /// @param password the hash of a password, which replaces the current one
   /// @param certificate the common name of a client certificate to add
   /// @param revoke the ID of a credential to remove
+  /// @param policy the [stored form][dev.verdigris.access.Policy#text] of a policy, which replaces the current one
+  /// @param noPolicy whether to remove the policy
   record Changes(
       @Nullable String role,
       @Nullable Boolean register,
@@ -36,7 +38,39 @@ public sealed interface UserRequest extends AdminRequest {
       @Nullable String token,
       @Nullable String password,
       @Nullable String certificate,
-      @Nullable String revoke) {
+      @Nullable String revoke,
+      @Nullable String policy,
+      boolean noPolicy) {
+    /// Creates changes that leave the policy as it is.
+    public Changes(
+        @Nullable String role,
+        @Nullable Boolean register,
+        @Nullable List<String> read,
+        @Nullable List<String> write,
+        boolean allTables,
+        @Nullable String token,
+        @Nullable String password,
+        @Nullable String certificate,
+        @Nullable String revoke) {
+      this(
+          role,
+          register,
+          read,
+          write,
+          allTables,
+          token,
+          password,
+          certificate,
+          revoke,
+          null,
+          false);
+    }
+
+    /// Version 0.3.0 would ignore the fields of a policy, but rejects a command that it does not know.
+    private String command(String verb) {
+      return policy == null && !noPolicy ? verb : verb + "WithPolicy";
+    }
+
     private Map<String, @Nullable Object> toJson(String name) {
       var json = new LinkedHashMap<String, @Nullable Object>();
       json.put("name", name);
@@ -49,6 +83,8 @@ public sealed interface UserRequest extends AdminRequest {
       json.put("password", password);
       json.put("certificate", certificate);
       json.put("revoke", revoke);
+      json.put("policy", policy);
+      json.put("no_policy", noPolicy);
       return json;
     }
 
@@ -62,7 +98,9 @@ public sealed interface UserRequest extends AdminRequest {
           field(json, "token", String.class),
           field(json, "password", String.class),
           field(json, "certificate", String.class),
-          field(json, "revoke", String.class));
+          field(json, "revoke", String.class),
+          field(json, "policy", String.class),
+          Boolean.TRUE.equals(field(json, "no_policy", Boolean.class)));
     }
 
     private static @Nullable List<String> strings(Map<?, ?> json, String key) {
@@ -86,8 +124,8 @@ public sealed interface UserRequest extends AdminRequest {
     return Map.of(
         "User",
         switch (this) {
-          case Add(var name, var changes) -> Map.of("Add", changes.toJson(name));
-          case Set(var name, var changes) -> Map.of("Set", changes.toJson(name));
+          case Add(var name, var changes) -> Map.of(changes.command("Add"), changes.toJson(name));
+          case Set(var name, var changes) -> Map.of(changes.command("Set"), changes.toJson(name));
           case Remove(var name) -> Map.of("Remove", Map.of("name", name));
           case ListUsers() -> "List";
         });
@@ -106,8 +144,8 @@ public sealed interface UserRequest extends AdminRequest {
     }
     String name = Objects.toString(fields.get("name"), "");
     return switch (String.valueOf(named.keySet().iterator().next())) {
-      case "Add" -> new Add(name, Changes.of(fields));
-      case "Set" -> new Set(name, Changes.of(fields));
+      case "Add", "AddWithPolicy" -> new Add(name, Changes.of(fields));
+      case "Set", "SetWithPolicy" -> new Set(name, Changes.of(fields));
       case "Remove" -> new Remove(name);
       default -> null;
     };

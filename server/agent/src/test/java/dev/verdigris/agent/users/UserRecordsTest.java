@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.agent.users.UserRequest.Changes;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -18,7 +20,7 @@ class UserRecordsTest {
   private static final TokenHash SECOND = TokenHash.of("second");
 
   private final SortedMap<String, String> records = new TreeMap<>();
-  private final UserRecords users = new UserRecords(records);
+  private final UserRecords users = new UserRecords(records, "here");
 
   @BeforeEach
   void addUser() {
@@ -38,7 +40,7 @@ class UserRecordsTest {
     var before = new TreeMap<>(records);
     var remote = new TreeMap<>(records);
     one.accept(users);
-    other.accept(new UserRecords(remote));
+    other.accept(new UserRecords(remote, "there"));
     remote.entrySet().removeAll(before.entrySet());
     records.putAll(remote);
   }
@@ -64,6 +66,62 @@ class UserRecordsTest {
   void narrowerPermissionWinsWhenRoleAndGrantsChangeConcurrently() {
     concurrently(one -> one.set("app", write("t")), other -> other.set("app", role("admin")));
     assertThat(users.user("app").role()).isEqualTo(Role.WRITE);
+  }
+
+  private static Changes policy(String text) {
+    return new Changes(null, null, null, null, false, null, null, null, null, text, false);
+  }
+
+  @Test
+  void userWhoseRulesHaveNotArrivedIsRejected() {
+    users.set("app", policy("service write blog"));
+    records.remove(records.get("name/app") + "/policy"); // as after a sync of a replaced value
+
+    assertThatThrownBy(() -> users.user("app")).hasMessageContaining("has not been replicated");
+  }
+
+  @Test
+  void policyWinsOverAConcurrentPromotionToAdmin() {
+    concurrently(one -> one.set("app", policy("")), other -> other.set("app", role("admin")));
+
+    assertThat(users.user("app").role()).isEqualTo(Role.WRITE);
+    assertThat(users.user("app").policy()).isNotNull();
+  }
+
+  @Test
+  void laterChangeDoesNotHideTheOriginOfAnother() {
+    new UserRecords(records, "stolen").set("app", role("admin"));
+    users.set("app", new Changes(null, true, null, null, false, null, null, null, null));
+
+    assertThat(users.origins("app"))
+        .filteredOn(each -> "stolen".equals(each.node()))
+        .extracting(UserRecords.Origin::item)
+        .containsExactly("role");
+  }
+
+  @Test
+  void valueThatAnEarlierReleaseHasWrittenHasNoOrigin() {
+    records.put(records.get("name/app") + "/role", "admin");
+
+    assertThat(users.origins("app"))
+        .filteredOn(each -> each.node() == null)
+        .extracting(UserRecords.Origin::item)
+        .containsExactly("role");
+  }
+
+  @Test
+  void credentialThatIsAddedAgainIsNotRevokedByItsOldFingerprint() {
+    Set<String> revoked = new HashSet<>(users.fingerprints("app").keySet());
+    users.set(
+        "app",
+        new Changes(
+            null, null, null, null, false, FIRST.text(), null, null, UserRecords.idOf(FIRST)));
+    revoked.removeAll(users.fingerprints("app").keySet());
+
+    users.removeRevoked(revoked);
+
+    assertThat(revoked).hasSize(1);
+    assertThat(users.user("app").tokens()).containsExactly(FIRST);
   }
 
   @Test
