@@ -3,6 +3,7 @@ package dev.verdigris.cli.doctor;
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatementsRequest;
+import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
@@ -135,6 +136,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         checkMemory(stats.at("memory"));
       }
       findings.addAll(TemplateChecks.examine(send(admin, TemplatesComponent.STATUS).getFirst()));
+      findings.addAll(UserChecks.examine(send(admin, new UserRequest.ListUsers())));
       AdminResponse status = send(admin, BasicCommand.STATUS).getFirst();
       findings.addAll(DataChecks.conflicts(status));
       findings.addAll(DataChecks.unusedSpace(status));

@@ -1,0 +1,32 @@
+package dev.verdigris.cli.doctor;
+
+import dev.verdigris.access.User;
+import java.util.List;
+
+/// Lists the users whose leaked token could redirect any traffic.
+final class UserChecks {
+  private static final int NAMED_MAX = 20;
+
+  private UserChecks() {}
+
+  /// @param users the responses to `{"User":"List"}`
+  static List<Finding> examine(List<AdminResponse> users) {
+    String hostAdmin = User.ofBearerToken("").name(); // Every host has one, for its own commands.
+    List<String> broad =
+        users.stream()
+            .filter(
+                user -> user.has("influences_all_services") && !user.text("name").equals(hostAdmin))
+            .map(user -> user.text("name") + " (" + user.text("influences_all_services") + ")")
+            .toList();
+    return broad.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.notice(
+                Finding.count(broad.size(), "user", "users")
+                    + " can influence every service: "
+                    + String.join(", ", broad.subList(0, Math.min(broad.size(), NAMED_MAX)))
+                    + (broad.size() > NAMED_MAX ? ", …" : ""),
+                "unless that is intended, limit each with `verdigris user set NAME --services"
+                    + " NAMES` or --policy, or to its tables with --read and --write"));
+  }
+}
