@@ -29,6 +29,7 @@ import dev.verdigris.cli.load.LoadCommand;
 import dev.verdigris.cli.query.ExecCommand;
 import dev.verdigris.cli.query.QueryCommand;
 import dev.verdigris.cli.security.AccessCommand;
+import dev.verdigris.cli.security.ConsoleCommand;
 import dev.verdigris.cli.security.TlsCommand;
 import dev.verdigris.cli.security.UserCommand;
 import dev.verdigris.cli.setup.CaCommand;
@@ -89,6 +90,7 @@ final class Commands {
               Map.entry("tls", TlsCommand.class),
               Map.entry("user", UserCommand.class),
               Map.entry("access", AccessCommand.class),
+              Map.entry("console", ConsoleCommand.class),
               Map.entry("sim", SimCommand.class),
               Map.entry("reload-dicts", ReloadDictsCommand.class),
               Map.entry("plumtree", PlumtreeCommand.class),

@@ -1,15 +1,21 @@
 package dev.verdigris.cli.security;
 
 import dev.verdigris.access.TokenHash;
+import dev.verdigris.access.User;
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.client.AdminClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,8 +55,31 @@ public final class UserCommand extends CommandGroup {
     @Option(
         names = "--register",
         negatable = true,
-        description = "Allow the user to register services and checks.")
+        description = "Allow a user without a policy to register and deregister any service.")
     @Nullable Boolean register;
+
+    @Option(
+        names = "--policy",
+        paramLabel = "FILE",
+        description =
+            "Limit the user to the services, nodes and keys in a Consul ACL policy, in HCL or JSON."
+                + " May be repeated. With --services, replaces the whole policy.")
+    List<Path> policies = List.of();
+
+    @Option(
+        names = "--services",
+        paramLabel = "NAME",
+        split = ",",
+        description =
+            "Give the user a policy to write these services, and to read all services and nodes. A"
+                + " trailing * matches any suffix.")
+    List<String> services = List.of();
+
+    @Option(
+        names = "--token-file",
+        paramLabel = "FILE",
+        description = "Add the token in this file, such as the secret ID of a Consul token.")
+    @Nullable Path tokenFile;
 
     @Option(names = "--token", description = "Generate a token and print it.")
     boolean token;
@@ -65,26 +94,39 @@ public final class UserCommand extends CommandGroup {
         paramLabel = "NAME",
         description = "Accept PostgreSQL client certificates with this common name.")
     @Nullable String certificate;
+
+    boolean hasPolicy() {
+      return !policies.isEmpty() || !services.isEmpty();
+    }
   }
 
   @Command(
       name = "add",
       description =
-          "Create a user on all nodes. Prints a token, unless only --password or --certificate is"
-              + " given.")
+          "Create a user on all nodes. Prints a token, unless another credential is given.")
   void add(
       @Parameters(paramLabel = "NAME", description = "Name of the user.") String name,
       @Mixin UserOptions options)
       throws IOException {
-    if (options.role == null) {
-      throw usageError("add", "Specify --role read, --role write or --role admin");
+    if (options.role == null && !options.hasPolicy()) {
+      throw usageError("add", "Specify --services, --policy, or --role with read, write or admin");
     }
-    options.token |= !options.password && options.certificate == null;
-    submit(options, false, null, changes -> new UserRequest.Add(name, changes));
+    if (options.role
+        == null) { // Like a Consul token, the user gets no tables unless they are listed.
+      options.role = options.write == null ? "read" : "write";
+      options.read = options.read == null ? List.of() : options.read;
+    }
+    boolean isAnonymous = name.equals(User.ANONYMOUS) && options.hasPolicy();
+    options.token |=
+        !options.password
+            && options.certificate == null
+            && options.tokenFile == null
+            && !isAnonymous;
+    submit(options, false, false, null, changes -> new UserRequest.Add(name, changes));
     report("added user " + name, options.token);
   }
 
-  @Command(name = "set", description = "Change the role, grants or credentials of a user.")
+  @Command(name = "set", description = "Change the role, grants, policy or credentials of a user.")
   void set(
       @Parameters(paramLabel = "NAME", description = "Name of the user.") String name,
       @Mixin UserOptions options,
@@ -93,23 +135,37 @@ public final class UserCommand extends CommandGroup {
               description = "Remove all grants, so that the role applies to every table.")
           boolean allTables,
       @Option(
+              names = "--no-policy",
+              description =
+                  "Remove the policy, so that the role and grants apply to service discovery.")
+          boolean noPolicy,
+      @Option(
               names = "--revoke",
               paramLabel = "ID",
               description =
                   "Remove a credential: a token's ID, a certificate's name, or `password`.")
           @Nullable String revoke)
       throws IOException {
-    submit(options, allTables, revoke, changes -> new UserRequest.Set(name, changes));
+    submit(options, allTables, noPolicy, revoke, changes -> new UserRequest.Set(name, changes));
     report("changed user " + name, options.token);
   }
 
   private void submit(
       UserOptions options,
       boolean allTables,
+      boolean noPolicy,
       @Nullable String revoke,
       Function<UserRequest.Changes, UserRequest> request)
       throws IOException {
+    if (options.token && options.tokenFile != null) {
+      throw usageError("Specify either --token or --token-file");
+    }
     String token = options.token ? AccessCommand.newToken() : null;
+    String secret = options.tokenFile == null ? token : PolicyFiles.readToken(options.tokenFile);
+    String policy =
+        options.hasPolicy()
+            ? PolicyFiles.read(options.policies, options.services, this::printNotice).text()
+            : null;
     var changes =
         new UserRequest.Changes(
             options.role,
@@ -117,14 +173,18 @@ public final class UserCommand extends CommandGroup {
             options.read,
             options.write,
             allTables,
-            token == null ? null : TokenHash.of(token).text(),
+            secret == null ? null : TokenHash.of(secret).text(),
             options.password ? AccessCommand.readPasswordHash(null).text() : null,
             options.certificate,
-            revoke);
+            revoke,
+            policy,
+            noPolicy);
     if (changes.equals(NO_CHANGES)) {
       throw usageError("set", "Specify what to change, such as --role or --token");
     }
-    ask(request.apply(changes));
+    try (AdminClient admin = target().admin()) {
+      request.apply(changes).send(admin, this::printNotice, _ -> {});
+    }
     if (token != null) {
       printLine(token);
     }
@@ -139,19 +199,73 @@ public final class UserCommand extends CommandGroup {
   @Command(
       name = "list",
       description = "List the users of the cluster and of this node's configuration.")
-  void list(@Option(names = "--json", description = "Print JSON.") boolean json) {
+  void list(
+      @Option(
+              names = "--json",
+              description = "Print JSON, which includes the rules of each policy.")
+          boolean json,
+      @Option(
+              names = "--changes",
+              description =
+                  "List when and through which node each user, permission and credential was"
+                      + " written.")
+          boolean changes) {
     List<@Nullable Object> users = ask(new UserRequest.ListUsers());
     if (json) {
       printLine(PrettyJson.of(users));
+    } else if (changes) {
+      printTable(
+          List.of("time", "node", "user", "item"),
+          changesOf(users),
+          each -> Arrays.asList(time(each), node(each), each.get("user"), each.get("item")));
     } else {
       printTable(
-          List.of("name", "source", "role", "register", "tables", "credentials"),
+          List.of(
+              "name",
+              "source",
+              "role",
+              "register",
+              "tables",
+              "policy",
+              "credentials",
+              "created",
+              "changed"),
           users,
           UserCommand::row);
     }
   }
 
+  /// Returns the changes of all users, oldest first.
+  private static List<Map<?, ?>> changesOf(List<?> users) {
+    var changes = new ArrayList<Map<?, ?>>();
+    for (Map<?, ?> user : JsonFields.objects(users)) {
+      for (Map<?, ?> change : JsonFields.objects(user.get("changes"))) {
+        Map<String, @Nullable Object> named = new HashMap<>(JsonFields.entries(change));
+        named.put("user", user.get("name"));
+        changes.add(named);
+      }
+    }
+    changes.sort(Comparator.comparing(each -> Objects.toString(each.get("time"), "")));
+    return changes;
+  }
+
+  private static String time(Map<?, ?> change) {
+    return Objects.toString(change.get("time"), "unknown").replaceFirst("\\.\\d+Z$", "Z");
+  }
+
+  private static String node(Map<?, ?> change) {
+    return Objects.toString(change.get("node"), "unknown");
+  }
+
+  private static String summary(Map<?, ?> change) {
+    return change.get("time") == null
+        ? "unknown"
+        : time(change) + " " + node(change).replaceFirst(" .*", "");
+  }
+
   private static List<@Nullable Object> row(Map<?, ?> user) {
+    List<Map<?, ?>> changes = JsonFields.objects(user.get("changes"));
+    int rules = JsonFields.texts(user, "policy").size();
     var tables = new ArrayList<String>();
     JsonFields.texts(user, "read").forEach(table -> tables.add("read " + table));
     JsonFields.texts(user, "write").forEach(table -> tables.add("write " + table));
@@ -166,8 +280,11 @@ public final class UserCommand extends CommandGroup {
         user.get("source"),
         user.get("role"),
         JsonFields.flag(user, "register") ? "yes" : "no",
-        user.get("read") == null ? "all" : String.join(", ", tables),
-        String.join(", ", credentials));
+        user.get("read") == null ? "all" : tables.isEmpty() ? "none" : String.join(", ", tables),
+        user.get("policy") == null ? "" : rules + (rules == 1 ? " rule" : " rules"),
+        String.join(", ", credentials),
+        changes.isEmpty() ? "" : summary(changes.getFirst()),
+        changes.isEmpty() ? "" : summary(changesOf(List.of(user)).getLast()));
   }
 
   /// Writes to standard error, so that standard output contains only the token.

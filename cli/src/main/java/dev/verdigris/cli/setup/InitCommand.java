@@ -2,7 +2,6 @@ package dev.verdigris.cli.setup;
 
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.console.ConsoleConfig;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Enrollment;
@@ -61,10 +60,7 @@ public final class InitCommand implements Callable<Integer> {
     JoinToken created = Enrollment.init(setup.layout().pki(), first, limits);
     setup.writeConfig(config, first.endpoint(), List.of(), false);
     setup.report(
-        "The web console is at "
-            + config.apiUrl()
-            + ConsoleConfig.PATH
-            + " once the node runs. Sign in with that token.");
+        "Once the node runs, `verdigris console` opens the web console. Sign in with that token.");
     setup.report(
         "Created a cluster with the node "
             + first.name()

@@ -142,12 +142,22 @@ public record Target(
 
   /// Makes an HTTPS client trust the CA from the environment or the configuration, if there is one.
   private VerdigrisClient withTrust(VerdigrisClient client, @Nullable ApiSettings settings) {
-    String specified = context.environment().get(CA_VARIABLE);
-    Path configured = settings == null ? null : settings.caFile();
-    Path caFile = specified == null || specified.isBlank() ? configured : Path.of(specified);
+    Path caFile = caFile(settings);
     return caFile != null && client.node().getScheme().equals("https")
         ? client.trusting(caFile)
         : client;
+  }
+
+  /// Returns the file with the CA that [#api] trusts, or null if it trusts those of the JVM.
+  public @Nullable Path apiCaFile() {
+    Config config = configIfReadable();
+    return caFile(config == null ? null : config.get(ApiSettings.class));
+  }
+
+  private @Nullable Path caFile(@Nullable ApiSettings settings) {
+    String specified = context.environment().get(CA_VARIABLE);
+    Path configured = settings == null ? null : settings.caFile();
+    return specified == null || specified.isBlank() ? configured : Path.of(specified);
   }
 
   /// Returns the API token, or null if there is none.

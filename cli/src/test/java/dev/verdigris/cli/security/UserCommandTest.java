@@ -9,6 +9,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -51,6 +52,58 @@ class UserCommandTest {
       assertThat(fail("query", "SELECT 1")).contains("authentication failed");
       succeed("user", "remove", "app");
       assertThat(fail("user", "remove", "app")).contains("has no user app");
+    }
+  }
+
+  @Test
+  void addsUsersWithPoliciesAndWarnsAboutBroadOnes() throws Exception {
+    Files.writeString(
+        directory.resolve("c.toml"),
+        """
+        db.path = '%1$s/state.db'
+        api.bind_addr = '127.0.0.1:0'
+        gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
+        admin.uds_path = '%1$s/admin.sock'
+        access.required = true
+        """
+            .formatted(directory));
+    String rules =
+        "key_prefix \"blog/\" { policy = \"read\" }\r\nacl = \"read\"\r\nmesh = \"read\"\r\n";
+    String policy =
+        Files.writeString(directory.resolve("p.hcl"), rules, StandardCharsets.UTF_16).toString();
+    String secret = "0d1e7a52-7c5b-4a43-9a0e-0123456789ab";
+    String token =
+        Files.writeString(directory.resolve("token"), "\ufeff" + secret + "\r\n").toString();
+    String repeated =
+        Files.writeString(directory.resolve("p.json"), "{\"key\": {}, \"key\": {}}").toString();
+    try (var _ = Agent.start(Config.load(directory.resolve("c.toml"), Map.of()))) {
+      assertThat(
+              succeed(
+                  "user",
+                  "add",
+                  "blog",
+                  "--policy",
+                  policy,
+                  "--services",
+                  "blog",
+                  "--token-file",
+                  token))
+          .isEmpty();
+      assertThat(cli.err())
+          .containsOnlyOnce("skipped")
+          .contains("acl, mesh")
+          .doesNotContain("influence");
+      assertThat(succeed("user", "list"))
+          .contains("none", "4 rules", "token " + TokenHash.of(secret).hex().substring(0, 12));
+      assertThat(succeed("user", "list", "--changes")).containsPattern("127.0.0.1:.*blog.*policy");
+      assertThat(fail("user", "set", "blog", "--policy", repeated)).contains("merge the two");
+      assertThat(fail("user", "add", "root", "--role", "admin", "--services", "a"))
+          .contains("an admin");
+
+      succeed("user", "add", "shop", "--role", "write");
+      assertThat(cli.err()).contains("shop can influence every service");
+      verdigris("doctor");
+      assertThat(cli.out()).contains("1 user can influence every service: shop");
     }
   }
 

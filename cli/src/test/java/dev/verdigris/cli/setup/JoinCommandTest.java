@@ -65,9 +65,9 @@ class JoinCommandTest {
   }
 
   @Test
-  void initPrintsAddressOfConsole() {
+  void initNamesTheCommandThatOpensTheConsole() {
     String[] init = {"init", "--no-start", "--advertise", "127.0.0.1:1", "--api-addr", "0.0.0.0:2"};
-    assertThat(execute("a", 0, init).err()).contains("web console is at https://127.0.0.1:2/ui ");
+    assertThat(execute("a", 0, init).err()).contains("`verdigris console`");
   }
 
   @Test
