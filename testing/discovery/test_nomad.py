@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from harness import tools
-from harness.cluster import Cluster
+from harness import manual, tools
+from harness.cluster import Cluster, VerdigrisAgent
 from harness.processes import Command, Process, await_equal, await_true, free_port
 from harness.web import Backend, request
 
@@ -15,16 +15,17 @@ from harness.web import Backend, request
 pytestmark = pytest.mark.verdigris_only
 
 SECOND = 10**9
+PAGE = "guides/moving-from-consul.md"
 
 
-def configuration(directory: Path, port: int, consul: str) -> dict[str, Any]:
+def configuration(directory: Path, port: int, consul: str, token: str) -> dict[str, Any]:
     return {
         "data_dir": str(directory / "data"),
         "bind_addr": "127.0.0.1",
         "advertise": dict.fromkeys(("http", "rpc", "serf"), "127.0.0.1"),
         "ports": {"http": port, "rpc": free_port(), "serf": free_port()},
         "disable_update_check": True,
-        "consul": {"address": consul},
+        "consul": {"address": consul, "token": token},
         "server": {"enabled": True, "bootstrap_expect": 1},
         "plugin": {"raw_exec": {"config": {"enabled": True}}},
         "client": {
@@ -65,10 +66,17 @@ def job(port: int) -> dict[str, Any]:
     return {"ID": "web", "Datacenters": ["dc1"], "TaskGroups": [group]}
 
 
-def test_job_is_placed_registered_and_deployed(cluster: Cluster, tmp_path: Path) -> None:
+def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: Path) -> None:
+    cluster = own_cluster
+    cluster.start(requires_tokens=True)
+    assert isinstance(cluster.first, VerdigrisAgent)
+    token = cluster.first.add_token(manual.example(PAGE, "hcl", {}, index=1))
+    cluster.first.add_user(
+        "anonymous", manual.example(PAGE, "hcl", {"nomad/": "greeting"}, index=2)
+    )
     port = free_port()
     file = tmp_path / "nomad.json"
-    file.write_text(json.dumps(configuration(tmp_path, port, cluster.first.address)))
+    file.write_text(json.dumps(configuration(tmp_path, port, cluster.first.address, token)))
     cluster.second.write("kv/greeting", b"hello")
     cluster.second.register("db", Port=5432)
 
@@ -108,6 +116,7 @@ def test_job_is_placed_registered_and_deployed(cluster: Cluster, tmp_path: Path)
             await_true("the task to stop", lambda: "running" not in tasks())
             await_true("Nomad to unmount the task's directories", collect_garbage)
         await_equal(lambda: cluster.second.instances("web"), [])
+        assert "permission denied" not in cluster.first.process.log.read_text()
         complaints = ("[WARN]", "[ERROR]")
         lines = process.log.read_text().splitlines()
         assert [

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from harness import tools
+from harness import manual, tools
 from harness.cluster import Cluster
 from harness.processes import Process, await_equal, free_port
 from harness.web import Backend, request
@@ -36,6 +36,30 @@ def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, 
         await_equal(responders, {"a", "b"})
         a.stop()
         await_equal(responders, {"b"})
+
+
+def test_policy_limits_the_services_that_get_traffic(own_cluster: Cluster, tmp_path: Path) -> None:
+    own_cluster.start(("first",), requires_tokens=True)
+    agent = own_cluster.first
+    rules = manual.example("guides/moving-from-consul.md", "hcl", {}, index=3)
+    token = agent.add_token(rules + 'service "db" { policy = "deny" }')
+    port = free_port()
+    command: list[str | Path] = [
+        tools.conda("traefik"),
+        "--global.checkNewVersion=false",
+        "--global.sendAnonymousUsage=false",
+        f"--entryPoints.web.address=127.0.0.1:{port}",
+        "--providers.providersThrottleDuration=100ms",
+        f"--providers.consulCatalog.endpoint.address={agent.address}",
+        f"--providers.consulCatalog.endpoint.token={token}",
+        "--providers.consulCatalog.watch=true",
+    ]
+
+    with Backend("a") as a, Process(command, tmp_path / "log"):
+        for name in ("db", "web"):
+            agent.register(name, Port=a.port)
+        await_equal(lambda: request(port, "GET", "/", headers={"Host": "web"}).text, "a")
+        assert request(port, "GET", "/", headers={"Host": "db"}).status == 404
 
 
 def test_kv_provider_follows_its_keys(cluster: Cluster, tmp_path: Path) -> None:

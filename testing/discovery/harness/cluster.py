@@ -1,20 +1,26 @@
 """Clusters of Verdigris nodes or Consul agents, behind one interface."""
 
 import json
+import uuid
 from abc import ABC, abstractmethod
 from pathlib import Path
 from typing import Any, Self
 
 from harness import tools
-from harness.processes import Command, Process, await_equal, await_true, free_port
+from harness.processes import Command, Process, await_equal, await_true, free_port, output
 from harness.web import Response, request
 
 
 class Agent(ABC):
     """One member of a cluster. All of its ports are on 127.0.0.1."""
 
-    def __init__(self, name: str, directory: Path, seed: "Agent | None") -> None:
+    def __init__(
+        self, name: str, directory: Path, seed: "Agent | None", admin_token: str = ""
+    ) -> None:
+        """With an `admin_token`, which this object then sends, every client needs a token."""
         self.name = name
+        self.admin_token = admin_token
+        self._headers = {"X-Consul-Token": admin_token} if admin_token else {}
         self.directory = directory
         self.gossip_port = free_port()
         self.http_port = free_port()
@@ -30,6 +36,10 @@ class Agent(ABC):
     def _configure(self) -> Command:
         """Writes the configuration, and returns the command that starts the agent."""
 
+    @abstractmethod
+    def add_token(self, rules: str) -> str:
+        """Returns a new token that has a policy with these rules."""
+
     def start(self) -> None:
         self.process = Process(self._command, self.directory / "agent.log")
 
@@ -43,13 +53,13 @@ class Agent(ABC):
 
     def get(self, path: str) -> Response:
         """Sends a GET for a path below /v1/."""
-        return request(self.http_port, "GET", f"/v1/{path}")
+        return request(self.http_port, "GET", f"/v1/{path}", None, self._headers)
 
     def put(self, path: str, body: object = None) -> Response:
-        return request(self.http_port, "PUT", f"/v1/{path}", body)
+        return request(self.http_port, "PUT", f"/v1/{path}", body, self._headers)
 
     def delete(self, path: str) -> Response:
-        return request(self.http_port, "DELETE", f"/v1/{path}")
+        return request(self.http_port, "DELETE", f"/v1/{path}", None, self._headers)
 
     def write(self, path: str, body: object = None) -> None:
         """Sends a PUT that must succeed."""
@@ -71,7 +81,11 @@ class VerdigrisAgent(Agent):
         self.api_port = free_port()
         self.xds_port = free_port()
         self.config = self.directory / "verdigris.toml"
+        access = (
+            f'api.authorization.bearer-token = "{self.admin_token}"' if self.admin_token else ""
+        )
         self.config.write_text(f"""
+{access}
 db.path = "{self.directory}/state.db"
 admin.uds_path = "{self.directory}/admin.sock"
 api.bind_addr = "127.0.0.1:{self.api_port}"
@@ -90,6 +104,18 @@ xds_addr = "127.0.0.1:{self.xds_port}"
 xds_nearest_first = false  # A busy host can make a loopback peer look distant.
 """)
         return [tools.verdigris(), "agent", "--config", self.config]
+
+    def add_token(self, rules: str) -> str:
+        token = str(uuid.uuid4())
+        (self.directory / "token").write_text(token + "\n")
+        self.add_user(f"user-{uuid.uuid4()}", rules, "--token-file", self.directory / "token")
+        return token
+
+    def add_user(self, name: str, rules: str, *options: str | Path) -> None:
+        file = self.directory / "policy"
+        file.write_text(rules)
+        add: Command = ["user", "add", name, "--policy", file, *options]
+        output([tools.verdigris(), "--config", self.config, *add])
 
 
 class ConsulAgent(Agent):
@@ -117,9 +143,17 @@ class ConsulAgent(Agent):
                 "server": free_port(),
             },
         }
+        if self.admin_token:
+            tokens = dict.fromkeys(("master", "agent"), self.admin_token)
+            config["acl"] = {"enabled": True, "default_policy": "deny", "tokens": tokens}
         file = self.directory / "consul.json"
         file.write_text(json.dumps(config))
         return [tools.conda("consul"), "agent", "-config-file", file, "-config-dir", self.services]
+
+    def add_token(self, rules: str) -> str:
+        name = f"policy-{uuid.uuid4()}"
+        self.write("acl/policy", {"Name": name, "Rules": rules})
+        return str(self.put("acl/token", {"Policies": [{"Name": name}]}).json()["SecretID"])
 
 
 class Cluster:
@@ -138,10 +172,13 @@ class Cluster:
     def second(self) -> Agent:
         return self.agents[1]
 
-    def start(self, names: tuple[str, ...] = ("first", "second")) -> None:
+    def start(
+        self, names: tuple[str, ...] = ("first", "second"), requires_tokens: bool = False
+    ) -> None:
+        admin_token = str(uuid.uuid4()) if requires_tokens else ""
         for name in names:
             seed = self.first if self.agents else None
-            self.agents.append(self._agent_type(name, self._directory / name, seed))
+            self.agents.append(self._agent_type(name, self._directory / name, seed, admin_token))
         for agent in self.agents:
             agent.await_ready()
 

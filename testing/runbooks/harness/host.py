@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import resource
 import ssl
 import subprocess
 from dataclasses import dataclass
@@ -141,6 +142,11 @@ class Host:
                 file.write(f'\n[[templates]]\nsource = "items.rhai"\ntarget = "{self.rendered}"\n')
         return output
 
+    def spawn(self, *arguments: str) -> subprocess.Popen[str]:
+        """Starts a command whose standard output the caller reads."""
+        command: list[str | Path] = [self.launcher, "--config", self.config, *arguments]
+        return subprocess.Popen(command, env=self._environment(), stdout=subprocess.PIPE, text=True)
+
     def _environment(self) -> dict[str, str]:
         inherited = {
             name: value
@@ -203,6 +209,12 @@ class Host:
             self._process.wait()
             self._process = None
 
+    def set_disk_full(self, is_full: bool) -> None:
+        """Makes every write of the node to a file fail, or succeed again."""
+        assert self._process
+        limit = 0 if is_full else resource.RLIM_INFINITY
+        resource.prlimit(self._process.pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
+
     def resident_bytes(self) -> int:
         assert self._process
         pages = Path(f"/proc/{self._process.pid}/statm").read_text().split()[1]
@@ -235,10 +247,10 @@ class Host:
         )
         return _request(connection, method, path, body, token or self.admin_token)
 
-    def consul(self, method: str, path: str, body: object = None) -> Response:
-        """Sends a request to the Consul API."""
+    def consul(self, method: str, path: str, body: object = None, token: str = "") -> Response:
+        """Sends a request to the Consul API, by default with the host's admin token."""
         connection = HTTPConnection(self.ip, CONSUL_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
-        return _request(connection, method, path, body, self.admin_token)
+        return _request(connection, method, path, body, token or self.admin_token)
 
     def execute(self, *statements: str) -> None:
         """Runs one transaction. If this returns, the node has acknowledged it."""
