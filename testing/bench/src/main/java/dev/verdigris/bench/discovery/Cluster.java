@@ -29,17 +29,19 @@ record Cluster(List<Agent> agents) {
   /// Starts only the first nodes. The others join them when the caller starts their processes.
   static Cluster startVerdigris(ProductSandbox sandbox, String name, int size, int started)
       throws IOException, InterruptedException {
+    return startVerdigris(sandbox, name, size, started, "");
+  }
+
+  /// @param settings further lines of the configuration, which continue the table `[discovery]`
+  static Cluster startVerdigris(
+      ProductSandbox sandbox, String name, int size, int started, String settings)
+      throws IOException, InterruptedException {
     List<Ports> ports = Ports.free(2 * size);
     var agents = new ArrayList<Agent>();
     for (int i = 0; i < size; i++) {
       Path directory = Files.createDirectory(sandbox.directory().resolve(name + i));
       Path config = directory.resolve("config.toml");
-      var arguments = List.of("agent", "--config", config.toString());
-      String launcher = System.getProperty(JavaCommand.LAUNCHER);
-      List<String> command =
-          launcher == null
-              ? JavaCommand.with(arguments)
-              : Stream.concat(Stream.of(launcher), arguments.stream()).toList();
+      List<String> command = verdigris(List.of("agent", "--config", config.toString()));
       Agent agent = agent(sandbox.server(name + i + ".log", "TERM", command), ports, i);
       Files.writeString(
           config,
@@ -57,19 +59,28 @@ record Cluster(List<Agent> agents) {
           consul_api_addr = "127.0.0.1:%7$d"
           dns_addr = "127.0.0.1:%8$d"
           """
-              .formatted(
-                  directory,
-                  agent.own(),
-                  agent.metrics(),
-                  gossipPort(ports, i),
-                  peers(ports.subList(0, 2 * started), i),
-                  name + i,
-                  agent.http(),
-                  agent.dns()));
+                  .formatted(
+                      directory,
+                      agent.own(),
+                      agent.metrics(),
+                      gossipPort(ports, i),
+                      peers(ports.subList(0, 2 * started), i),
+                      name + i,
+                      agent.http(),
+                      agent.dns())
+              + settings);
       agents.add(agent);
     }
     start(agents.subList(0, started));
     return new Cluster(List.copyOf(agents));
+  }
+
+  /// Returns the command line that runs `verdigris`.
+  static List<String> verdigris(List<String> arguments) {
+    String launcher = System.getProperty(JavaCommand.LAUNCHER);
+    return launcher == null
+        ? JavaCommand.with(arguments)
+        : Stream.concat(Stream.of(launcher), arguments.stream()).toList();
   }
 
   /// Starts Consul agents. The first three are servers, with the Raft timing that Consul recommends.

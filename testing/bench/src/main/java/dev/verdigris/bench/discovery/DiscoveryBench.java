@@ -76,6 +76,7 @@ public final class DiscoveryBench {
     return switch (workload) {
       case DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS, IDLE -> consulVersion;
       case CGROUP -> "none";
+      case POLICY -> "without a policy";
       case WATCHERS -> "without watchers";
       case LARGE_SERVICE -> "a service of 5";
       case CATALOG_SIZE, CATALOG_REGISTER -> "1,000 instances";
@@ -88,6 +89,7 @@ public final class DiscoveryBench {
       case DNS -> dns();
       case HEALTH_3 -> health(3);
       case HEALTH_100 -> health(100);
+      case POLICY -> PolicyCost.measure(settings, sandbox);
       case PROPAGATION -> Propagation.compare(settings, verdigris(), consul());
       case WATCHERS -> IdleWatchers.measure(settings, verdigris());
       case FAILOVER -> Failover.compare(settings, verdigris(), consul());

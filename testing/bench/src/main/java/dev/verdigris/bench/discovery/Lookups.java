@@ -26,13 +26,20 @@ final class Lookups {
 
   /// @param services at most 65,536, because a DNS message ID identifies the service
   Lookups(Agent agent, List<Service> services) {
+    this(agent, services, "");
+  }
+
+  /// @param parameters further ones for HTTP requests, each after an `&`
+  Lookups(Agent agent, List<Service> services, String parameters) {
     this.agent = agent;
     this.services = List.copyOf(services);
     queries = new byte[services.size()][];
     requests = new byte[services.size()][];
     verified = new long[services.size()];
     Arrays.setAll(queries, i -> DnsConnection.query(i, services.get(i).name()));
-    Arrays.setAll(requests, i -> HttpConnection.request("GET", services.get(i).healthPath(), ""));
+    Arrays.setAll(
+        requests,
+        i -> HttpConnection.request("GET", services.get(i).healthPath() + parameters, ""));
     Arrays.fill(verified, -1);
   }
 

@@ -5,6 +5,7 @@ public enum Workload {
   DNS("dns"),
   HEALTH_3("health-3"),
   HEALTH_100("health-100"),
+  POLICY("policy"),
   PROPAGATION("propagation"),
   WATCHERS("watchers"),
   FAILOVER("failover"),
