@@ -104,6 +104,11 @@ class UserCommandTest {
       assertThat(cli.err()).contains("shop can influence every service");
       verdigris("doctor");
       assertThat(cli.out()).contains("1 user can influence every service: shop");
+
+      succeed("user", "set", "shop", "--services", "shop");
+      assertThat(cli.err()).contains("shop may also use all application tables");
+      succeed("user", "set", "blog", "--no-policy");
+      assertThat(cli.err()).contains("blog has no policy and no grants");
     }
   }
 

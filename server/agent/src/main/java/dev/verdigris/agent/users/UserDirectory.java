@@ -1,10 +1,12 @@
 package dev.verdigris.agent.users;
 
+import dev.verdigris.access.Access;
 import dev.verdigris.access.Grants;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Policy;
+import dev.verdigris.access.Resource;
 import dev.verdigris.access.User;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminRoute;
@@ -264,6 +266,46 @@ public final class UserDirectory implements AutoCloseable {
     }
     if (user != null && user.policy() != null && Boolean.TRUE.equals(fields.register())) {
       replies.log("--register has no effect while the user has a policy");
+    }
+    if (user != null) {
+      warnAboutLimits(user, replies);
+    }
+  }
+
+  /// Names the consequences of a user's limits that an operator may not expect.
+  private static void warnAboutLimits(Identity user, AdminHandler.Replies replies)
+      throws IOException {
+    Grants grants = user.grants();
+    Policy policy = user.policy();
+    String subject = "the user " + user.name();
+    if (policy == null) {
+      if (user.name().equals(User.ANONYMOUS)) {
+        replies.log(
+            "requests without a token use this user only if it has a policy; add --policy FILE");
+      }
+      if (grants != null && grants.read().isEmpty() && grants.write().isEmpty()) {
+        replies.log(
+            subject
+                + " has no policy and no grants, so it can read nothing; use --read or"
+                + " --all-tables");
+      }
+      return;
+    }
+    if (grants == null) {
+      replies.log(
+          subject
+              + " may also use all application tables, as far as its role allows; to limit that,"
+              + " use --read and --write");
+    }
+    List<Resource> allowed =
+        policy.rules().stream()
+            .filter(rule -> rule.access() != Access.DENY)
+            .map(Policy.Rule::resource)
+            .toList();
+    if (allowed.contains(Resource.SERVICE) && !allowed.contains(Resource.NODE)) {
+      replies.log(
+          "this policy can read no node, so lookups return no instances; add node_prefix \"\" {"
+              + " policy = \"read\" }");
     }
   }
 

@@ -126,7 +126,8 @@ public final class Endpoints {
         "exported-services/");
     // Programs recognize this status and text, and then continue without ACLs.
     var noAcls =
-        new ApiException(401, "ACL support disabled: define users in the [access] section");
+        new ApiException(
+            401, "ACL support disabled: manage tokens and policies with verdigris user");
     routes.add(rejected("acl/", noAcls));
     routes.add(rejected("agent/token/", noAcls));
     reject(routes, "there are no prepared queries; define a DNS zone with SQL", "query/");
