@@ -65,7 +65,7 @@ final class InputCodes {
 
   private static long of(SyncMessage message) {
     return switch (message) {
-      case SyncMessage.Start(_, _, _, var digest, _) -> kind(40, digest & 0xffff);
+      case SyncMessage.Start(_, _, _, var digest, _, _) -> kind(40, digest & 0xffff);
       case SyncMessage.Epochs(var epochs) -> kind(49, epochs.size());
       case SyncMessage.State(_, var state, _) -> kind(41, state.actors().size());
       case SyncMessage.Equal _ -> kind(42, 0);
@@ -75,6 +75,9 @@ final class InputCodes {
       case SyncMessage.RequestDone _ -> kind(46, 0);
       case SyncMessage.Watermarks _ -> kind(47, 0);
       case SyncMessage.CatchingUp(var contacts, _) -> kind(70, contacts.size());
+      case SyncMessage.GroupDigests(var digests) -> kind(73, digests.size());
+      case SyncMessage.SplitGroups(var groups) -> kind(74, groups.size());
+      case SyncMessage.ListGroups(var groups) -> kind(75, groups.size());
       case SyncMessage.Removals(var removals) -> kind(71, removals.entries().size());
       case SyncMessage.WantSnapshot _, SyncMessage.SnapshotPart _, SyncMessage.SnapshotDone _ ->
           kind(48, 0);

@@ -180,12 +180,5 @@ public final class PeerChecks {
                   + " messages were dropped; sync recovers their changes",
               "if the count keeps rising, give the node more CPU or reduce write bursts"));
     }
-    if (stats.number("intake", "actors_refused") > 0) {
-      findings.add(
-          Finding.fault(
-              "the number of actors exceeds the limit that a node can track",
-              "find out what keeps creating new actor IDs; see docs/operations/recovery.md for the"
-                  + " limit"));
-    }
   }
 }

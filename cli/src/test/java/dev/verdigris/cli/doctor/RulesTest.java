@@ -125,8 +125,7 @@ class RulesTest {
     "clocks, ahead, 7 ahead",
     "clocks, behind, 7 behind",
     "intake, dropped, messages were dropped",
-    "broadcast, dropped, messages were dropped",
-    "intake, actors_refused, number of actors exceeds"
+    "broadcast, dropped, messages were dropped"
   })
   void reportsProblemIndicatedByCounter(String group, String counter, String problem) {
     assertFound(peers(with(send("\"Stats\""), 7L, group, counter)), problem);

@@ -1,21 +1,24 @@
 package dev.verdigris.fork;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.Epoch;
+import dev.verdigris.model.ActorRecord;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.RangeSet;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Finds the versions that may denote more than one transaction, from a list of stored epochs.
+/// Finds the versions that may denote more than one transaction, from stored epochs.
 public final class ContestedVersions {
   private ContestedVersions() {}
 
-  public static SortedMap<ActorId, RangeSet> of(List<Epoch> epochs) {
-    var history = new EpochHistory();
-    epochs.forEach(history::add);
+  public static SortedMap<ActorId, RangeSet> of(ActorRecords records) {
     var contested = new TreeMap<ActorId, RangeSet>();
-    history.actors().forEach(actor -> contested.put(actor, history.contested(actor)));
+    for (ActorRecord record : records) {
+      RangeSet versions = EpochHistory.contested(record.epochs());
+      if (!versions.isEmpty()) {
+        contested.put(record.actor(), versions);
+      }
+    }
     return contested;
   }
 }

@@ -2,40 +2,38 @@ package dev.verdigris.fork;
 
 import static dev.verdigris.hash.SplitMix64.mix;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.EpochDigest;
+import dev.verdigris.versionvector.VersionVectorView;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The known epochs of all actors. Merging is commutative, associative and idempotent, so nodes
 /// that exchange their epochs find the same contested versions.
 final class EpochHistory {
-  /// The most actors with epochs, which is also the limit of the version vector. The epochs of
-  /// further actors are ignored.
-  static final int ACTORS_MAX = 32_768;
+  private final VersionVectorView view;
 
-  private final TreeMap<ActorId, TreeMap<Long, Epoch>> byActor = new TreeMap<>();
+  /// @param view stores the epochs
+  EpochHistory(VersionVectorView view) {
+    this.view = view;
+  }
 
   /// Merges an epoch.
   ///
   /// @return the epoch as it is now known, or null if nothing has changed
   @Nullable Epoch add(Epoch epoch) {
-    TreeMap<Long, Epoch> epochs = byActor.get(epoch.actor());
-    if (epochs == null) {
-      if (byActor.size() >= ACTORS_MAX) {
-        return null;
-      }
-      epochs = new TreeMap<>();
-      byActor.put(epoch.actor(), epochs);
+    var epochs = new ArrayList<>(of(epoch.actor()));
+    int index = epochs.size();
+    while (index > 0 && epochs.get(index - 1).id() >= epoch.id()) {
+      index--;
     }
-    Epoch known = epochs.get(epoch.id());
+    Epoch known =
+        index < epochs.size() && epochs.get(index).id() == epoch.id() ? epochs.remove(index) : null;
     if (known != null && known.first() <= epoch.first() && known.last() >= epoch.last()) {
       return null;
     }
@@ -47,21 +45,17 @@ final class EpochHistory {
                 epoch.id(),
                 Math.min(known.first(), epoch.first()),
                 Math.max(known.last(), epoch.last()));
-    epochs.put(merged.id(), merged);
-    if (epochs.size() > Epoch.PER_ACTOR_MAX && epochs.pollFirstEntry().getKey() == merged.id()) {
+    epochs.add(index, merged);
+    if (epochs.size() > Epoch.PER_ACTOR_MAX && epochs.removeFirst().id() == merged.id()) {
       return null;
     }
+    view.setEpochs(epoch.actor(), epochs);
     return merged;
   }
 
-  Collection<ActorId> actors() {
-    return byActor.keySet();
-  }
-
   /// Returns an actor's epochs in ID order.
-  Collection<Epoch> of(ActorId actor) {
-    NavigableMap<Long, Epoch> epochs = byActor.get(actor);
-    return epochs == null ? Collections.emptyList() : epochs.values();
+  List<Epoch> of(ActorId actor) {
+    return view.records().get(actor).epochs();
   }
 
   /// Returns the versions that may denote more than one transaction.
@@ -69,9 +63,14 @@ final class EpochHistory {
   /// Within one database, each epoch starts above the end of all earlier ones. The versions of an
   /// epoch that do not are contested. This also finds a copy that is older than the epochs kept.
   RangeSet contested(ActorId actor) {
+    return contested(of(actor));
+  }
+
+  /// @param epochs those of one actor, in ID order
+  static RangeSet contested(List<Epoch> epochs) {
     RangeSet contested = RangeSet.EMPTY;
     long reached = 0;
-    for (Epoch epoch : of(actor)) {
+    for (Epoch epoch : epochs) {
       if (epoch.first() <= reached) {
         contested = contested.plus(epoch.first(), Math.min(epoch.last(), reached));
       }
@@ -80,13 +79,17 @@ final class EpochHistory {
     return contested;
   }
 
+  /// Returns the digests for peers that exchange whole states. It visits all actors.
   EpochDigest digest() {
     long all = 0;
     long settled = 0;
-    for (TreeMap<Long, Epoch> epochs : byActor.values()) {
-      Epoch newest = epochs.lastEntry().getValue();
+    for (ActorRecord record : view.records()) {
+      if (record.epochs().isEmpty()) {
+        continue;
+      }
+      Epoch newest = record.epochs().getLast();
       settled = mix(mix(settled, newest.actor().high()), newest.actor().low());
-      for (Epoch epoch : epochs.values()) {
+      for (Epoch epoch : record.epochs()) {
         settled = mix(mix(settled, epoch.id()), epoch.first());
         settled = epoch.id() == newest.id() ? settled : mix(settled, epoch.last());
       }
@@ -100,9 +103,11 @@ final class EpochHistory {
     EpochDigest local = digest();
     var missing = new ArrayList<Epoch>();
     if (local.settled() != peer.settled()) {
-      byActor.values().forEach(epochs -> missing.addAll(epochs.values()));
+      view.records().forEach(record -> missing.addAll(record.epochs()));
     } else if (local.all() != peer.all()) {
-      byActor.values().forEach(epochs -> missing.add(epochs.lastEntry().getValue()));
+      view.records().stream(ActorGroup.ALL)
+          .filter(record -> !record.epochs().isEmpty())
+          .forEach(record -> missing.add(record.epochs().getLast()));
     }
     return missing;
   }

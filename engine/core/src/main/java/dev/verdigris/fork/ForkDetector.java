@@ -47,7 +47,7 @@ public final class ForkDetector {
   private final TreeSet<Long> ownIds = new TreeSet<>();
 
   private final VersionVectorView versions;
-  private final EpochHistory history = new EpochHistory();
+  private final EpochHistory history;
   private final ReissueScheduler reissues;
 
   /// The epochs that changed since they were last stored. The next batch includes them.
@@ -81,14 +81,15 @@ public final class ForkDetector {
       ownIds.add(current.id());
     }
     this.versions = versions;
+    history = new EpochHistory(versions);
     reissues = new ReissueScheduler(versions, peerCount, clock, random);
     extendCurrentEpoch();
-    state.stored().forEach(history::add);
+    state.records().forEach(record -> record.epochs().forEach(history::add));
   }
 
   /// Resumes the recovery of stored forks.
   public void start(Moment now) {
-    history.actors().forEach(actor -> reissues.contest(actor, history.contested(actor)));
+    ContestedVersions.of(versions.records()).forEach(reissues::contest);
     reissues.start(now);
     checkSelf(now);
   }
@@ -211,8 +212,8 @@ public final class ForkDetector {
     }
   }
 
-  /// Adds epochs to a push or a batch, and their digest to the start of a sync session. Returns any
-  /// other effect unchanged.
+  /// Adds epochs to a push or a batch, and their digest to the start of a sync session that has
+  /// none. Returns any other effect unchanged.
   public Effect withEpochs(Effect effect) {
     if (effect instanceof Effect.Send(var to, Message.Push push)) {
       List<Epoch> epochs = epochsOf(push.rumors());
@@ -223,7 +224,8 @@ public final class ForkDetector {
       unsaved.clear();
       return new Effect.Apply(batch, saving);
     }
-    if (effect instanceof Effect.OpenSync(var session, var to, var start)) {
+    if (effect instanceof Effect.OpenSync(var session, var to, var start)
+        && start.epochDigest() == null) {
       return new Effect.OpenSync(session, to, start.withEpochDigest(history.digest()));
     }
     return effect;

@@ -28,16 +28,10 @@ public final class Intake {
   /// every actor is at its limit.
   static final int ACTORS_SEEN_MAX = 8_192;
 
-  /// The most actors in the version vector, which is half of what a sync state can list. At the
-  /// limit, changes from known actors are still accepted; those from new actors are rejected,
-  /// counted and not relayed. A peer that invents actors therefore cannot grow any version vector
-  /// beyond this size.
-  static final int ACTORS_STORED_MAX = 32_768;
-
   private final IntakeConfig config;
   private final ActorId self;
   private final VersionVectorView versions;
-  private final int actorsStoredMax;
+
   private final SeenSet seenSet;
   private final ApplyQueue queue = new ApplyQueue();
 
@@ -54,7 +48,6 @@ public final class Intake {
   private long duplicates;
   private long dropped;
   private long batchesFailed;
-  private long actorsRejected;
 
   /// The outcome of offering a pushed changeset.
   public enum PushResult {
@@ -62,21 +55,15 @@ public final class Intake {
     FIRST_SEEN,
     /// The changeset was seen before but still has to be applied. It must not be relayed.
     REQUEUED,
-    /// The changeset is already stored or queued, is local, or exceeds the actor limit.
+    /// The changeset is already stored or queued, or is local.
     DUPLICATE
   }
 
   public Intake(IntakeConfig config, ActorId self, VersionVectorView versions) {
-    this(config, self, versions, ACTORS_SEEN_MAX, ACTORS_STORED_MAX);
+    this(config, self, versions, ACTORS_SEEN_MAX);
   }
 
-  Intake(
-      IntakeConfig config,
-      ActorId self,
-      VersionVectorView versions,
-      int actorsSeenMax,
-      int actorsStoredMax) {
-    this.actorsStoredMax = actorsStoredMax;
+  Intake(IntakeConfig config, ActorId self, VersionVectorView versions, int actorsSeenMax) {
     this.config = config;
     this.self = self;
     this.versions = versions;
@@ -91,9 +78,7 @@ public final class Intake {
       duplicates++;
       return PushResult.DUPLICATE;
     }
-    if (exceedsActorLimit(changeset.actor())) {
-      return PushResult.DUPLICATE;
-    }
+
     boolean first = seenSet.add(changeset);
     if (!isNew(changeset)) {
       duplicates++;
@@ -121,9 +106,7 @@ public final class Intake {
       duplicates++;
       return false;
     }
-    if (exceedsActorLimit(changeset.actor())) {
-      return false;
-    }
+
     if (changeset instanceof Changeset.Full full) {
       seenSet.add(full);
     }
@@ -136,12 +119,6 @@ public final class Intake {
     queued++;
     enforceLimits();
     return true;
-  }
-
-  private boolean exceedsActorLimit(ActorId actor) {
-    boolean tooMany = versions.actorCount() >= actorsStoredMax && !versions.containsActor(actor);
-    actorsRejected += tooMany ? 1 : 0;
-    return tooMany;
   }
 
   private boolean isNew(Changeset changeset) {
@@ -229,7 +206,6 @@ public final class Intake {
         dropped + unreportedDrops,
         batchesFailed,
         queue.count() + applying.size(),
-        queue.bytes(),
-        actorsRejected);
+        queue.bytes());
   }
 }

@@ -8,12 +8,10 @@ package dev.verdigris.intake;
 /// @param batchesFailed batches that failed as a whole
 /// @param waiting changesets currently in the queue
 /// @param waitingBytes their estimated size
-/// @param actorsRejected changesets rejected because the version vector is at its actor limit
 public record IntakeStats(
     long queued,
     long duplicates,
     long dropped,
     long batchesFailed,
     int waiting,
-    long waitingBytes,
-    long actorsRejected) {}
+    long waitingBytes) {}

@@ -6,13 +6,15 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.RumorId;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
 
 /// The set of changesets that this node has ever seen, which prevents relaying any of them twice.
 ///
 /// It has false positives but no false negatives. At the range limit, an actor's lowest gap is
-/// treated as seen. At the actor limit, the least recently seen actor is evicted, and all
+/// treated as seen. At the actor limit or after an idle day, the least recently seen actor is
+/// evicted, and all
 /// changesets from untracked actors up to its latest timestamp are treated as seen. A false
 /// positive is still applied but not relayed, and reaches other nodes through sync. Each chunk is
 /// thus new at most once, whether it is then applied, fails, is dropped or arrives again.
@@ -20,6 +22,8 @@ final class SeenSet {
   /// The most ranges of versions and sequence numbers per actor. An actor whose versions arrive
   /// roughly in order needs only a few; one at the limit uses about 20 KB.
   static final int RANGES_PER_ACTOR_MAX = 128;
+
+  private static final Duration IDLE_MAX = Duration.ofDays(1);
 
   private final int actorsMax;
 
@@ -74,7 +78,7 @@ final class SeenSet {
   boolean add(Changeset.Full chunk) {
     Seen seen = actors.get(chunk.actor());
     if (seen == null) {
-      seen = admit(chunk.actor());
+      seen = admit(chunk.actor(), chunk.timestamp());
     }
     if (chunk.timestamp().isAfter(seen.latest)) {
       seen.latest = chunk.timestamp();
@@ -95,8 +99,11 @@ final class SeenSet {
                 .containsAll(id.seqs().first().value(), id.seqs().last().value()));
   }
 
-  private Seen admit(ActorId actor) {
-    if (actors.size() >= actorsMax) {
+  private Seen admit(ActorId actor, Timestamp time) {
+    while (actors.size() >= actorsMax
+        || !actors.isEmpty()
+            && time.unixMillis() - actors.firstEntry().getValue().latest.unixMillis()
+                > IDLE_MAX.toMillis()) {
       Timestamp latest = actors.pollFirstEntry().getValue().latest;
       evictedUpTo = latest.isAfter(evictedUpTo) ? latest : evictedUpTo;
     }

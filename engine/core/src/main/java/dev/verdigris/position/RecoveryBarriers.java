@@ -1,13 +1,16 @@
 package dev.verdigris.position;
 
 import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.versionvector.VersionVectorView;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,6 +23,9 @@ import java.util.TreeSet;
 /// every live member to finish reissuing, and then waits for everything that those members have.
 /// Members that run 0.1.0 do not reissue and are not asked.
 final class RecoveryBarriers {
+  /// A report has the actors that started last. Those that reissue or replay a transaction are new.
+  private static final int REPORTED_ACTORS_MAX = 32_768;
+
   private static final class Barrier {
     private final long contested;
     private final Set<ActorId> reported = new TreeSet<>();
@@ -94,7 +100,11 @@ final class RecoveryBarriers {
   void onRequest(Identity from, ProgressBody.RecoveryRequest request) {
     if (!forks.isRecovering(request.forked())) {
       var stored = new TreeMap<ActorId, Long>();
-      cluster.versionVector().forEach((actor, its) -> stored.put(actor, completeUpTo(its)));
+      versions.records().stream(ActorGroup.ALL)
+          .filter(ActorRecord::hasVersions)
+          .sorted(Comparator.comparingLong(RecoveryBarriers::newestEpoch).reversed())
+          .limit(REPORTED_ACTORS_MAX)
+          .forEach(record -> stored.put(record.actor(), completeUpTo(record.versions())));
       sender.send(
           from.address(),
           new ProgressBody.RecoveryReport(request.forked(), request.contested(), stored));
@@ -114,5 +124,10 @@ final class RecoveryBarriers {
   private static long completeUpTo(ActorVersions versions) {
     RangeSet complete = versions.completeVersions();
     return complete.contains(1) ? complete.ranges().getFirst().last() : 0;
+  }
+
+  /// The actors of reissued versions have no epochs, and rank as the newest.
+  private static long newestEpoch(ActorRecord record) {
+    return record.epochs().isEmpty() ? Long.MAX_VALUE : record.epochs().getLast().id();
   }
 }

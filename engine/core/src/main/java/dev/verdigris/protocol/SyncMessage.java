@@ -1,5 +1,6 @@
 package dev.verdigris.protocol;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -16,25 +17,56 @@ import org.jspecify.annotations.Nullable;
 /// number of [Request]s, and the server responds to each with [Changes] followed by one
 /// [RequestDone]. The client closes its half of the stream when it has no more requests.
 ///
+/// A server with many actors first sends [GroupDigests] to a client that supports them. The client
+/// responds with any number of [SplitGroups], and then with [ListGroups], which asks for the [State].
+///
 /// If the state offers a snapshot, the client may first send one [WantSnapshot]. The server
 /// responds with [SnapshotPart]s followed by one [SnapshotDone].
 public sealed interface SyncMessage {
   /// @param clock the sender's hybrid time, which keeps the clocks synchronized
   /// @param digest the digest of the sender's [SyncState]
   /// @param epochDigest null if the sender does not support [Epochs]
+  /// @param recordsHash the hash of the sender's [ActorRecords]; 0 if it does not compare groups.
+  ///     Requires `epochDigest`
   record Start(
       ActorId from,
       ClusterId cluster,
       Timestamp clock,
       long digest,
-      @Nullable EpochDigest epochDigest)
+      @Nullable EpochDigest epochDigest,
+      long recordsHash)
       implements SyncMessage {
     public Start(ActorId from, ClusterId cluster, Timestamp clock, long digest) {
-      this(from, cluster, clock, digest, null);
+      this(from, cluster, clock, digest, null, 0);
     }
 
     public Start withEpochDigest(EpochDigest other) {
-      return new Start(from, cluster, clock, digest, other);
+      return new Start(from, cluster, clock, digest, other, recordsHash);
+    }
+  }
+
+  /// The digests of the subgroups of each group in the last [SplitGroups], or at first of all actors.
+  record GroupDigests(List<ActorGroup.Digest> digests) implements SyncMessage {
+    public GroupDigests {
+      digests = List.copyOf(digests);
+    }
+  }
+
+  /// Asks for the [GroupDigests] of these groups.
+  record SplitGroups(List<ActorGroup> groups) implements SyncMessage {
+    public static final int GROUPS_MAX = 4_096;
+
+    public SplitGroups {
+      groups = List.copyOf(groups);
+    }
+  }
+
+  /// Asks for the [Epochs] and the [State] of the actors in these groups.
+  record ListGroups(List<ActorGroup> groups) implements SyncMessage {
+    public static final int GROUPS_MAX = 32_768;
+
+    public ListGroups {
+      groups = List.copyOf(groups);
     }
   }
 

@@ -3,19 +3,18 @@ package dev.verdigris.protocol;
 import static dev.verdigris.hash.SplitMix64.mix;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
-import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// The versions that a node has stored for every actor that it knows, including its own.
 public record SyncState(SortedMap<ActorId, ActorVersions> actors) {
   public SyncState {
-    actors = Collections.unmodifiableSortedMap(new TreeMap<>(actors));
+    actors = ActorRecords.immutable(actors);
   }
 
   /// Returns a hash of the state. Nodes compare digests before they exchange full states; a

@@ -1,7 +1,6 @@
 package dev.verdigris.stability;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -17,7 +16,6 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -162,12 +160,13 @@ public final class Stability {
 
   /// Decides whether this node may sync from a peer.
   ///
+  /// @param sharesVersions whether the two nodes have any version in common
   /// @param peerHasNewVersions whether the peer has any version that this node is missing
   public SyncVerdict evaluatePeer(
       ActorId peer,
       GcWatermarks peerWatermarks,
       SyncState local,
-      SyncState remote,
+      boolean sharesVersions,
       boolean peerHasNewVersions,
       Moment now,
       Consumer<? super Effect> out) {
@@ -181,7 +180,7 @@ public final class Stability {
       saveState(now, out);
     }
     boolean hasUnrelatedHistory =
-        peerWatermarks.gcWatermark() > 0 && !isJoining() && shareNoVersions(local, remote);
+        peerWatermarks.gcWatermark() > 0 && !isJoining() && !sharesVersions;
     if (hasUnrelatedHistory && gcWatermark > 0) {
       return SyncVerdict
           .REJECT; // Each side has collected tombstones that the other never received.
@@ -201,20 +200,6 @@ public final class Stability {
         Math.max(peerInitialCausalLength, peerWatermarks.initialCausalLength());
     hasUncheckedChanges |= gcWatermark == 0 && !isJoining();
     return SyncVerdict.ACCEPT;
-  }
-
-  private static boolean shareNoVersions(SyncState local, SyncState remote) {
-    for (Map.Entry<ActorId, ActorVersions> entry : local.actors().entrySet()) {
-      ActorVersions peerVersions = remote.actors().get(entry.getKey());
-      if (peerVersions != null
-          && !peerVersions
-              .completeVersions()
-              .intersect(entry.getValue().completeVersions())
-              .isEmpty()) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /// Records that a sync left nothing to request: this node has everything that the peer had.

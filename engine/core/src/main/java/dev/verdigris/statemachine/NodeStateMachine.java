@@ -214,7 +214,9 @@ public final class NodeStateMachine {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first.from(), now, out);
-          forks.sendEpochs(id, first.epochDigest(), out);
+          if (!syncServer.comparesGroups(first)) {
+            forks.sendEpochs(id, first.epochDigest(), out);
+          }
         }
         syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
@@ -412,7 +414,7 @@ public final class NodeStateMachine {
     switch (id.role()) {
       case SERVER -> syncServer.onMessage(id, message, now, out);
       case CLIENT -> {
-        observe(syncClient.peerOf(id), message, now, out);
+        observe(id, message, now, out);
         if (message instanceof SyncMessage.Changes(var changeset)) {
           if (changeset instanceof Changeset.Full full) {
             broadcast.onSeen(full);
@@ -441,15 +443,15 @@ public final class NodeStateMachine {
     };
   }
 
-  private void observe(
-      @Nullable ActorId peer, SyncMessage message, Moment now, Consumer<? super Effect> out) {
+  private void observe(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
+    ActorId peer = syncClient.peerOf(id);
     if (peer == null) {
       return;
     }
     switch (message) {
       case SyncMessage.State(var clock, var state, _) -> {
         clocks.observePeer(peer, clock, out);
-        peerLag.onPeerState(peer, state, now);
+        peerLag.onPeerState(peer, state, syncClient.comparedGroups(id), now);
       }
       case SyncMessage.Equal(var clock) -> {
         clocks.observePeer(peer, clock, out);
@@ -461,6 +463,9 @@ public final class NodeStateMachine {
           SyncMessage.Epochs _,
           SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
+          SyncMessage.GroupDigests _,
+          SyncMessage.SplitGroups _,
+          SyncMessage.ListGroups _,
           SyncMessage.Removals _,
           SyncMessage.Rejected _,
           SyncMessage.Request _,

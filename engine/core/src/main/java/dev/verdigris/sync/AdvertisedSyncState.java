@@ -45,8 +45,16 @@ final class AdvertisedSyncState {
   static SyncState of(
       SyncState stored, ActorId self, int actorsMax, int partialsMax, int rangesMax) {
     var builder = new AdvertisedSyncState(actorsMax, partialsMax, rangesMax);
-    stored.actors().tailMap(self).forEach(builder::add);
-    stored.actors().headMap(self).forEach(builder::add);
+    for (boolean isTail : List.of(true, false)) {
+      stored
+          .actors()
+          .forEach(
+              (actor, versions) -> {
+                if ((actor.compareTo(self) >= 0) == isTail) {
+                  builder.add(actor, versions);
+                }
+              });
+    }
     return new SyncState(builder.advertised);
   }
 

@@ -1,17 +1,19 @@
 package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.versionvector.VersionVectorView;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
-/// The local [SyncState] and its digest, recomputed only after the version vector changes.
+/// The local [SyncState] and its digest, which is recomputed only after the version vector changes.
 public final class CachedSyncState {
+  /// Up to this many actors, nodes exchange their whole states, which takes the fewest round trips.
+  /// Beyond it, they [compare groups][GroupComparison].
+  static final int WHOLE_STATE_ACTORS_MAX = 128;
+
   private final VersionVectorView view;
   private long revision = -1;
-  private SyncState state = new SyncState(new TreeMap<>());
   private long digest;
 
   public CachedSyncState(VersionVectorView view) {
@@ -19,27 +21,33 @@ public final class CachedSyncState {
   }
 
   public SyncState state() {
-    refresh();
-    return state;
+    return new SyncState(view.snapshot());
   }
 
+  public ActorRecords records() {
+    return view.records();
+  }
+
+  /// Returns whether there are too many actors to visit all of them in each sync.
+  boolean isLarge() {
+    return records().size() > WHOLE_STATE_ACTORS_MAX;
+  }
+
+  /// Returns [SyncState#digest], which visits all actors.
   public long digest() {
-    refresh();
+    if (revision != view.revision()) {
+      revision = view.revision();
+      digest = state().digest();
+    }
     return digest;
+  }
+
+  /// Returns [SyncMessage.Start#recordsHash].
+  long recordsHash() {
+    return records().digest().hash() | 1;
   }
 
   public ActorVersions get(ActorId actor) {
     return view.get(actor);
-  }
-
-  private void refresh() {
-    if (revision != view.revision()) {
-      revision = view.revision();
-      // An actor without versions must not make equal replicas appear different.
-      SortedMap<ActorId, ActorVersions> versionsByActor = view.snapshot();
-      versionsByActor.values().removeIf(actorVersions -> actorVersions.head().value() == 0);
-      state = new SyncState(versionsByActor);
-      digest = state.digest();
-    }
   }
 }

@@ -95,8 +95,15 @@ public final class CatchUpTracker {
     /// Whether the peer had data and was caught up when `missing` was recorded.
     boolean isAuthoritative;
 
+    /// Whether the peer had more than `missing` lists.
+    boolean hasMore;
+
+    boolean isBehind() {
+      return hasMore || !missing.isEmpty();
+    }
+
     boolean isCovered() {
-      return response == Response.STATE && missing.isEmpty();
+      return response == Response.STATE && !isBehind();
     }
   }
 
@@ -163,14 +170,39 @@ public final class CatchUpTracker {
   /// @param catchingUp what the peer sent before its state; null if it is caught up, or runs a
   ///     release that does not say
   void onState(ActorId peer, SyncState state, SyncMessage.@Nullable CatchingUp catchingUp) {
+    record(peer, state, !state.actors().isEmpty(), true, catchingUp);
+  }
+
+  /// Like [#onState], for the actors in which a peer with many actors differs from this node.
+  ///
+  /// @param isComplete false if it differs in further ones
+  void onDifferences(
+      ActorId peer,
+      SyncState state,
+      boolean isComplete,
+      SyncMessage.@Nullable CatchingUp catchingUp) {
+    record(peer, state, true, isComplete, catchingUp);
+  }
+
+  private void record(
+      ActorId peer,
+      SyncState state,
+      boolean hasData,
+      boolean isComplete,
+      SyncMessage.@Nullable CatchingUp catchingUp) {
     PeerProgress progress = track(peer);
     if (progress == null) {
       return;
     }
-    boolean isAuthoritative = catchingUp == null && !state.actors().isEmpty();
+    boolean isAuthoritative = catchingUp == null && hasData;
     // Later writes do not move the target. It shrinks if the peer has lost versions in a crash.
     boolean keepsTarget =
-        progress.response == Response.STATE && (progress.isAuthoritative || !isAuthoritative);
+        progress.response == Response.STATE
+            && !progress.hasMore
+            && (progress.isAuthoritative || !isAuthoritative);
+    if (keepsTarget && !isComplete) {
+      return;
+    }
     var target = new TreeMap<ActorId, RangeSet>();
     state
         .actors()
@@ -187,6 +219,7 @@ public final class CatchUpTracker {
             });
     progress.missing.clear();
     progress.missing.putAll(target);
+    progress.hasMore = !isComplete;
     progress.response = Response.STATE;
     progress.catchingUp = catchingUp;
     progress.isAuthoritative = isAuthoritative;
@@ -195,7 +228,12 @@ public final class CatchUpTracker {
   /// Records that a peer's state equals the local one.
   void onEqualState(ActorId peer, SyncMessage.@Nullable CatchingUp catchingUp) {
     if (!isCaughtUp) {
-      onState(peer, localState.state(), catchingUp);
+      record(
+          peer,
+          new SyncState(new TreeMap<>()),
+          !localState.state().actors().isEmpty(),
+          true,
+          catchingUp);
     }
   }
 
@@ -204,6 +242,7 @@ public final class CatchUpTracker {
     PeerProgress progress = track(peer);
     if (progress != null) {
       progress.response = Response.UNUSABLE;
+      progress.hasMore = false;
       progress.missing.clear();
       progress.isAuthoritative = false;
     }
@@ -273,7 +312,7 @@ public final class CatchUpTracker {
     awaited.clear();
     met.forEach(
         (peer, progress) -> {
-          if (!progress.missing.isEmpty()) {
+          if (progress.isBehind()) {
             awaited.add(peer);
           }
         });
@@ -320,7 +359,7 @@ public final class CatchUpTracker {
     }
     for (Map.Entry<ActorId, PeerProgress> entry : met.entrySet()) {
       // The peer had data that this node needs, so it gets a full timeout to return.
-      if (!live.contains(entry.getKey()) && !entry.getValue().missing.isEmpty()) {
+      if (!live.contains(entry.getKey()) && entry.getValue().isBehind()) {
         waitingSince = now;
       }
     }

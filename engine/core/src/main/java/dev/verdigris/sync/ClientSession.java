@@ -1,5 +1,6 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcWatermarks;
@@ -7,6 +8,7 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one outgoing sync session.
@@ -32,6 +34,10 @@ final class ClientSession {
   SyncMessage.@Nullable State state;
 
   boolean hasState;
+
+  /// Null if the peer sends its whole state.
+  @Nullable GroupComparison comparison;
+
   int requestsOutstanding;
 
   /// The size of the snapshot to request before any changes; 0 if there is none.
@@ -65,5 +71,15 @@ final class ClientSession {
     this.progressAtStart = progressAtStart;
     lastActivityAt = now;
     lastResponseAt = now;
+  }
+
+  /// Returns the groups of which the peer's state has all actors.
+  List<ActorGroup> comparedGroups() {
+    return comparison == null ? List.of(ActorGroup.ALL) : comparison.differing();
+  }
+
+  /// Returns whether the peer's state includes everything that this node may be missing.
+  boolean hasAllDifferences() {
+    return comparison == null || comparison.isComplete();
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
@@ -7,6 +8,7 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,13 +36,18 @@ public final class PeerLag {
   }
 
   /// Records a peer's state that differs from the local one.
-  public void onPeerState(ActorId peer, SyncState remote, Moment now) {
-    long versions = 0;
-    for (Map.Entry<ActorId, ActorVersions> local : localState.state().actors().entrySet()) {
-      ActorVersions peerVersions =
-          remote.actors().getOrDefault(local.getKey(), ActorVersions.EMPTY);
-      versions += missing(local.getValue(), peerVersions);
-    }
+  ///
+  /// @param groups those of which `remote` has all actors; the others were equal
+  public void onPeerState(ActorId peer, SyncState remote, List<ActorGroup> groups, Moment now) {
+    long versions =
+        groups.stream()
+            .flatMap(localState.records()::stream)
+            .mapToLong(
+                local ->
+                    missing(
+                        local.versions(),
+                        remote.actors().getOrDefault(local.actor(), ActorVersions.EMPTY)))
+            .sum();
     record(peer, versions, now);
   }
 

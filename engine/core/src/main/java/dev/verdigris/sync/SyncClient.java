@@ -1,5 +1,6 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -7,6 +8,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Need;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -213,7 +216,9 @@ public final class SyncClient {
   /// @return whether the next round should start immediately
   private boolean finishSession(ClientSession session, Moment now, Consumer<? super Effect> out) {
     SyncMessage.State state = session.state;
-    if (state != null && Needs.between(localState.state(), state.state(), self).isEmpty()) {
+    if (state != null
+        && session.hasAllDifferences()
+        && Needs.between(localState.state(), state.state(), self).isEmpty()) {
       recordCaughtUp(session, state.clock(), now, out);
     }
     boolean madeProgress = session.changesets > 0 && progress > session.progressAtStart;
@@ -272,11 +277,20 @@ public final class SyncClient {
     Timestamp startedAt = clock.now();
     sessions.put(id, new ClientSession(peer.actor(), progress, startedAt, now));
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
+    // The digests of the whole state visit all actors. Without them, a peer that cannot compare
+    // groups sends its state even if it is equal.
+    boolean isLarge = localState.isLarge();
     out.accept(
         new Effect.OpenSync(
             id,
             peer.address(),
-            new SyncMessage.Start(self, cluster, startedAt, localState.digest())));
+            new SyncMessage.Start(
+                self,
+                cluster,
+                startedAt,
+                isLarge ? localState.recordsHash() : localState.digest(),
+                isLarge ? new EpochDigest(0, 0) : null,
+                localState.recordsHash())));
     out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), TIMEOUT_CHECK_PERIOD));
   }
 
@@ -284,6 +298,11 @@ public final class SyncClient {
   public @Nullable ActorId peerOf(SyncId id) {
     ClientSession session = sessions.get(id);
     return session == null ? null : session.peer;
+  }
+
+  /// Returns the groups of which the state in an open session has all actors.
+  public List<ActorGroup> comparedGroups(SyncId id) {
+    return Objects.requireNonNull(sessions.get(id)).comparedGroups();
   }
 
   /// Handles any message except changes, which go to [#acceptChangeset].
@@ -300,7 +319,10 @@ public final class SyncClient {
           session.peerCatchingUp = catchingUp;
       case SyncMessage.Removals(var removals) when !session.hasState ->
           stability.mergeRemovals(removals, now, out);
-      case SyncMessage.State state when !session.hasState ->
+      case SyncMessage.GroupDigests(var digests) when !session.hasState ->
+          compareGroups(id, session, digests, out);
+      case SyncMessage.State state
+          when !session.hasState && (session.comparison == null || session.comparison.hasEnded()) ->
           planRequests(id, session, state, now, out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
         recordCaughtUp(session, peerTime, now, out);
@@ -326,6 +348,9 @@ public final class SyncClient {
       case SyncMessage.State _,
           SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
+          SyncMessage.GroupDigests _,
+          SyncMessage.SplitGroups _,
+          SyncMessage.ListGroups _,
           SyncMessage.Removals _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
@@ -338,6 +363,22 @@ public final class SyncClient {
           SyncMessage.SnapshotPart _,
           SyncMessage.SnapshotDone _ ->
           closeAsMalformed(id, out);
+    }
+  }
+
+  private void compareGroups(
+      SyncId id,
+      ClientSession session,
+      List<ActorGroup.Digest> digests,
+      Consumer<? super Effect> out) {
+    if (session.comparison == null) {
+      session.comparison = new GroupComparison(id.number());
+    }
+    SyncMessage next = session.comparison.next(digests, localState.records());
+    if (next == null) {
+      closeAsMalformed(id, out);
+    } else {
+      out.accept(new Effect.SendSync(id, next));
     }
   }
 
@@ -390,25 +431,34 @@ public final class SyncClient {
       close(id, SyncEnd.REJECTED, out);
       return;
     }
-    ActorVersions peerViewOfSelf = remote.actors().getOrDefault(self, ActorVersions.EMPTY);
+    boolean listsSelf = session.comparedGroups().stream().anyMatch(group -> group.contains(self));
+    ActorVersions peerViewOfSelf =
+        remote.actors().getOrDefault(self, listsSelf ? ActorVersions.EMPTY : localState.get(self));
     checkForLostHistory(id, session, peerViewOfSelf, out);
     List<Need> needs = Needs.between(localState.state(), remote, self);
     switch (stability.evaluatePeer(
         session.peer,
         session.peerWatermarks,
         localState.state(),
-        remote,
-        !needs.isEmpty(),
+        sharesVersions(session, remote),
+        !needs.isEmpty() || !session.hasAllDifferences(),
         now,
         out)) {
       case ACCEPT -> {
         lag.onPeerState(remote, now);
-        catchUp.onState(session.peer, remote, session.peerCatchingUp);
+        if (session.comparison == null) {
+          catchUp.onState(session.peer, remote, session.peerCatchingUp);
+        } else {
+          catchUp.onDifferences(
+              session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
+        }
         session.state = state;
         List<Need> pieces = Needs.split(needs, config.versionsPerRequest(), PIECES_PLANNED_MAX);
-        session.isFarBehind = pieces.size() > 1;
+        session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
         session.unrequested.addAll(pieces);
-        if (snapshotAttempts < SNAPSHOTS_MAX && isMissingMostData(needs)) {
+        if (snapshotAttempts < SNAPSHOTS_MAX
+            && state.snapshotBytes() > 0
+            && isMissingMostData(needs)) {
           session.snapshotBytes = state.snapshotBytes();
         }
       }
@@ -428,6 +478,18 @@ public final class SyncClient {
     sendNextRequests(id, session, out);
   }
 
+  private boolean sharesVersions(ClientSession session, SyncState remote) {
+    return session.comparison != null && session.comparison.mayShareVersions()
+        || remote.actors().entrySet().stream()
+            .anyMatch(
+                entry ->
+                    !entry
+                        .getValue()
+                        .completeVersions()
+                        .intersect(localState.get(entry.getKey()).completeVersions())
+                        .isEmpty());
+  }
+
   private boolean isMissingMostData(List<Need> needs) {
     long balance = 0;
     for (Need need : needs) {
@@ -439,8 +501,11 @@ public final class SyncClient {
     }
     for (Map.Entry<ActorId, ActorVersions> entry : localState.state().actors().entrySet()) {
       balance -= entry.getKey().equals(self) ? 0 : entry.getValue().completeVersions().count();
+      if (balance < 0) {
+        return false;
+      }
     }
-    return balance >= 0;
+    return true;
   }
 
   private void receiveSnapshot(SyncId id, ClientSession session, Consumer<? super Effect> out) {

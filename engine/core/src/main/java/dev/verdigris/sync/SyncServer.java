@@ -1,7 +1,12 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecord;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Epoch;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcWatermarks;
@@ -17,6 +22,7 @@ import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class SyncServer {
   public static final int NEEDS_PER_REQUEST_MAX = 1_024;
   public static final int REQUESTS_WAITING_MAX = 16;
+
+  private static final int EPOCHS_PER_MESSAGE_MAX = 4_096;
 
   private final SyncConfig config;
   private final ActorId self;
@@ -43,10 +51,16 @@ public final class SyncServer {
   private long rejected;
   private long malformed;
 
+  private record Comparison(Timestamp clock, GcWatermarks watermarks, long snapshotBytes) {}
+
   private static final class Session {
     final ActorId peer;
     final ArrayDeque<List<Need>> waiting = new ArrayDeque<>();
     boolean serving;
+
+    /// The time and the watermarks at which a comparison of groups began; null unless the client has
+    /// yet to ask for the state.
+    @Nullable Comparison comparison;
 
     /// Whether a snapshot was offered and has not been requested yet.
     boolean offersSnapshot;
@@ -103,28 +117,86 @@ public final class SyncServer {
     }
     served++;
     closeExistingSessionOf(first.from(), out);
-    if (first.digest() == localState.digest()) {
-      sendWatermarks(id, out);
+    boolean comparesGroups = comparesGroups(first);
+    if (comparesGroups
+        ? first.recordsHash() == localState.recordsHash()
+        : first.digest() == localState.digest()) {
+      sendWatermarks(id, stability.watermarks(), out);
       out.accept(new Effect.SendSync(id, new SyncMessage.Equal(clock.now())));
       out.accept(new Effect.CloseSync(id, SyncEnd.DONE));
       return;
     }
     var session = new Session(first.from(), now);
-    session.offersSnapshot = snapshotBytes > 0;
+
     sessions.put(id, session);
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, first.from())));
-    SyncState advertised = AdvertisedSyncState.of(localState.state(), self);
-    // A client that gets a truncated state must not conclude that it has caught up.
-    if (advertised.equals(localState.state())) {
-      sendWatermarks(id, out);
+    var start = new Comparison(clock.now(), stability.watermarks(), snapshotBytes);
+    if (comparesGroups) {
+      session.comparison = start;
+      sendDigests(id, List.of(ActorGroup.ALL), out);
+    } else {
+      sendState(id, session, localState.state(), start, out);
     }
-    out.accept(
-        new Effect.SendSync(id, new SyncMessage.State(clock.now(), advertised, snapshotBytes)));
     out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), config.idleTimeout()));
   }
 
-  private void sendWatermarks(SyncId id, Consumer<? super Effect> out) {
-    GcWatermarks watermarks = stability.watermarks();
+  /// Returns whether a session compares groups of actors, and so also delivers their epochs.
+  public boolean comparesGroups(SyncMessage.Start first) {
+    return first.recordsHash() != 0 && localState.isLarge();
+  }
+
+  private void sendDigests(SyncId id, List<ActorGroup> groups, Consumer<? super Effect> out) {
+    var digests = new ArrayList<ActorGroup.Digest>();
+    groups.forEach(group -> digests.addAll(localState.records().subgroupDigests(group)));
+    out.accept(new Effect.SendSync(id, new SyncMessage.GroupDigests(digests)));
+  }
+
+  private void listGroups(
+      SyncId id,
+      Session session,
+      Comparison start,
+      List<ActorGroup> groups,
+      Consumer<? super Effect> out) {
+    session.comparison = null;
+    var versions = new TreeMap<ActorId, ActorVersions>();
+    var epochs = new ArrayList<Epoch>();
+    List<ActorRecord> records =
+        groups.stream()
+            .flatMap(localState.records()::stream)
+            .limit(AdvertisedSyncState.ACTORS_MAX + 1)
+            .toList();
+    if (records.size() > AdvertisedSyncState.ACTORS_MAX) {
+      closeAsMalformed(id, out);
+      return;
+    }
+    for (ActorRecord record : records) {
+      epochs.addAll(record.epochs());
+      if (record.hasVersions()) {
+        versions.put(record.actor(), record.versions());
+      }
+    }
+    for (int from = 0; from < epochs.size(); from += EPOCHS_PER_MESSAGE_MAX) {
+      int to = Math.min(epochs.size(), from + EPOCHS_PER_MESSAGE_MAX);
+      out.accept(new Effect.SendSync(id, new SyncMessage.Epochs(epochs.subList(from, to))));
+    }
+    sendState(id, session, new SyncState(versions), start, out);
+  }
+
+  private void sendState(
+      SyncId id, Session session, SyncState state, Comparison start, Consumer<? super Effect> out) {
+    session.offersSnapshot = start.snapshotBytes() > 0;
+    SyncState advertised = AdvertisedSyncState.of(state, self);
+    // A client that gets a truncated state must not conclude that it has caught up.
+    if (advertised.equals(state)) {
+      sendWatermarks(id, start.watermarks(), out);
+    }
+    out.accept(
+        new Effect.SendSync(
+            id, new SyncMessage.State(start.clock(), advertised, start.snapshotBytes())));
+  }
+
+  private static void sendWatermarks(
+      SyncId id, GcWatermarks watermarks, Consumer<? super Effect> out) {
     if (!watermarks.equals(GcWatermarks.NONE)) {
       out.accept(new Effect.SendSync(id, new SyncMessage.Watermarks(watermarks)));
     }
@@ -159,7 +231,13 @@ public final class SyncServer {
       return;
     }
     session.lastActivityAt = session.serving ? session.lastActivityAt : now;
+    Comparison comparison = session.comparison;
     switch (message) {
+      case SyncMessage.SplitGroups(var groups)
+          when comparison != null && groups.stream().allMatch(ActorGroup::canSplit) ->
+          sendDigests(id, groups, out);
+      case SyncMessage.ListGroups(var groups) when comparison != null ->
+          listGroups(id, session, Objects.requireNonNull(comparison), groups, out);
       case SyncMessage.Request(var needs) -> request(id, session, needs, now, out);
       case SyncMessage.WantSnapshot _ when session.offersSnapshot -> {
         session.offersSnapshot = false;
@@ -171,6 +249,9 @@ public final class SyncServer {
           SyncMessage.State _,
           SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
+          SyncMessage.GroupDigests _,
+          SyncMessage.SplitGroups _,
+          SyncMessage.ListGroups _,
           SyncMessage.Removals _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,

@@ -1,6 +1,7 @@
 package dev.verdigris.versionvector;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.InvariantViolationError;
 import java.util.Collections;
@@ -13,24 +14,24 @@ import java.util.TreeMap;
 /// It changes only when a durable transaction is [published][#publish], so it never claims a
 /// version that is not stored.
 public final class VersionVector {
-  private final SortedMap<ActorId, ActorVersions> versionsByActor;
+  private volatile ActorRecords records;
 
   /// The number of transactions published.
   private long generation;
 
   /// @param stored the versions as read from the database
   public VersionVector(SortedMap<ActorId, ActorVersions> stored) {
-    versionsByActor = new TreeMap<>(stored);
+    records = ActorRecords.of(stored);
   }
 
   /// Returns the actor's versions, or [ActorVersions#EMPTY] for an unknown actor.
   public ActorVersions get(ActorId actor) {
-    return versionsByActor.getOrDefault(actor, ActorVersions.EMPTY);
+    return records.versionsOf(actor);
   }
 
-  /// Returns an immutable copy.
+  /// Returns an immutable copy, in constant time. May be called on any thread.
   public SortedMap<ActorId, ActorVersions> snapshot() {
-    return Collections.unmodifiableSortedMap(new TreeMap<>(versionsByActor));
+    return records.versionVector();
   }
 
   /// Starts recording a transaction. Of the pending vectors started from the same state, at most
@@ -49,7 +50,7 @@ public final class VersionVector {
         durable.generation() == generation,
         "pending version vectors must be published in transaction order");
     generation++;
-    versionsByActor.putAll(durable.changed());
+    records = records.withAll(durable.changed());
     return Collections.unmodifiableSortedMap(new TreeMap<>(durable.changed()));
   }
 }

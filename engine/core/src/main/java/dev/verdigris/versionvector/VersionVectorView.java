@@ -1,44 +1,44 @@
 package dev.verdigris.versionvector;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.InvariantViolationError;
-import java.util.HashMap;
+import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// The state machine's copy of the last published version vector. It may lag slightly behind the
-/// database but is never ahead of it. Confined to the event loop.
+/// database but is never ahead of it. It also stores the epochs, so that each actor ID is in memory
+/// once. Confined to the event loop.
 public final class VersionVectorView {
-  /// A hash map, because it is queried for every changeset and rumor ID. It is iterated only
-  /// through a sorted copy.
-  private final HashMap<ActorId, ActorVersions> versionsByActor = new HashMap<>();
+  private ActorRecords records;
 
   private long revision;
 
   public VersionVectorView(SortedMap<ActorId, ActorVersions> published) {
-    published.forEach(this::update);
+    records = ActorRecords.of(published);
   }
 
   public ActorVersions get(ActorId actor) {
-    return versionsByActor.getOrDefault(actor, ActorVersions.EMPTY);
+    return records.versionsOf(actor);
   }
 
   /// Returns a copy that contains only the known actors.
   public SortedMap<ActorId, ActorVersions> snapshot() {
-    return new TreeMap<>(versionsByActor);
+    return records.versionVector();
   }
 
-  /// Returns the number of known actors.
-  public int actorCount() {
-    return versionsByActor.size();
+  public ActorRecords records() {
+    return records;
   }
 
-  public boolean containsActor(ActorId actor) {
-    return versionsByActor.containsKey(actor);
+  /// @param epochs in ID order
+  public void setEpochs(ActorId actor, List<Epoch> epochs) {
+    records = records.withEpochs(actor, epochs);
   }
 
-  /// Returns a counter that increases with every change.
+  /// Returns a counter that increases with every change of the versions.
   public long revision() {
     return revision;
   }
@@ -54,7 +54,7 @@ public final class VersionVectorView {
     if (published.equals(before)) {
       return false;
     }
-    versionsByActor.put(actor, published);
+    records = records.withVersions(actor, published);
     revision++;
     return missing(published) > missing(before);
   }

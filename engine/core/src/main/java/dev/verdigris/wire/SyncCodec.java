@@ -32,7 +32,13 @@ public final class SyncCodec {
   public static byte[] encode(SyncMessage message) {
     var out = new WireWriter(CAPACITY_BYTES, WireFormat.SYNC_BYTES_MAX);
     switch (message) {
-      case SyncMessage.Start(var from, var cluster, var clock, var digest, var epochDigest) -> {
+      case SyncMessage.Start(
+              var from,
+              var cluster,
+              var clock,
+              var digest,
+              var epochDigest,
+              var recordsHash) -> {
         out.u8(WireFormat.SYNC_START);
         SwimCodec.writeActor(out, from);
         out.varint(cluster.packed());
@@ -41,6 +47,9 @@ public final class SyncCodec {
         if (epochDigest != null) {
           out.fixed64(epochDigest.all());
           out.fixed64(epochDigest.settled());
+          if (recordsHash != 0) {
+            out.fixed64(recordsHash);
+          }
         }
       }
       case SyncMessage.Epochs(var epochs) -> {
@@ -86,6 +95,11 @@ public final class SyncCodec {
       }
       case SyncMessage.CatchingUp catchingUp -> SyncNoticeCodec.write(out, catchingUp);
       case SyncMessage.Removals removals -> SyncNoticeCodec.write(out, removals);
+      case SyncMessage.GroupDigests(var digests) -> GroupCodec.writeDigests(out, digests);
+      case SyncMessage.SplitGroups(var groups) ->
+          GroupCodec.writeGroups(out, WireFormat.SYNC_SPLIT_GROUPS, groups);
+      case SyncMessage.ListGroups(var groups) ->
+          GroupCodec.writeGroups(out, WireFormat.SYNC_LIST_GROUPS, groups);
       case SyncMessage.WantSnapshot() -> out.u8(WireFormat.SYNC_WANT_SNAPSHOT);
       case SyncMessage.SnapshotPart(var bytes) -> {
         out.u8(WireFormat.SYNC_SNAPSHOT_PART);
@@ -128,6 +142,15 @@ public final class SyncCodec {
       case WireFormat.SYNC_WATERMARKS -> known(new SyncMessage.Watermarks(readWatermarks(in)), in);
       case WireFormat.SYNC_CATCHING_UP -> known(SyncNoticeCodec.readCatchingUp(in), in);
       case WireFormat.SYNC_REMOVALS -> known(SyncNoticeCodec.readRemovals(in), in);
+      case WireFormat.SYNC_GROUP_DIGESTS -> known(GroupCodec.readDigests(in), in);
+      case WireFormat.SYNC_SPLIT_GROUPS ->
+          known(
+              new SyncMessage.SplitGroups(GroupCodec.readGroups(in, WireFormat.SYNC_SPLIT_GROUPS)),
+              in);
+      case WireFormat.SYNC_LIST_GROUPS ->
+          known(
+              new SyncMessage.ListGroups(GroupCodec.readGroups(in, WireFormat.SYNC_LIST_GROUPS)),
+              in);
       case WireFormat.SYNC_WANT_SNAPSHOT -> known(new SyncMessage.WantSnapshot(), in);
       case WireFormat.SYNC_SNAPSHOT_PART ->
           known(
@@ -163,7 +186,8 @@ public final class SyncCodec {
         in.remaining() > 0
             ? new EpochDigest(in.fixed64("epoch digest"), in.fixed64("epoch digest"))
             : null;
-    return new SyncMessage.Start(from, cluster, clock, digest, epochDigest);
+    long recordsHash = in.remaining() >= Long.BYTES ? in.fixed64("records hash") : 0;
+    return new SyncMessage.Start(from, cluster, clock, digest, epochDigest, recordsHash);
   }
 
   private static Timestamp readClock(WireReader in) throws MalformedMessageException {

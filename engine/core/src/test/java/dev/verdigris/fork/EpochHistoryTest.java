@@ -7,10 +7,12 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Samples;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.versionvector.VersionVectorView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class EpochHistoryTest {
@@ -21,7 +23,7 @@ class EpochHistoryTest {
   }
 
   private static EpochHistory of(Epoch... epochs) {
-    var history = new EpochHistory();
+    var history = new EpochHistory(new VersionVectorView(new TreeMap<>()));
     List.of(epochs).forEach(history::add);
     return history;
   }
@@ -37,7 +39,7 @@ class EpochHistoryTest {
 
   @Test
   void historyStaysBoundedAndStillDetectsAnOlderImage() {
-    var history = new EpochHistory();
+    var history = new EpochHistory(new VersionVectorView(new TreeMap<>()));
     for (long run = 1; run <= 5_000; run++) {
       history.add(epoch(run, run, run));
     }

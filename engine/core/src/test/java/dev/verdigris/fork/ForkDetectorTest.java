@@ -3,6 +3,7 @@ package dev.verdigris.fork;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
@@ -45,7 +46,7 @@ class ForkDetectorTest {
     var started =
         new ForkDetector(
             SELF,
-            new EpochState(List.of(stored), new EpochState.Current(CURRENT_ID, 6)),
+            new EpochState(recordsOf(stored), new EpochState.Current(CURRENT_ID, 6)),
             versions,
             () -> 3,
             new HybridClock(() -> 0),
@@ -122,7 +123,7 @@ class ForkDetectorTest {
   @Test
   void copyOfTheRunningProcessContestsTheWholeEpoch() {
     receive(new Epoch(SELF, CURRENT_ID, 6, 9));
-    var peer = new EpochHistory();
+    var peer = new EpochHistory(new VersionVectorView(new TreeMap<>()));
     runBatch(false).forEach(peer::add);
     assertThat(events()).contains(SELF_FORKED);
     assertThat(peer.contested(SELF)).isEqualTo(RangeSet.of(6, 9));
@@ -176,5 +177,11 @@ class ForkDetectorTest {
   void clientOfTheFirstReleaseIsSentNoEpochs() {
     detector.sendEpochs(new SyncId(SyncId.Role.SERVER, 0), null, effects::add);
     assertThat(effects).isEmpty();
+  }
+
+  private static ActorRecords recordsOf(Epoch... epochs) {
+    var view = new VersionVectorView(new TreeMap<>());
+    List.of(epochs).forEach(new EpochHistory(view)::add);
+    return view.records();
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.intake;
 
+import static dev.verdigris.hash.SplitMix64.mix;
 import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
@@ -9,7 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.intake.Intake.PushResult;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
@@ -34,15 +38,8 @@ class IntakeTest {
   private final VersionVectorView view = new VersionVectorView(versionVector.snapshot());
   private final List<Effect> effects = new ArrayList<>();
 
-  private static final int ACTORS_STORED_MAX = 20;
-
   private Intake intake(int waitingMax, int batchMax) {
-    return new Intake(
-        new IntakeConfig(waitingMax, 1L << 20, batchMax, 1L << 20),
-        SELF,
-        view,
-        4,
-        ACTORS_STORED_MAX);
+    return new Intake(new IntakeConfig(waitingMax, 1L << 20, batchMax, 1L << 20), SELF, view, 4);
   }
 
   /// Ends the step and returns the batch that it starts, or an empty list.
@@ -103,20 +100,15 @@ class IntakeTest {
   }
 
   @Test
-  void actorLimitRejectsNewActorsButNotKnownOnes() {
-    Intake intake = intake(100, 100);
-    for (int i = 0; i < ACTORS_STORED_MAX; i++) {
-      assertThat(intake.offerPushed(completeVersion(new ActorId(7, i), 1)))
-          .isNotEqualTo(PushResult.DUPLICATE);
-      store(flush(intake));
-      intake.onBatchFinished(false);
+  void acceptsNewActorAfterAnyNumberOfPastOnes() {
+    for (int i = 0; i < 70_000; i++) {
+      view.update(
+          new ActorId(mix(i), i),
+          new ActorVersions(new DbVersion(1), RangeSet.EMPTY, new TreeMap<>()));
     }
-    var oneTooMany = new ActorId(7, ACTORS_STORED_MAX);
-    assertThat(intake.offerPushed(completeVersion(oneTooMany, 1))).isEqualTo(PushResult.DUPLICATE);
-    assertThat(intake.offerSynced(SESSION, completeVersion(oneTooMany, 1))).isFalse();
-    assertThat(intake.stats().actorsRejected()).isEqualTo(2);
-    assertThat(intake.offerPushed(completeVersion(new ActorId(7, 3), 2)))
-        .isNotEqualTo(PushResult.DUPLICATE);
+    Intake intake = intake(100, 100);
+    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(intake.offerSynced(SESSION, completeVersion(actor(2), 1))).isTrue();
   }
 
   @Test

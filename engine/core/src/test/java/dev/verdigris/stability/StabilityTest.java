@@ -41,7 +41,7 @@ class StabilityTest {
         new TreeMap<>(Map.of(SELF, ActorVersions.EMPTY, FIRST, ActorVersions.EMPTY));
     var state = new SyncState(versionsByActor);
     return stability.evaluatePeer(
-        peer, PEER_WATERMARKS, state, state, true, new Moment(0), effects::add);
+        peer, PEER_WATERMARKS, state, false, true, new Moment(0), effects::add);
   }
 
   @Test

@@ -10,13 +10,16 @@ import dev.verdigris.model.Samples;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.VersionVector;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,6 +40,7 @@ final class LogStore {
   private record Rows(TreeMap<Seq, Change> rows, Seq lastSeq, Timestamp timestamp) {}
 
   private final ActorId self;
+  private final Set<ActorId> cleared = new HashSet<>();
   private final VersionVector versionVector = new VersionVector(new TreeMap<>());
   private final TreeMap<Key, Rows> merged = new TreeMap<>();
   private final TreeMap<Key, Rows> buffered = new TreeMap<>();
@@ -47,6 +51,15 @@ final class LogStore {
 
   SortedMap<ActorId, ActorVersions> versions() {
     return versionVector.snapshot();
+  }
+
+  /// Adds actors whose versions have all been overwritten.
+  void addCleared(SortedMap<ActorId, ActorVersions> actors) {
+    actors.forEach(
+        (actor, versions) ->
+            apply(
+                List.of(
+                    new Changeset.Cleared(actor, VersionRange.of(1, versions.head().value())))));
   }
 
   ActorVersions localVersions() {
@@ -89,7 +102,10 @@ final class LogStore {
           merged.put(key, whole);
           pending.recordStored(complete);
         }
-        case ApplyDecision.Clear clear -> pending.recordStored(clear);
+        case ApplyDecision.Clear clear -> {
+          cleared.add(clear.actor());
+          pending.recordStored(clear);
+        }
       }
     }
     return versionVector.publish(pending);
@@ -115,6 +131,8 @@ final class LogStore {
     var changesets = new ArrayList<Changeset>();
     for (Need need : needs) {
       switch (need) {
+        case Need.Whole(var actor, var versions) when cleared.contains(actor) ->
+            changesets.add(new Changeset.Cleared(actor, versions));
         case Need.Whole(var actor, var versions) -> {
           for (long v = versions.first().value(); v <= versions.last().value(); v++) {
             var version = new DbVersion(v);

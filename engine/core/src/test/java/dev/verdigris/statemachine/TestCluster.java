@@ -21,6 +21,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.wire.SyncCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ final class TestCluster {
 
   final List<Host> hosts = new ArrayList<>();
   double pushLoss;
+  long syncBytes;
   private final SplittableRandom random;
   private final ProtocolConfig config;
   private final PriorityQueue<ScheduledTask> tasks =
@@ -259,6 +261,7 @@ final class TestCluster {
       if (!connected(client, server)) {
         return;
       }
+      syncBytes += SyncCodec.encode(message).length;
       if (from == client) {
         deliverInOrder(server, new Input.SyncReceived(serverId, message));
       } else {

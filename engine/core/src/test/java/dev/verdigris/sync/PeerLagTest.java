@@ -3,6 +3,7 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
@@ -13,6 +14,7 @@ import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -35,7 +37,7 @@ class PeerLagTest {
   }
 
   private void peerReports(Map<ActorId, ActorVersions> versions) {
-    lag.onPeerState(PEER, new SyncState(new TreeMap<>(versions)), now);
+    lag.onPeerState(PEER, new SyncState(new TreeMap<>(versions)), List.of(ActorGroup.ALL), now);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.verdigris.wire;
 
+import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.CausalContext;
@@ -132,7 +133,15 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(13)) {
+    return switch (random.nextInt(16)) {
+      case 13 ->
+          new SyncMessage.GroupDigests(
+              listOf(20, () -> new ActorGroup.Digest(counter(1), random.nextLong())));
+      case 14 ->
+          new SyncMessage.SplitGroups(listOf(4, () -> new ActorGroup(random.nextInt(256), 2)));
+      case 15 ->
+          new SyncMessage.ListGroups(
+              listOf(4, () -> new ActorGroup(random.nextLong(1L << 60), 15)));
       case 11 -> new SyncMessage.CatchingUp(listOf(4, this::actor), random.nextBoolean());
       case 12 ->
           new SyncMessage.Removals(

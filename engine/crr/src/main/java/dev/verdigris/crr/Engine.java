@@ -753,7 +753,7 @@ public final class Engine implements AutoCloseable {
 
   public void saveMembers(List<PersistedMember> list) {
     members.replace(list);
-    list.forEach(member -> keys.addActor(member.update().member().actor()));
+    keys.setMembers(list);
   }
 
   public int clusterId() {

@@ -37,9 +37,9 @@ public final class LocalEpoch {
     this.clock = clock;
     this.actor = actor;
     long previousId = Epoch.LEGACY_ID;
-    for (Epoch epoch : table.load()) {
+    for (Epoch epoch : table.loadLocal()) {
       keys.addEpoch(epoch);
-      previousId = epoch.actor().equals(actor) ? epoch.id() : previousId;
+      previousId = epoch.id();
     }
     Timestamp now = clock.wallTime();
     initialId = Epoch.nextId(previousId, now, random ^ now.ntp64());

@@ -73,6 +73,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -491,8 +492,9 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     store()
         .storedVersionVector(
             stored -> {
-              stored.remove(actor());
-              inbox.submit(new Input.VersionsReloaded(stored));
+              var others = new TreeMap<>(stored);
+              others.remove(actor());
+              inbox.submit(new Input.VersionsReloaded(others));
             });
   }
 

@@ -139,11 +139,7 @@ public final class RetiredDatabases {
   /// See [Input.WritesReplayed#epochs].
   private static List<Epoch> contestUnreplicated(Replica retired, Store store) {
     ActorId actor = retired.actor();
-    var epochs =
-        new ArrayList<>(
-            retired.loadEpochs().stored().stream()
-                .filter(epoch -> epoch.actor().equals(actor))
-                .toList());
+    var epochs = new ArrayList<>(retired.loadEpochs().records().get(actor).epochs());
     RangeSet missing =
         retired
             .versionVector()

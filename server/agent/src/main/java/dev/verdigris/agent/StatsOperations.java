@@ -170,7 +170,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
     json.put("dropped", stats.dropped() + droppedBefore);
     json.put("batches_failed", stats.batchesFailed());
     json.put("waiting", stats.waiting());
-    json.put("actors_refused", stats.actorsRejected());
+    json.put("actors_refused", 0); // there is no limit, but programs read the field
     return json;
   }
 

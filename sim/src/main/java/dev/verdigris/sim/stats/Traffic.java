@@ -3,6 +3,7 @@ package dev.verdigris.sim.stats;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.wire.MessageCodec;
+import dev.verdigris.wire.SyncCodec;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -90,6 +91,8 @@ public final class Traffic {
               (long) VECTOR_ENTRY_BYTES * state.actors().size();
           case SyncMessage.Epochs(var epochs) -> (long) VECTOR_ENTRY_BYTES * epochs.size();
           case SyncMessage.Request(var needs) -> (long) NEED_BYTES * needs.size();
+          case SyncMessage.GroupDigests _, SyncMessage.SplitGroups _, SyncMessage.ListGroups _ ->
+              SyncCodec.encode(message).length;
           case SyncMessage.Start _,
               SyncMessage.Watermarks _,
               SyncMessage.CatchingUp _,

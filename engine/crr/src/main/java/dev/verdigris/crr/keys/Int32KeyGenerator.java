@@ -4,7 +4,10 @@ import static dev.verdigris.crr.tables.Names.quoted;
 import static dev.verdigris.hash.SplitMix64.mix;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.TombstoneGcStateTable;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.GeneratedDefault;
@@ -75,10 +78,14 @@ final class Int32KeyGenerator {
     this.owners = owners;
   }
 
-  /// Must be called when a new actor becomes known.
+  /// Must be called when the owners change.
   void invalidateBlocks() {
     blocks = null;
-    cursors.values().forEach(cursor -> cursor.limit = 0);
+    for (Cursor cursor : cursors.values()) {
+      cursor.limit = 0;
+      cursor.hasVacantBlocks = true;
+      cursor.isExhausted = false;
+    }
   }
 
   /// Must be called when an epoch begins, which starts a run as a restart does.
@@ -212,7 +219,7 @@ final class Int32KeyGenerator {
 
   private KeyBlocks blocks() {
     if (blocks == null) {
-      blocks = owners.blocks();
+      blocks = owners.blocks(_ -> true);
     }
     return blocks;
   }
@@ -222,25 +229,48 @@ final class Int32KeyGenerator {
     if (cursor.limit > 0) {
       cursor.finishedBlocks.set((int) (cursor.last / KeyBlocks.SIZE));
     }
-    long key = cursor.hasVacantBlocks ? search(table, cursor, true) : NONE;
+    long key = cursor.hasVacantBlocks ? search(table, cursor, blocks(), true) : NONE;
     cursor.hasVacantBlocks = key != NONE;
     if (key == NONE && !cursor.isExhausted) {
-      key = search(table, cursor, false);
+      key = search(table, cursor, blocks(), false);
+      Set<ActorId> members = key == NONE ? membersThatMayReturn() : Set.of();
+      if (!members.isEmpty()) {
+        KeyBlocks more = owners.blocks(members::contains);
+        key = search(table, cursor, more, true);
+        key = key == NONE ? search(table, cursor, more, false) : key;
+      }
     }
     cursor.isExhausted = key == NONE;
     cursor.limit = key == NONE ? 0 : KeyBlocks.start(key) + KeyBlocks.SIZE;
     return key;
   }
 
+  /// Returns the stored members, and the absent ones that tombstone GC still knows. The blocks of all
+  /// other actors are free.
+  private Set<ActorId> membersThatMayReturn() {
+    var members = new HashSet<ActorId>();
+    new MemberTable(sql).load().forEach(member -> members.add(member.update().member().actor()));
+    new TombstoneGcStateTable(sql)
+        .load()
+        .members()
+        .forEach(
+            (actor, absence) -> {
+              if (!absence.isExpired()) {
+                members.add(actor);
+              }
+            });
+    return members;
+  }
+
   /// Returns the first key after the cursor that is in an own block, and above all keys used there.
   ///
   /// @param needsVacancy whether to skip a block instead of continuing after its keys
-  private long search(ReplicatedTable table, Cursor cursor, boolean needsVacancy) {
+  private long search(ReplicatedTable table, Cursor cursor, KeyBlocks own, boolean needsVacancy) {
     long first = cursor.last + 1;
     for (int visited = 0; visited <= KeyBlocks.COUNT; visited++) {
       first = first >= KeyBlocks.KEY_LIMIT ? KeyBlocks.KEY_MIN : first;
       long limit = KeyBlocks.start(first) + KeyBlocks.SIZE;
-      if (!cursor.finishedBlocks.get((int) (first / KeyBlocks.SIZE)) && blocks().owns(first)) {
+      if (!cursor.finishedBlocks.get((int) (first / KeyBlocks.SIZE)) && own.owns(first)) {
         long used = lastUsed(table, first, limit);
         if (used < first || !needsVacancy && used + 1 < limit) {
           return Math.max(first, used + 1);

@@ -5,9 +5,7 @@ import static dev.verdigris.hash.SplitMix64.mix;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sql.GeneratedDefault;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
 /// Divides the 32-bit keys into blocks, and decides which of them an actor may use.
 ///
@@ -19,26 +17,13 @@ final class KeyBlocks {
   static final long KEY_LIMIT = 1L << 31;
   static final int COUNT = (int) ((KEY_LIMIT - KEY_MIN) / SIZE);
 
-  /// A node of release 0.1.0 counts through one slot of this size instead.
-  private static final int LEGACY_SLOT_SIZE = 1 << 20;
-
-  private static final int LEGACY_BITS = 31;
-
   private final ActorId self;
   private final List<ActorId> others;
-  private final NavigableSet<Long> legacySlots = new TreeSet<>();
 
   /// @param known the known actors, which may or may not include `self`
   KeyBlocks(ActorId self, SortedSet<ActorId> known) {
     this.self = self;
     this.others = known.stream().filter(actor -> !actor.equals(self)).toList();
-    KeySlots.freeSlots(known, LEGACY_BITS, LEGACY_SLOT_SIZE)
-        .forEach(
-            (actor, slot) -> {
-              if (!actor.equals(self)) {
-                legacySlots.add(slot);
-              }
-            });
   }
 
   /// Returns the first key of the block that contains `key`.
@@ -55,7 +40,7 @@ final class KeyBlocks {
         return false;
       }
     }
-    return legacySlots.subSet(block - LEGACY_SLOT_SIZE + 1, block + SIZE).isEmpty();
+    return true;
   }
 
   private static long hash(ActorId actor, long block) {

@@ -3,12 +3,14 @@ package dev.verdigris.crr.keys;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UserObjects;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.KeylessInserts;
 import dev.verdigris.sql.KeylessInserts.Completed;
@@ -112,11 +114,28 @@ public final class KeyGenerator {
   public void begin(HybridClock hybridClock) {
     clock = hybridClock;
     last = sql.state("picked_key").number();
-    sql.query("SELECT site_id FROM __vg_site UNION ALL SELECT actor FROM __vg_member")
+    sql.query(
+            "SELECT site_id FROM (SELECT * FROM __vg_site ORDER BY ordinal DESC LIMIT ?1) ORDER BY"
+                + " ordinal",
+            SlotOwners.RECENT_MAX)
         .forEach(row -> addActor(ActorId.ofBytes(row.requireBlob(0))));
+    setMembers(new MemberTable(sql).load());
+    for (ActorId actor : owners.actors()) {
+      long newest =
+          sql.query("SELECT max(id) FROM __vg_epoch WHERE actor = ?1", actor.toBytes()).number();
+      owners.addEpoch(new Epoch(actor, newest, 1, 1));
+    }
   }
 
-  /// Registers another actor, so that its slot is avoided.
+  /// Replaces the members. The live ones share the keys however many other actors write.
+  public void setMembers(List<PersistedMember> members) {
+    if (owners.setMembers(members)) {
+      slot = NO_SLOT;
+      int32Keys.invalidateBlocks();
+    }
+  }
+
+  /// Registers an actor that has written, so that its slot is avoided.
   public void addActor(ActorId actor) {
     if (owners.addActor(actor)) {
       slot = NO_SLOT;
@@ -126,6 +145,7 @@ public final class KeyGenerator {
 
   /// Registers an epoch, so that its slot is avoided.
   public void addEpoch(Epoch epoch) {
+    addActor(epoch.actor());
     if (owners.addEpoch(epoch)) {
       slot = NO_SLOT;
     }

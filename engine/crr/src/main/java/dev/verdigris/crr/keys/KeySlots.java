@@ -4,10 +4,8 @@ import static dev.verdigris.hash.SplitMix64.mix;
 
 import dev.verdigris.model.ActorId;
 import java.util.Collection;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Assigns each actor a slot: the [#SLOT_SIZE] numbers that it may use within a second, disjoint
@@ -65,20 +63,6 @@ final class KeySlots {
       }
     }
     return findFreeSlot(new ActorId(epochId, 0), taken, bits, slotSize);
-  }
-
-  /// Returns the first number of each actor's slot, except for actors that find no free one.
-  static Map<ActorId, Long> freeSlots(SortedSet<ActorId> actors, int bits, int slotSize) {
-    var taken = new TreeSet<Long>();
-    var slots = new TreeMap<ActorId, Long>();
-    for (ActorId actor : actors) {
-      long slot = findFreeSlot(actor, taken, bits, slotSize);
-      taken.add(slotStart(slot));
-      if (slot >= 0) {
-        slots.put(actor, slot);
-      }
-    }
-    return slots;
   }
 
   private static long slotStart(long slot) {

@@ -13,6 +13,9 @@ public final class Sites {
   /// The ordinal of the actor that owns this database.
   public static final long OWN = 0;
 
+  /// At this many actors, the cache is cleared.
+  private static final int CACHED_MAX = 1_024;
+
   private final EngineSql sql;
   private final Map<Long, ActorId> actors = new HashMap<>();
   private final Map<ActorId, Long> ordinals = new HashMap<>();
@@ -66,6 +69,9 @@ public final class Sites {
   }
 
   private ActorId cache(long ordinal, ActorId actor) {
+    if (actors.size() >= CACHED_MAX) {
+      clearCache();
+    }
     actors.put(ordinal, actor);
     ordinals.put(actor, ordinal);
     return actor;

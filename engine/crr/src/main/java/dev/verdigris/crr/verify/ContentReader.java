@@ -11,6 +11,8 @@ import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.fork.ContestedVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SqlValue;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 public final class ContentReader {
   /// A fetch ends before the row that exceeds this size, unless that row is its first.
   private static final int FETCH_BYTES_MAX = 4 << 20;
+
+  /// Beyond this many actors, a response lists only the newest ones that still have rows.
+  private static final int MERGED_ACTORS_MAX = 32_768;
 
   private final EngineSql sql;
   private final Tables tables;
@@ -167,9 +172,23 @@ public final class ContentReader {
       return MergedVersions.NONE;
     }
     var merged = new TreeMap<ActorId, RangeSet>();
-    new VersionVectorTables(sql, sites)
-        .load()
-        .forEach((actor, versions) -> merged.put(actor, versions.completeVersions()));
+    SortedMap<ActorId, ActorVersions> all = new VersionVectorTables(sql, sites).load();
+    if (all.size() <= MERGED_ACTORS_MAX) {
+      all.forEach((actor, versions) -> merged.put(actor, versions.completeVersions()));
+    } else {
+      // A row of an omitted actor counts as in flight. An invented actor stands for all of them, so
+      // that only a replica with the same version vector counts as having every version of this
+      // one.
+      merged.put(new ActorId(0, ActorRecords.of(all).digest().hash()), RangeSet.of(1, 1));
+      for (long site :
+          sql.query(
+                  "SELECT DISTINCT site FROM __vg_log ORDER BY site > 0, site DESC LIMIT ?1",
+                  MERGED_ACTORS_MAX)
+              .map(row -> row.columnLong(0))) {
+        ActorId actor = sites.actor(site);
+        merged.put(actor, all.getOrDefault(actor, ActorVersions.EMPTY).completeVersions());
+      }
+    }
     for (ChunkBuffer.Parked parked : new ChunkBuffer(sql).parked()) {
       long version = parked.version().value();
       merged.computeIfPresent(

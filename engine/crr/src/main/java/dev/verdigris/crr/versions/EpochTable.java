@@ -3,6 +3,7 @@ package dev.verdigris.crr.versions;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
@@ -33,27 +34,45 @@ public final class EpochTable {
             """);
   }
 
-  /// Returns all epochs, ordered by ID within each actor. Local versions from before the first
-  /// recorded epoch form the [legacy epoch][Epoch#LEGACY_ID].
-  public List<Epoch> load() {
-    ActorId self = sites.actor(Sites.OWN);
-    long head = localHead();
-    var epochs = new ArrayList<Epoch>();
+  /// Returns the epochs of all actors. Local versions from before the first recorded epoch form the
+  /// [legacy epoch][Epoch#LEGACY_ID].
+  public ActorRecords load() {
+    ActorRecords records = ActorRecords.EMPTY;
     if (exists()) {
-      Statement rows =
-          sql.get("SELECT actor, id, first, last, is_open FROM __vg_epoch ORDER BY actor, id");
+      var epochs = new ArrayList<Epoch>();
+      Statement rows = sql.get("SELECT actor, id, first, last FROM __vg_epoch ORDER BY actor, id");
       while (rows.step()) {
         ActorId actor = ActorId.ofBytes(rows.requireBlob(0));
-        boolean endsAtHead = actor.equals(self) && rows.columnLong(4) != 0;
-        long last = Math.max(rows.columnLong(3), endsAtHead ? head : 0);
-        epochs.add(new Epoch(actor, rows.columnLong(1), rows.columnLong(2), last));
+        if (!epochs.isEmpty() && !epochs.getLast().actor().equals(actor)) {
+          records = records.withEpochs(epochs.getLast().actor(), epochs);
+          epochs.clear();
+        }
+        epochs.add(new Epoch(actor, rows.columnLong(1), rows.columnLong(2), rows.columnLong(3)));
       }
       rows.reset();
+      records = epochs.isEmpty() ? records : records.withEpochs(epochs.getLast().actor(), epochs);
     }
-    if (head > 0 && epochs.stream().noneMatch(epoch -> epoch.actor().equals(self))) {
-      epochs.add(new Epoch(self, Epoch.LEGACY_ID, 1, head));
-    }
-    return epochs;
+    return records.withEpochs(sites.actor(Sites.OWN), loadLocal());
+  }
+
+  /// Returns the epochs of the local actor, in ID order.
+  public List<Epoch> loadLocal() {
+    ActorId self = sites.actor(Sites.OWN);
+    long head = localHead();
+    List<Epoch> epochs =
+        !exists()
+            ? List.of()
+            : sql.query(
+                    "SELECT id, first, max(last, iif(is_open, ?2, 0)) FROM __vg_epoch WHERE actor ="
+                        + " ?1 ORDER BY id",
+                    self.toBytes(),
+                    head)
+                .map(
+                    row ->
+                        new Epoch(self, row.columnLong(0), row.columnLong(1), row.columnLong(2)));
+    return head > 0 && epochs.isEmpty()
+        ? List.of(new Epoch(self, Epoch.LEGACY_ID, 1, head))
+        : epochs;
   }
 
   /// A database that only release 0.1.0 has opened lacks the table.

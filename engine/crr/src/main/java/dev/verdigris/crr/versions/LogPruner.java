@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// stays valid regardless of later writes. An entry is kept if its table is unknown, since no clock
 /// shows who wrote the row.
 ///
-/// Each actor's newest version keeps its log, because it records the latest version and timestamp.
+/// The newest local version keeps its log, because it records the local head and timestamp.
 public final class LogPruner {
   private static final String STATE_KEY = "log_kept_bytes";
 
@@ -106,7 +106,9 @@ public final class LogPruner {
         List<VersionLog.Entry> entries = VersionLog.entries(at.firstSeq(), packed);
         seen += entries.size();
         List<VersionLog.Entry> surviving =
-            at.version() == rows.columnLong(4) ? entries : surviving(at, entries);
+            at.site() == Sites.OWN && at.version() == rows.columnLong(4)
+                ? entries
+                : surviving(at, entries);
         // Rewriting a chunk pays off only if at least half of its entries are obsolete.
         if (surviving.size() > entries.size() / 2) {
           keptBytes += packed.length;

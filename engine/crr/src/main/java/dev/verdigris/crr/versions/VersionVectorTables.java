@@ -3,6 +3,7 @@ package dev.verdigris.crr.versions;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PartialVersion;
@@ -11,8 +12,11 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.versionvector.VersionVectorDelta;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -32,17 +36,38 @@ public final class VersionVectorTables {
   }
 
   public SortedMap<ActorId, ActorVersions> load() {
-    List<Long> knownSites =
-        sql.query("SELECT site FROM __vg_book UNION SELECT ?1 ORDER BY site", Sites.OWN)
-            .map(row -> row.columnLong(0));
-    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
-    for (long site : knownSites) {
+    Set<Long> irregular =
+        new HashSet<>(
+            sql.query(
+                    "SELECT site FROM __vg_gap UNION SELECT site FROM __vg_buffer UNION SELECT ?1",
+                    Sites.OWN)
+                .map(row -> row.columnLong(0)));
+    ActorRecords records = ActorRecords.EMPTY;
+    Statement rows =
+        sql.get("SELECT site, site_id, head FROM __vg_book LEFT JOIN __vg_site ON ordinal = site");
+    try {
+      while (rows.step()) {
+        long site = rows.columnLong(0);
+        if (!irregular.contains(site)) {
+          records =
+              records.withVersions(
+                  rows.columnIsNull(1) ? sites.actor(site) : ActorId.ofBytes(rows.requireBlob(1)),
+                  new ActorVersions(
+                      new DbVersion(rows.columnLong(2)),
+                      RangeSet.EMPTY,
+                      Collections.emptyNavigableMap()));
+        }
+      }
+    } finally {
+      rows.reset();
+    }
+    for (long site : irregular) {
       ActorVersions versions = load(site);
       if (versions.head().value() != 0) {
-        versionsByActor.put(sites.actor(site), versions);
+        records = records.withVersions(sites.actor(site), versions);
       }
     }
-    return versionsByActor;
+    return records.versionVector();
   }
 
   /// Loads the entry of one actor.

@@ -3,6 +3,13 @@ package dev.verdigris.crr.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.protocol.PersistedMember;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
@@ -43,13 +50,31 @@ class KeyBlocksTest {
   }
 
   @Test
-  void blocksAvoidTheSlotThatAnotherActorUsesInRelease010() {
-    var known = new TreeSet<>(actors(2));
-    long slot = KeySlots.slotOf(known.first(), known, 31, 1 << 20);
-    var blocks = new KeyBlocks(known.last(), known);
+  void everyNewHostOwnsBlocksAfterManyPastOnes() {
+    List<ActorId> past = actors(25_000);
+    for (ActorId host : actors(10)) {
+      var owners = new SlotOwners(host);
+      past.forEach(owners::addActor);
+      assertThat(owned(owners.blocks(_ -> true)).cardinality()).isGreaterThan(30);
+    }
+  }
 
-    for (long key = slot; key < slot + (1 << 20); key += 1024) {
-      assertThat(blocks.owns(key)).isFalse();
+  @Test
+  void liveMemberKeepsItsBlocksWhileManyOtherActorsWrite() {
+    List<ActorId> pair = actors(2);
+    var taken = new BitSet();
+    for (ActorId host : pair) {
+      var owners = new SlotOwners(host);
+      ActorId peer = pair.get(1 - pair.indexOf(host));
+      var identity =
+          new Identity(peer, new NodeAddress(0, 1, 1), Timestamp.ZERO, ClusterId.DEFAULT);
+      owners.setMembers(
+          List.of(new PersistedMember(new MemberUpdate(identity, 0, Liveness.ALIVE), null)));
+      actors(2 * SlotOwners.RECENT_MAX).forEach(owners::addActor);
+      assertThat(owners.actors()).contains(peer).hasSize(SlotOwners.RECENT_MAX + 2);
+      BitSet owned = owned(owners.blocks(_ -> true));
+      assertThat(owned.intersects(taken)).isFalse();
+      taken.or(owned);
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReplicaConfig;
@@ -116,7 +117,9 @@ public final class PeerSnapshot {
             previousDatabase,
             connection -> {
               try (var sql = new EngineSql(connection)) {
-                replica.apply(List.of(), new EpochTable(sql, new Sites(sql)).load());
+                replica.apply(
+                    List.of(),
+                    new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());
                 SortedMap<ActorId, ActorVersions> versionVector =
                     new VersionVectorTables(sql, new Sites(sql)).load();
                 versionVector.forEach(

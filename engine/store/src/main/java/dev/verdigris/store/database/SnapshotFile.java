@@ -20,6 +20,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
@@ -137,7 +138,9 @@ public final class SnapshotFile {
         previousDatabase,
         connection -> {
           try (var sql = new EngineSql(connection)) {
-            replica.apply(List.of(), new EpochTable(sql, new Sites(sql)).load());
+            replica.apply(
+                List.of(),
+                new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());
             copyMissingVersions(
                 replica,
                 sql,

@@ -76,6 +76,7 @@ import dev.verdigris.verify.Difference;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
+import dev.verdigris.versionvector.VersionVector;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +112,7 @@ public final class Store
   private final DiskMonitor disk = new DiskMonitor();
   private final CorruptionAlarm corruption = new CorruptionAlarm();
   private final CommitNotifier commits;
+  private final VersionVector versionVector;
   private final GroupCommit groupCommit;
   private final Writer writer;
   private final ClusterWrites clusterWrites;
@@ -133,7 +135,8 @@ public final class Store
 
     this.file = file;
     this.disk.recordSpace(DiskSpace.of(file.toFile()));
-    this.commits = new CommitNotifier(actor, transactions.versionVector().snapshot(), listener);
+    this.versionVector = transactions.versionVector();
+    this.commits = new CommitNotifier(listener);
     this.groupCommit =
         new GroupCommit(replica, disk, System::nanoTime, commits::add, commits::deliver);
     this.writer =
@@ -303,7 +306,7 @@ public final class Store
 
   @Override
   public SortedMap<ActorId, ActorVersions> versionVector() {
-    return commits.versionVector();
+    return versionVector.snapshot();
   }
 
   @Override

@@ -7,8 +7,8 @@ import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.TriggerRollbacks;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.EpochState;
@@ -66,12 +66,12 @@ public final class TransactionManager {
 
   /// Reads the stored epochs.
   public EpochState epochs() {
-    List<Epoch> stored = engine.epochs().load();
+    ActorRecords stored = engine.epochs().load();
     EpochState.Current epoch = engine.localEpoch().current();
     return new EpochState(
-        stored.stream()
-            .filter(other -> other.id() != epoch.id() || !other.actor().equals(actor))
-            .toList(),
+        stored.withEpochs(
+            actor,
+            stored.get(actor).epochs().stream().filter(other -> other.id() != epoch.id()).toList()),
         epoch);
   }
 

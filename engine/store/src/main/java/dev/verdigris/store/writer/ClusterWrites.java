@@ -47,7 +47,7 @@ public final class ClusterWrites {
             try {
               result = replica.merger().apply(batch, epochs);
               disk.commitSucceeded();
-              commits.updateVersionVector(result.updatedVersions());
+
               if (result.schema() != null) {
                 reportClusterSchemaChange(result.schema());
               }

@@ -1,61 +1,33 @@
 package dev.verdigris.store.writer;
 
-import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.StoreListener;
-import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes committed versions: updates the version vector that other threads read, and notifies
-/// the [StoreListener] of local commits in version order. Thread-safe.
+/// Notifies the [StoreListener] of local commits in version order. Thread-safe.
 ///
 /// A notification may wake another thread, which on a busy machine preempts the notifying thread.
 /// A thread that is responding to a client therefore responds first. Notifications that are still
 /// pending when the next transaction begins are delivered then.
 public final class CommitNotifier {
-  private final ActorId actor;
+
   private final StoreListener listener;
-  private final SortedMap<ActorId, ActorVersions> versionVector; // Guarded by its own monitor.
+
   private final Queue<Commit> pending = new ConcurrentLinkedQueue<>();
   private final ReentrantLock deliveryLock = new ReentrantLock();
 
-  public CommitNotifier(
-      ActorId actor, SortedMap<ActorId, ActorVersions> versionVector, StoreListener listener) {
-    this.actor = actor;
-    this.versionVector = new TreeMap<>(versionVector);
+  public CommitNotifier(StoreListener listener) {
     this.listener = listener;
   }
 
-  /// Returns a copy of the version vector as of the last commit.
-  public SortedMap<ActorId, ActorVersions> versionVector() {
-    synchronized (versionVector) {
-      return Collections.unmodifiableSortedMap(new TreeMap<>(versionVector));
-    }
-  }
-
-  /// Replaces the version vector entries that a merge has changed.
-  void updateVersionVector(SortedMap<ActorId, ActorVersions> changed) {
-    synchronized (versionVector) {
-      versionVector.putAll(changed);
-    }
-  }
-
-  /// Records the local versions of one SQLite transaction and queues their notifications. Only the
+  /// Queues the notifications for the local versions of one SQLite transaction. Only the
   /// thread that owns the replica may call this, which keeps the versions in order.
   public void add(List<Commit> commits) {
-    if (!commits.isEmpty()) {
-      synchronized (versionVector) {
-        versionVector.put(actor, commits.getLast().actorVersions());
-      }
-      pending.addAll(commits);
-    }
+    pending.addAll(commits);
   }
 
   /// Adds one version and delivers its notification immediately. Does nothing if `commit` is null.

@@ -1,0 +1,107 @@
+package dev.verdigris.sync;
+
+import dev.verdigris.model.ActorGroup;
+import dev.verdigris.model.ActorRecord;
+import dev.verdigris.model.ActorRecords;
+import dev.verdigris.protocol.SyncMessage;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the groups of actors in which a sync server's records differ from the local ones. The cost
+/// depends on the differences, and only logarithmically on the number of actors.
+///
+/// Each group is compared at another time. The server's records only grow, so an equal group shows
+/// that this node has all that the server had in it when the session began.
+final class GroupComparison {
+  /// A group with no more actors is listed instead of split.
+  private static final int SMALL_GROUP_ACTORS = 8;
+
+  /// The same, for a group of which this node has no actor. Splitting it would save nothing.
+  private static final int UNKNOWN_GROUP_ACTORS = SyncClient.PIECES_PLANNED_MAX / 4;
+
+  private static final int LISTED_ACTORS_MAX = SyncMessage.ListGroups.GROUPS_MAX;
+
+  private final long rotation;
+  private final List<ActorGroup> listed = new ArrayList<>();
+  private final List<ActorGroup> differing = new ArrayList<>();
+  private List<ActorGroup> splitting = List.of(ActorGroup.ALL);
+  private long listedActors;
+  private long unknownActors;
+  private boolean isComplete = true;
+  private boolean mayShareVersions;
+
+  /// @param rotation decides which groups come first, so that sessions that reach a limit cover
+  ///     different ones
+  GroupComparison(long rotation) {
+    this.rotation = rotation;
+  }
+
+  /// Returns the next message for the server, or null if `digests` is not what was requested.
+  @Nullable SyncMessage next(List<ActorGroup.Digest> digests, ActorRecords local) {
+    if (splitting.isEmpty() || digests.size() != splitting.size() * ActorGroup.FANOUT) {
+      return null;
+    }
+    var toSplit = new ArrayList<ActorGroup>();
+    for (int i = 0; i < splitting.size(); i++) {
+      int index = (i + Math.floorMod(rotation, splitting.size())) % splitting.size();
+      ActorGroup group = splitting.get(index);
+      List<ActorGroup.Digest> own = local.subgroupDigests(group);
+      for (int digit = 0; digit < ActorGroup.FANOUT; digit++) {
+        ActorGroup subgroup = group.subgroup(digit);
+        ActorGroup.Digest remote = digests.get(index * ActorGroup.FANOUT + digit);
+        if (!remote.equals(own.get(digit))) {
+          pursue(subgroup, remote.actors(), own.get(digit).actors() == 0, toSplit);
+        } else if (!mayShareVersions && remote.actors() > 0) {
+          mayShareVersions = local.stream(subgroup).anyMatch(ActorRecord::hasVersions);
+        }
+      }
+    }
+    splitting = toSplit;
+    return toSplit.isEmpty()
+        ? new SyncMessage.ListGroups(listed)
+        : new SyncMessage.SplitGroups(toSplit);
+  }
+
+  private void pursue(ActorGroup group, long actors, boolean isUnknown, List<ActorGroup> toSplit) {
+    boolean isSmall =
+        actors <= (isUnknown ? UNKNOWN_GROUP_ACTORS : SMALL_GROUP_ACTORS) || !group.canSplit();
+    if (actors == 0) {
+      differing.add(group);
+    } else if (isUnknown && unknownActors >= SyncClient.PIECES_PLANNED_MAX - UNKNOWN_GROUP_ACTORS
+        || (isSmall
+            ? listedActors >= LISTED_ACTORS_MAX
+            : toSplit.size() == SyncMessage.SplitGroups.GROUPS_MAX)) {
+      isComplete = false;
+      mayShareVersions |= !isUnknown;
+    } else if (isSmall) {
+      differing.add(group);
+      listed.add(group);
+      listedActors += Math.min(actors, LISTED_ACTORS_MAX);
+      unknownActors += isUnknown ? Math.min(actors, LISTED_ACTORS_MAX) : 0;
+    } else {
+      toSplit.add(group);
+    }
+  }
+
+  /// Returns whether the server has been asked for its state.
+  boolean hasEnded() {
+    return splitting.isEmpty();
+  }
+
+  /// Returns the groups of which the server's state has all actors.
+  List<ActorGroup> differing() {
+    return differing;
+  }
+
+  /// Returns whether the two nodes were equal outside the [#differing] groups. If not, a limit was
+  /// reached, and the next session continues.
+  boolean isComplete() {
+    return isComplete;
+  }
+
+  /// Returns whether the two nodes may have a version in common outside the [#differing] groups.
+  boolean mayShareVersions() {
+    return mayShareVersions;
+  }
+}
