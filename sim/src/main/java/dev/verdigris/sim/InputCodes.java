@@ -65,7 +65,7 @@ final class InputCodes {
 
   private static long of(SyncMessage message) {
     return switch (message) {
-      case SyncMessage.Start(_, _, _, var digest, _, _) -> kind(40, digest & 0xffff);
+      case SyncMessage.Start(_, _, _, var digest, _, _, _) -> kind(40, digest & 0xffff);
       case SyncMessage.Epochs(var epochs) -> kind(49, epochs.size());
       case SyncMessage.State(_, var state, _) -> kind(41, state.actors().size());
       case SyncMessage.Equal _ -> kind(42, 0);
@@ -78,6 +78,7 @@ final class InputCodes {
       case SyncMessage.GroupDigests(var digests) -> kind(73, digests.size());
       case SyncMessage.SplitGroups(var groups) -> kind(74, groups.size());
       case SyncMessage.ListGroups(var groups) -> kind(75, groups.size());
+      case SyncMessage.GcState(_, var quorum) -> kind(76, quorum.voters().size());
       case SyncMessage.Removals(var removals) -> kind(71, removals.entries().size());
       case SyncMessage.WantSnapshot _, SyncMessage.SnapshotPart _, SyncMessage.SnapshotDone _ ->
           kind(48, 0);

@@ -152,6 +152,10 @@ final class SimProcess {
         stats.intake().waitingBytes());
   }
 
+  NodeStateMachine node() {
+    return node;
+  }
+
   ForkDetector forks() {
     return node.forks();
   }
@@ -316,7 +320,7 @@ final class SimProcess {
           later(RESOLVE_TIME, () -> handle(new Input.BootstrapResolved(world.bootstrapOf(host))));
       case Effect.SaveMembers(var members) -> host.store.saveMembers(members);
       case Effect.SaveGcState(var gcState) -> host.store.saveGcState(gcState);
-      case Effect.AllowTombstoneGc(var before) ->
+      case Effect.AllowTombstoneGc(var before, _) ->
           write(
               0,
               () ->

@@ -49,7 +49,7 @@ class ReaperSimulationTest {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
           return effect instanceof Effect.SaveGcState
-              ? List.of(effect, new Effect.AllowTombstoneGc(Long.MAX_VALUE))
+              ? List.of(effect, new Effect.AllowTombstoneGc(Long.MAX_VALUE, Duration.ZERO))
               : List.of(effect);
         }
       };

@@ -47,6 +47,15 @@ public final class ClusterCommand extends CommandGroup {
   }
 
   @Command(
+      name = "confirm-members",
+      description =
+          "Declare that the hosts that are down are not running behind a network partition, so that"
+              + " tombstone collection continues without them. It resolves the problem no_quorum.")
+  void confirmMembers() {
+    send(BasicCommand.CONFIRM_MEMBERS);
+  }
+
+  @Command(
       name = "remove",
       description =
           "Declare that a node is permanently gone, so that tombstone collection on all nodes stops"

@@ -33,6 +33,7 @@ public final class PeerChecks {
         .limit(REPORTED_PEERS_MAX)
         .forEach(checks::reportPeerLag);
     checks.checkDroppedMessages(stats);
+    checks.checkRetention(stats.at("deletions"));
     return checks.findings;
   }
 
@@ -179,6 +180,18 @@ public final class PeerChecks {
                   + lost
                   + " messages were dropped; sync recovers their changes",
               "if the count keeps rising, give the node more CPU or reduce write bursts"));
+    }
+  }
+
+  private void checkRetention(AdminResponse deletions) {
+    if (deletions.has("keeps_growing") && deletions.flag("keeps_growing")) {
+      findings.add(
+          Finding.notice(
+              "the cluster has no retention, so it keeps the tombstones of all deleted rows,"
+                  + " including those of replaced hosts and instances",
+              "upgrade all nodes, then set reaper.retention = \"7d\" on one node and run `verdigris"
+                  + " reload`; a node that is offline for longer rebuilds its database"
+                  + " (docs/operations/tombstones.md)"));
     }
   }
 }

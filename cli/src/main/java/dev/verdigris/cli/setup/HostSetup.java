@@ -212,6 +212,11 @@ final class HostSetup {
     text =
         config.update(
             text, Files.exists(layout.pki().signer()) ? config.node().endpoint() : signer, peers);
+    boolean isFirstNode =
+        peers.isEmpty()
+            && signer.equals(config.node().endpoint())
+            && !Files.exists(layout.database());
+    text = isFirstNode ? ConfigText.withRetention(text) : text;
     if (isConfigEdited()) {
       Path copy =
           layout

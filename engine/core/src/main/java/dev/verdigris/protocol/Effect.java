@@ -109,10 +109,12 @@ public sealed interface Effect {
   record SaveGcState(TombstoneGcState gcState) implements Effect {}
 
   /// Allows the store to garbage-collect the tombstones of deletions older than `before`. The value
-  /// only increases.
+  /// decreases if a deletion arrives late.
   ///
   /// @param before seconds since 1970, by the clock of the node that deleted the row
-  record AllowTombstoneGc(long before) implements Effect {}
+  /// @param clusterRetention the retention of tables for which this node has none; zero to keep their
+  ///     tombstones
+  record AllowTombstoneGc(long before, Duration clusterRetention) implements Effect {}
 
   /// Sets the causal length given to rows that have no CRDT metadata, because peers may have
   /// garbage-collected the tombstones of such rows. The store also applies it, in local

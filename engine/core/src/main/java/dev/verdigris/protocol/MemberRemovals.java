@@ -1,5 +1,7 @@
 package dev.verdigris.protocol;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,5 +57,15 @@ public record MemberRemovals(SortedMap<ActorId, Entry> entries) {
     var merged = new TreeMap<>(entries);
     other.entries.forEach((actor, entry) -> merged.merge(actor, entry, Entry::later));
     return new MemberRemovals(merged);
+  }
+
+  /// Returns a hash that nodes compare, so it must never change.
+  public long digest() {
+    long digest = 0;
+    for (Map.Entry<ActorId, Entry> each : entries.entrySet()) {
+      digest = mix(mix(digest, each.getKey().high()), each.getKey().low());
+      digest = mix(digest, 2 * each.getValue().at() + (each.getValue().isRemoved() ? 1 : 0));
+    }
+    return digest;
   }
 }

@@ -28,20 +28,22 @@ public sealed interface SyncMessage {
   /// @param epochDigest null if the sender does not support [Epochs]
   /// @param recordsHash the hash of the sender's [ActorRecords]; 0 if it does not compare groups.
   ///     Requires `epochDigest`
+  /// @param gcDigest null if the sender does not support [GcState]. Requires `recordsHash`
   record Start(
       ActorId from,
       ClusterId cluster,
       Timestamp clock,
       long digest,
       @Nullable EpochDigest epochDigest,
-      long recordsHash)
+      long recordsHash,
+      @Nullable GcDigest gcDigest)
       implements SyncMessage {
     public Start(ActorId from, ClusterId cluster, Timestamp clock, long digest) {
-      this(from, cluster, clock, digest, null, 0);
+      this(from, cluster, clock, digest, null, 0, null);
     }
 
     public Start withEpochDigest(EpochDigest other) {
-      return new Start(from, cluster, clock, digest, other, recordsHash);
+      return new Start(from, cluster, clock, digest, other, recordsHash, gcDigest);
     }
   }
 
@@ -103,6 +105,11 @@ public sealed interface SyncMessage {
 
   /// The members that operators have removed. Like [CatchingUp], it precedes the server's state.
   record Removals(MemberRemovals removals) implements SyncMessage {}
+
+  /// What nodes share about tombstone GC. Like [CatchingUp], it precedes the server's state.
+  ///
+  /// @param quorum [Quorum#NONE] if the client does not need it
+  record GcState(GcLimits limits, Quorum quorum) implements SyncMessage {}
 
   /// The two digests are equal, so there is nothing to sync.
   record Equal(Timestamp clock) implements SyncMessage {}

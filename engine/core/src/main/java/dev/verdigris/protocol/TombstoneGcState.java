@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /// @param initialCausalLength see [GcWatermarks#initialCausalLength]
 /// @param parked whether the database contains parked versions
 /// @param observedFor how long this node has been tracking the absence of members
-/// @param members every known member except this node
+/// @param members the known members except this node, and the latest absent ones
 /// @param removals the members that operators have removed
 public record TombstoneGcState(
     long appliedWatermark,
@@ -27,7 +27,9 @@ public record TombstoneGcState(
     boolean parked,
     Duration observedFor,
     SortedMap<ActorId, Absence> members,
-    MemberRemovals removals) {
+    MemberRemovals removals,
+    Quorum quorum,
+    GcLimits limits) {
   public static final TombstoneGcState NEW =
       new TombstoneGcState(0, 0, 0, 1, false, Duration.ZERO, Collections.emptySortedMap());
 
@@ -35,7 +37,7 @@ public record TombstoneGcState(
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
   }
 
-  /// Creates a state without removals.
+  /// Creates a state without removals, quorum or limits.
   public TombstoneGcState(
       long appliedWatermark,
       long gcWatermark,
@@ -52,7 +54,9 @@ public record TombstoneGcState(
         parked,
         observedFor,
         members,
-        MemberRemovals.NONE);
+        MemberRemovals.NONE,
+        Quorum.NONE,
+        GcLimits.NONE);
   }
 
   /// Returns the state of a node that restarts as a new actor in a cluster that garbage-collects
@@ -72,7 +76,7 @@ public record TombstoneGcState(
   /// @param duration how long the member has been offline, counting only time during which this
   ///     node was running; zero if the member is active
   public record Absence(NodeAddress address, Duration duration) {
-    /// The duration that marks a member for which tombstone GC no longer waits.
+    /// The duration that marks a member that was removed, or replaced at its address.
     public static final Duration EXPIRED = Duration.ofDays(1_000_000);
 
     public boolean isExpired() {

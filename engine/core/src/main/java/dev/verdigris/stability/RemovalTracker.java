@@ -21,10 +21,16 @@ final class RemovalTracker {
   private final ActorId self;
   private final LinkedHashMap<ActorId, Moment> sentAt = new LinkedHashMap<>();
   private MemberRemovals removals;
+  private long digest;
 
   RemovalTracker(ActorId self, MemberRemovals stored) {
     this.self = self;
     this.removals = stored;
+    this.digest = stored.digest();
+  }
+
+  long digest() {
+    return digest;
   }
 
   MemberRemovals removals() {
@@ -46,6 +52,7 @@ final class RemovalTracker {
       }
     }
     removals = merged.isRemoved(self) ? merged.with(self, false, now) : merged;
+    digest = removals.digest();
     sentAt.clear();
     return true;
   }

@@ -1,23 +1,31 @@
 package dev.verdigris.stability;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcDigest;
+import dev.verdigris.protocol.GcLimits;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.Quorum;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.TombstoneGcState.Absence;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -29,10 +37,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Three watermarks advance in turn, each derived from the previous one through sync alone:
 ///
-/// 1. `appliedWatermark`: this node has applied everything that any member wrote before this time.
-/// 2. `gcWatermark`: every member has reported an applied watermark of at least this time. This
+/// 1. `appliedWatermark`: this node has applied everything that any voter wrote before this time.
+/// 2. `gcWatermark`: every voter has reported an applied watermark of at least this time. This
 ///    node now rejects changes from nodes that have not reached it.
-/// 3. `collectibleBefore`: every member has reported a GC watermark of at least this time.
+/// 3. `collectibleBefore`: every voter has reported a GC watermark of at least this time, and no
+///    earlier deletion has arrived late.
+///
+/// They advance only while the [quorum][QuorumTracker] is up. Absent members cease to be voters, and
+/// the GC watermark stays a retention period behind for their sake.
 ///
 /// A write made without knowledge of a collected deletion has therefore either reached every node
 /// and lost to the deletion, or comes from a node whose changes are rejected everywhere. A node
@@ -46,6 +58,11 @@ public final class Stability {
   /// How many peers must report this node as stale, so that a single peer cannot force a restart.
   private static final int STALE_REPORTS_MIN = 2;
 
+  /// Members that the membership protocol has dropped are kept up to this number and duration.
+  private static final int ABSENT_MAX = 1_024;
+
+  private static final Duration ABSENCE_KEPT = Duration.ofDays(30);
+
   private StabilityConfig config;
   private final Identity self;
   private final HybridClock clock;
@@ -53,6 +70,15 @@ public final class Stability {
   private final TreeMap<ActorId, LastSync> lastSyncs = new TreeMap<>();
   private final TreeSet<ActorId> staleReporters = new TreeSet<>();
   private final RemovalTracker removals;
+  private final QuorumTracker quorum;
+
+  /// When each voter joined, if this node has not synced with it since.
+  private final TreeMap<ActorId, Long> newVoters = new TreeMap<>();
+
+  /// The members that were active at the last tick of this process.
+  private Set<ActorId> wereActive = Set.of();
+
+  private GcLimits limits;
   private Duration observedFor;
 
   /// The applied watermark. While this node is joining, none of its data is older than this time.
@@ -82,6 +108,7 @@ public final class Stability {
 
   private @Nullable Moment lastTickAt;
   private @Nullable Moment savedAt;
+  private boolean hasSavedGcWatermark;
 
   /// A member's state at the last sync in which this node fully caught up with it.
   ///
@@ -102,6 +129,8 @@ public final class Stability {
     this.clock = clock;
     members = new TreeMap<>(before.members());
     removals = new RemovalTracker(self.actor(), before.removals());
+    quorum = new QuorumTracker(before.quorum());
+    limits = before.limits();
     observedFor = before.observedFor();
     appliedWatermark = before.appliedWatermark();
     gcWatermark = before.gcWatermark();
@@ -176,6 +205,7 @@ public final class Stability {
         && !hasUncheckedChanges
         && local.actors().keySet().stream().allMatch(self.actor()::equals)) {
       joinWatermark = peerWatermarks.gcWatermark();
+      quorum.clear();
       appliedWatermark = seconds(clock.now());
       saveState(now, out);
     }
@@ -205,16 +235,24 @@ public final class Stability {
   /// Records that a sync left nothing to request: this node has everything that the peer had.
   ///
   /// @param at the peer's time when it sent its state
+  /// @param peerQuorum [Quorum#NONE] if the peer sent none
   public void onCaughtUp(
       ActorId peer,
       Timestamp at,
       GcWatermarks peerWatermarks,
+      Quorum peerQuorum,
       Moment now,
       Consumer<? super Effect> out) {
     lastSyncs.put(peer, new LastSync(seconds(at), peerWatermarks));
+    boolean isFirstQuorum = !quorum.quorum().exists();
+    if (quorum.adopt(peerQuorum, seconds(clock.now()), config.slack()) && isFirstQuorum) {
+      saveState(now, out);
+    }
     if (!isJoining()) {
       appliedWatermark =
           parked ? appliedWatermark : Math.max(appliedWatermark, peerWatermarks.appliedWatermark());
+      // The peer may have collected tombstones that this node now will never receive.
+      gcWatermark = Math.max(gcWatermark, Math.min(peerWatermarks.gcWatermark(), appliedWatermark));
     } else if (peerWatermarks.appliedWatermark() >= joinWatermark) {
       appliedWatermarkAfterJoin = peerWatermarks.appliedWatermark();
       if (peerInitialCausalLength > initialCausalLength) {
@@ -251,110 +289,300 @@ public final class Stability {
     Duration elapsed = lastTickAt == null ? Duration.ZERO : now.since(lastTickAt);
     lastTickAt = now;
     observedFor = observedFor.plus(elapsed);
-    updateAbsences(known, elapsed);
-    lastSyncs.keySet().retainAll(awaitedMembers());
+    long time = seconds(clock.now());
+    if (config.isClusterWide()) {
+      limits =
+          limits.withRetention(
+              Math.min(config.maxAbsence().toSeconds(), GcLimits.RETENTION_SECONDS_MAX),
+              time,
+              config.slack().toSeconds());
+    }
+    List<ActorId> votersBefore = quorum.quorum().voters();
+    SortedSet<ActorId> up = updateAbsences(known, elapsed);
+    quorum
+        .tick(up, time, elapsed, config.slack(), retention().toSeconds())
+        .forEach(voter -> newVoters.put(voter, time));
+    // The margin does not cover even a short absence of a voter that was far behind, as after an
+    // outage of all hosts.
+    for (ActorId voter : votersBefore) {
+      if (!quorum.quorum().isVoter(voter)
+          && !isRemoved(voter)
+          && lastSyncWith(voter).peerWatermarks().appliedWatermark()
+              < time - config.slack().toSeconds() / 4) {
+        limits = limits.withAbsence(time);
+      }
+    }
+    lastSyncs.keySet().removeIf(member -> !up.contains(member) && !quorum.quorum().isVoter(member));
+    newVoters
+        .keySet()
+        .removeIf(voter -> lastSyncs.containsKey(voter) || !quorum.quorum().isVoter(voter));
     staleReporters.retainAll(members.keySet());
-    boolean hadGcWatermark = gcWatermark > 0;
     if (!isJoining()) {
-      advance(out);
+      advance(time, out);
     }
     boolean isDue =
         savedAt == null
+            || !votersBefore.equals(quorum.quorum().voters())
             || now.since(savedAt).multipliedBy(SAVES_PER_SLACK).compareTo(config.slack()) >= 0;
-    if (isDue || !hadGcWatermark && gcWatermark > 0) {
+    if (isDue || !hasSavedGcWatermark && gcWatermark > 0) {
       saveState(now, out);
     }
   }
 
-  private void advance(Consumer<? super Effect> out) {
-    long minSyncTime = seconds(clock.now());
-    long minAppliedWatermark = minSyncTime;
-    long minGcWatermark = minSyncTime;
-    boolean anyPeerHasGcWatermark = false;
-    for (ActorId member : awaitedMembers()) {
-      LastSync lastSync = lastSyncs.getOrDefault(member, LastSync.NEVER);
+  private void advance(long time, Consumer<? super Effect> out) {
+    long minSyncTime = time;
+    long minAppliedWatermark = time;
+    long minGcWatermark = time;
+    for (ActorId voter : otherVoters()) {
+      LastSync lastSync = lastSyncWith(voter);
       minSyncTime = Math.min(minSyncTime, lastSync.clock());
       minAppliedWatermark =
           Math.min(minAppliedWatermark, lastSync.peerWatermarks().appliedWatermark());
       minGcWatermark = Math.min(minGcWatermark, lastSync.peerWatermarks().gcWatermark());
-      anyPeerHasGcWatermark |= lastSync.peerWatermarks().gcWatermark() > 0;
-    }
-    if (!parked && observedFor.compareTo(config.slack()) >= 0) {
-      appliedWatermark = Math.max(appliedWatermark, minSyncTime);
     }
     long margin = config.slack().toSeconds() / 2;
+    long retention = retention().toSeconds();
     advertisedGcWatermark = gcWatermark;
-    long stable = Math.min(advertisedGcWatermark, minGcWatermark) - margin;
-    if (config.collectsTombstones() && stable > collectibleBefore) {
-      collectibleBefore = stable;
-      out.accept(new Effect.AllowTombstoneGc(stable));
+    limits =
+        limits.withoutHoldsBefore(
+            retention > 0 || gcWatermark > 0
+                ? gcWatermark - margin
+                : time - ABSENCE_KEPT.toSeconds());
+    if (!quorum.isUp()) {
+      return;
     }
-    if (anyPeerHasGcWatermark
-        || config.collectsTombstones() && observedFor.compareTo(config.maxAbsence()) >= 0) {
-      gcWatermark = Math.max(gcWatermark, Math.min(appliedWatermark, minAppliedWatermark) - margin);
+    long upFor = time - quorum.quorum().since();
+    if (!parked && upFor >= config.slack().toSeconds()) {
+      appliedWatermark = Math.max(appliedWatermark, minSyncTime);
+    }
+    if (retention == 0) {
+      return;
+    }
+    long stable = Math.min(advertisedGcWatermark, minGcWatermark) - margin;
+    allowCollection(Math.max(collectibleBefore, stable), out);
+    if (upFor >= retention) {
+      long absentSince = time - limits.lastAbsenceAt() < retention ? time - retention : time;
+      gcWatermark =
+          Math.max(
+              gcWatermark,
+              Math.min(Math.min(appliedWatermark, minAppliedWatermark), absentSince) - margin);
     }
   }
 
-  /// Adds the elapsed time to each offline member's absence, and marks the members that tombstone
-  /// GC no longer waits for.
-  private void updateAbsences(List<PersistedMember> known, Duration elapsed) {
-    var active = new TreeSet<ActorId>();
+  /// Sets the time before which tombstones may be collected, or an earlier one if there is a hold.
+  private void allowCollection(long before, Consumer<? super Effect> out) {
+    long allowed = limits.holds().values().stream().reduce(before, Math::min);
+    if (allowed != collectibleBefore) {
+      collectibleBefore = allowed;
+      out.accept(
+          new Effect.AllowTombstoneGc(allowed, Duration.ofSeconds(limits.retentionSeconds())));
+    }
+  }
+
+  /// A new voter holds the watermarks at the time when it joined. Otherwise they would never advance
+  /// where hosts join more often than this node syncs with all of them.
+  private LastSync lastSyncWith(ActorId voter) {
+    Long joined = newVoters.get(voter);
+    return lastSyncs.getOrDefault(
+        voter,
+        joined == null
+            ? LastSync.NEVER
+            : new LastSync(joined, new GcWatermarks(joined, joined, 1)));
+  }
+
+  private List<ActorId> otherVoters() {
+    return quorum.quorum().voters().stream().filter(voter -> !voter.equals(self.actor())).toList();
+  }
+
+  /// Must be called before a remote changeset is applied. A deletion that arrives late is missing on
+  /// nodes whose applied watermark is past its time, and must be kept until they have synced again.
+  public void onChangeset(Changeset.Full changeset, Moment now, Consumer<? super Effect> out) {
+    long written = seconds(changeset.timestamp());
+    long time = seconds(clock.wallTime());
+    if (written < time - config.slack().toSeconds() / 4
+        && appliedWatermark > 0
+        && !isJoining()
+        && changeset.changes().stream().anyMatch(change -> change.causalLength() % 2 == 0)) {
+      long period = Math.max(config.slack().toSeconds() / 2, retention().toSeconds() / 64);
+      long arrivedBy = (time / period + 1) * period;
+      boolean isFirst = !limits.holds().containsKey(arrivedBy);
+      limits = limits.withHold(arrivedBy, written);
+      allowCollection(collectibleBefore, out);
+      if (isFirst) {
+        saveState(now, out);
+      }
+    }
+  }
+
+  /// Merges the limits that a sync server has sent before its changes.
+  public void mergeLimits(GcLimits other, Consumer<? super Effect> out) {
+    long time = seconds(clock.now());
+    long slack = config.slack().toSeconds();
+    limits =
+        limits
+            .withRetention(other.retentionSeconds(), Math.min(other.retentionAt(), time), slack)
+            .withAbsence(Math.min(other.lastAbsenceAt(), time));
+    // A peer with a wrong clock must not stop collection for good.
+    long latest = time + slack + retention().toSeconds();
+    other
+        .holds()
+        .forEach(
+            (arrivedBy, written) -> {
+              if (arrivedBy >= gcWatermark - slack / 2 && arrivedBy <= latest) {
+                limits = limits.withHold(arrivedBy, written);
+              }
+            });
+    allowCollection(collectibleBefore, out);
+  }
+
+  /// Returns what a sync server needs to know to omit what this node has.
+  public GcDigest digest() {
+    return new GcDigest(
+        quorum.quorum().foundedAt(), quorum.quorum().confirmedAt(), removals.digest());
+  }
+
+  /// Returns the message for a sync client, or null if there is nothing to send.
+  public SyncMessage.@Nullable GcState stateFor(GcDigest client) {
+    boolean sendsQuorum =
+        QuorumTracker.prevails(
+            quorum.quorum(), client.quorumFoundedAt(), client.quorumConfirmedAt(), config.slack());
+    return sendsQuorum || !limits.equals(GcLimits.NONE)
+        ? new SyncMessage.GcState(limits, sendsQuorum ? quorum.quorum() : Quorum.NONE)
+        : null;
+  }
+
+  /// Starts a quorum, unless this node has one. Call this only once the node has caught up, and so
+  /// would have inherited that of its peers.
+  ///
+  /// @param known all known members except this node; evaluated only if there is no quorum
+  public void foundQuorum(Supplier<List<PersistedMember>> known) {
+    if (!quorum.quorum().exists()) {
+      SortedSet<ActorId> up = upAmong(known.get());
+      // The members that an earlier release was waiting for may be on the other side of a
+      // partition.
+      var voters = new ArrayList<>(up);
+      members.forEach(
+          (actor, absence) -> {
+            if (!absence.isExpired() && !up.contains(actor) && voters.size() < Quorum.VOTERS_MAX) {
+              voters.add(actor);
+            }
+          });
+      quorum.found(voters, up.size(), seconds(clock.now()));
+    }
+  }
+
+  /// Records an operator's decision that the members that are down are not a part of the cluster that
+  /// is still running. The caller must store the [#state].
+  ///
+  /// @param known all known members except this node
+  public void confirmMembers(List<PersistedMember> known) {
+    quorum.reset(upAmong(known), seconds(clock.now()), config.slack(), retention().toSeconds());
+  }
+
+  /// Sets the actors of the nodes that can enroll hosts.
+  public void setSigners(Set<ActorId> signers) {
+    quorum.setSigners(signers);
+  }
+
+  /// Returns whether the quorum was up at the last [#tick].
+  public boolean hasQuorum() {
+    return quorum.isUp();
+  }
+
+  /// Returns whether tombstone GC has been without a quorum for so long that an operator must decide.
+  public boolean needsDecision() {
+    return !retention().isZero()
+        && quorum.downFor(seconds(clock.now())) > config.slack().toSeconds();
+  }
+
+  /// Returns how long a member may be absent before it becomes stale; zero if this node collects no tombstones.
+  public Duration retention() {
+    return Duration.ofSeconds(
+        Math.max(
+            config.collectsTombstones() ? config.maxAbsence().toSeconds() : 0,
+            limits.retentionSeconds()));
+  }
+
+  private SortedSet<ActorId> upAmong(List<PersistedMember> known) {
+    var up = new TreeSet<>(List.of(self.actor()));
+    known.stream()
+        .map(PersistedMember::update)
+        .filter(update -> update.liveness().isActive())
+        .forEach(update -> up.add(update.member().actor()));
+    return up;
+  }
+
+  /// Adds the elapsed time to each offline member's absence, and drops the voters that are not failures.
+  ///
+  /// @return the active members, including this node
+  private SortedSet<ActorId> updateAbsences(List<PersistedMember> known, Duration elapsed) {
+    SortedSet<ActorId> up = upAmong(known);
     var knownActors = new TreeSet<ActorId>();
-    var addressesInUse = new TreeSet<NodeAddress>();
-    addressesInUse.add(self.address());
+    var addressesInUse = new TreeSet<>(List.of(self.address()));
     for (PersistedMember member : known) {
       ActorId actor = member.update().member().actor();
       NodeAddress address = member.update().member().address();
       knownActors.add(actor);
-      if (member.update().liveness().isActive()) {
-        active.add(actor);
+      if (up.contains(actor)) {
         addressesInUse.add(address);
         members.put(actor, new Absence(address, Duration.ZERO));
       } else {
         members.putIfAbsent(actor, new Absence(address, Duration.ZERO));
+        // A member that is restored as down has no accusers either, but was never active here.
+        if (!member.update().isVerdict() && wereActive.contains(actor)) {
+          quorum.drop(actor, true);
+        }
+      }
+    }
+    wereActive = up;
+    for (ActorId voter : otherVoters()) {
+      Absence absence = members.get(voter);
+      if (!up.contains(voter)
+          && (isRemoved(voter) || absence != null && addressesInUse.contains(absence.address()))) {
+        quorum.drop(voter, isRemoved(voter));
       }
     }
     members.replaceAll(
-        (actor, absence) ->
-            active.contains(actor) || absence.isExpired()
-                ? absence
-                : new Absence(absence.address(), absence.duration().plus(elapsed)));
-    // Only the majority side of a network partition may stop waiting. Otherwise each side would
-    // make the other stale.
-    long awaitedCount = members.values().stream().filter(absence -> !absence.isExpired()).count();
-    boolean majorityActive = 2L * (active.size() + 1) > awaitedCount + 1;
-    members.replaceAll(
-        (actor, absence) ->
-            !active.contains(actor)
-                    && (addressesInUse.contains(absence.address())
-                        || removals.removals().isRemoved(actor)
-                        || majorityActive && absence.duration().compareTo(config.maxAbsence()) >= 0)
-                ? new Absence(absence.address(), Absence.EXPIRED)
-                : absence);
+        (actor, absence) -> {
+          if (up.contains(actor) || absence.isExpired()) {
+            return absence;
+          }
+          return addressesInUse.contains(absence.address()) || isRemoved(actor)
+              ? new Absence(absence.address(), Absence.EXPIRED)
+              : prolong(absence, elapsed);
+        });
     // A removed member's address is kept, because it may still be configured as a bootstrap peer.
-    members
-        .entrySet()
-        .removeIf(
-            entry ->
-                entry.getValue().isExpired()
-                    && !knownActors.contains(entry.getKey())
-                    && !isRemoved(entry.getKey()));
+    List<Map.Entry<ActorId, Absence>> unlisted =
+        members.entrySet().stream()
+            .filter(
+                each ->
+                    !knownActors.contains(each.getKey())
+                        && !isRemoved(each.getKey())
+                        && !quorum.quorum().isVoter(each.getKey()))
+            .map(each -> Map.entry(each.getKey(), each.getValue()))
+            .sorted(Comparator.comparing(each -> each.getValue().duration()))
+            .toList();
+    for (int i = 0; i < unlisted.size() && quorum.quorum().exists(); i++) {
+      if (i >= ABSENT_MAX || unlisted.get(i).getValue().duration().compareTo(ABSENCE_KEPT) > 0) {
+        members.remove(unlisted.get(i).getKey());
+      }
+    }
+    return up;
   }
 
-  /// Returns the members that may still have deleted rows.
-  private Set<ActorId> awaitedMembers() {
-    var actors = new TreeSet<ActorId>();
-    members.forEach(
-        (actor, absence) -> {
-          if (!absence.isExpired()) {
-            actors.add(actor);
-          }
-        });
-    return actors;
+  /// The margin of the GC watermark covers a short absence, such as a reboot.
+  private Absence prolong(Absence absence, Duration elapsed) {
+    Duration longer = absence.duration().plus(elapsed);
+    Duration brief = config.slack().dividedBy(SAVES_PER_SLACK);
+    if (absence.duration().compareTo(brief) < 0 && longer.compareTo(brief) >= 0) {
+      limits = limits.withAbsence(seconds(clock.now()));
+    }
+    return new Absence(absence.address(), longer);
   }
 
   private void saveState(Moment now, Consumer<? super Effect> out) {
     savedAt = now;
+    hasSavedGcWatermark = gcWatermark > 0;
     out.accept(new Effect.SaveGcState(state()));
   }
 
@@ -368,7 +596,9 @@ public final class Stability {
         parked,
         observedFor,
         members,
-        removals.removals());
+        removals.removals(),
+        quorum.quorum(),
+        limits);
   }
 
   /// Stops waiting for a member for as long as it is not active. Peers do so from the [#tick] after
@@ -378,7 +608,7 @@ public final class Stability {
   public void removeMember(
       ActorId member, List<PersistedMember> known, Moment now, Consumer<? super Effect> out) {
     mergeRemovals(removals.removals().with(member, true, seconds(clock.now())), now, out);
-    updateAbsences(known, Duration.ZERO);
+    var _ = updateAbsences(known, Duration.ZERO);
   }
 
   /// Returns whether an operator has removed the member and it has not returned since.
@@ -419,13 +649,20 @@ public final class Stability {
   }
 
   /// Returns the removals to send to a sync client now, or null if it does not need them.
-  public @Nullable MemberRemovals takeRemovalsFor(ActorId peer, Moment now) {
-    return removals.takeFor(peer, now);
+  ///
+  /// @param digest null if the client runs 0.3.0 or earlier
+  public @Nullable MemberRemovals takeRemovalsFor(
+      ActorId peer, @Nullable GcDigest digest, Moment now) {
+    return digest != null && digest.removals() == removals.digest()
+        ? null
+        : removals.takeFor(peer, now);
   }
 
   /// Resets the state after a move to another cluster, whose deletions this node does not know.
   public void onClusterChanged(Moment now, Consumer<? super Effect> out) {
     members.clear();
+    quorum.clear();
+    limits = GcLimits.NONE;
     lastSyncs.clear();
     staleReporters.clear();
     appliedWatermark = 0;
@@ -452,10 +689,11 @@ public final class Stability {
       return new GcBlocker(self.actor(), GcBlocker.Reason.PARKED, appliedWatermark, Duration.ZERO);
     }
     GcBlocker worst = null;
-    for (ActorId member : awaitedMembers()) {
-      LastSync lastSync = lastSyncs.getOrDefault(member, LastSync.NEVER);
+    for (ActorId member : otherVoters()) {
+      LastSync lastSync = lastSyncWith(member);
       if (worst == null || lastSync.until() < worst.until()) {
-        Duration offlineFor = Objects.requireNonNull(members.get(member)).duration();
+        Absence absence = members.get(member);
+        Duration offlineFor = absence == null ? Duration.ZERO : absence.duration();
         worst =
             new GcBlocker(member, blockReason(lastSync, offlineFor), lastSync.until(), offlineFor);
       }

@@ -4,14 +4,16 @@ import java.time.Duration;
 
 /// Configures when deletions become causally stable.
 ///
-/// @param collectsTombstones whether this node garbage-collects tombstones; if not, it only follows
-///     its peers' watermarks
-/// @param maxAbsence if a majority of members is active, GC stops waiting for a member that is
+/// @param collectsTombstones whether this node garbage-collects tombstones; if not, it does so only
+///     if the cluster has a retention
+/// @param maxAbsence if there is a quorum, GC stops waiting for a member that is
 ///     offline for longer than this, and that member must restart as a new actor when it returns.
 ///     At least `slack`
 /// @param slack the minimum age of a collected tombstone. It allows for writes lost in a power
 ///     failure, long-running syncs and state that is persisted only periodically
-public record StabilityConfig(boolean collectsTombstones, Duration maxAbsence, Duration slack) {
+/// @param isClusterWide whether `maxAbsence` is also the retention of nodes that have none
+public record StabilityConfig(
+    boolean collectsTombstones, Duration maxAbsence, Duration slack, boolean isClusterWide) {
   public static final StabilityConfig DEFAULT =
       new StabilityConfig(false, Duration.ofDays(36_500), Duration.ofDays(1));
 
@@ -23,5 +25,9 @@ public record StabilityConfig(boolean collectsTombstones, Duration maxAbsence, D
               + " slack="
               + slack);
     }
+  }
+
+  public StabilityConfig(boolean collectsTombstones, Duration maxAbsence, Duration slack) {
+    this(collectsTombstones, maxAbsence, slack, collectsTombstones);
   }
 }

@@ -16,6 +16,7 @@ import dev.verdigris.position.PositionWaits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcDigest;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.MemberRemovals;
@@ -173,6 +174,17 @@ public final class NodeStateMachine {
     catchUp.setTimeout(config.catchUpTimeout());
   }
 
+  /// See [Stability#setSigners].
+  public void setSigners(Set<ActorId> signers) {
+    stability.setSigners(signers);
+  }
+
+  /// See [Stability#confirmMembers]. Returns the state to store.
+  public TombstoneGcState confirmMembers() {
+    stability.confirmMembers(swim.membersToPersist());
+    return stability.state();
+  }
+
   /// Processes one input and passes the resulting effects to `out`, in order.
   public void handle(Input input, Moment now, Consumer<? super Effect> out) {
     switch (input) {
@@ -213,7 +225,7 @@ public final class NodeStateMachine {
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
-          sendNotices(id, first.from(), now, out);
+          sendNotices(id, first, now, out);
           if (!syncServer.comparesGroups(first)) {
             forks.sendEpochs(id, first.epochDigest(), out);
           }
@@ -294,6 +306,7 @@ public final class NodeStateMachine {
     forks.onEpochs(push.epochs(), now, out);
     for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
+      stability.onChangeset(rumor.changeset(), now, out);
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
       switch (intake.offerPushed(rumor.changeset())) {
         case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), now);
@@ -418,6 +431,7 @@ public final class NodeStateMachine {
         if (message instanceof SyncMessage.Changes(var changeset)) {
           if (changeset instanceof Changeset.Full full) {
             broadcast.onSeen(full);
+            stability.onChangeset(full, now, out);
           }
           if (syncClient.acceptChangeset(id, changeset, now, reportingLostHistory(now, out))
               && !intake.offerSynced(id, changeset)) {
@@ -467,6 +481,7 @@ public final class NodeStateMachine {
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
           SyncMessage.Removals _,
+          SyncMessage.GcState _,
           SyncMessage.Rejected _,
           SyncMessage.Request _,
           SyncMessage.RequestDone _,
@@ -477,12 +492,18 @@ public final class NodeStateMachine {
   }
 
   /// Sends a sync client what it must know before it receives this node's state.
-  private void sendNotices(SyncId id, ActorId client, Moment now, Consumer<? super Effect> out) {
+  private void sendNotices(
+      SyncId id, SyncMessage.Start client, Moment now, Consumer<? super Effect> out) {
     SyncMessage.CatchingUp catchingUp = catchUp.advertisement();
     if (catchingUp != null) {
       out.accept(new Effect.SendSync(id, catchingUp));
     }
-    MemberRemovals removals = stability.takeRemovalsFor(client, now);
+    GcDigest digest = client.gcDigest();
+    SyncMessage.GcState gcState = digest == null ? null : stability.stateFor(digest);
+    if (gcState != null) {
+      out.accept(new Effect.SendSync(id, gcState));
+    }
+    MemberRemovals removals = stability.takeRemovalsFor(client.from(), digest, now);
     if (removals != null) {
       out.accept(new Effect.SendSync(id, new SyncMessage.Removals(removals)));
     }
@@ -537,6 +558,9 @@ public final class NodeStateMachine {
       memberPersistence.saveIfChanged(swim.membersToPersist(), out);
     }
     catchUp.flush(swim::peers, now, out);
+    if (catchUp.isCaughtUp()) {
+      stability.foundQuorum(swim::membersToPersist);
+    }
     syncClient.flush(
         swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
   }

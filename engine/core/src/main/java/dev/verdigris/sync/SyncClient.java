@@ -231,7 +231,7 @@ public final class SyncClient {
 
   private void recordCaughtUp(
       ClientSession session, Timestamp at, Moment now, Consumer<? super Effect> out) {
-    stability.onCaughtUp(session.peer, at, session.peerWatermarks, now, out);
+    stability.onCaughtUp(session.peer, at, session.peerWatermarks, session.peerQuorum, now, out);
   }
 
   private void beginRound(List<Peer> peers, Moment now, Consumer<? super Effect> out) {
@@ -290,7 +290,8 @@ public final class SyncClient {
                 startedAt,
                 isLarge ? localState.recordsHash() : localState.digest(),
                 isLarge ? new EpochDigest(0, 0) : null,
-                localState.recordsHash())));
+                localState.recordsHash(),
+                stability.digest())));
     out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), TIMEOUT_CHECK_PERIOD));
   }
 
@@ -319,6 +320,10 @@ public final class SyncClient {
           session.peerCatchingUp = catchingUp;
       case SyncMessage.Removals(var removals) when !session.hasState ->
           stability.mergeRemovals(removals, now, out);
+      case SyncMessage.GcState(var limits, var quorum) when !session.hasState -> {
+        stability.mergeLimits(limits, out);
+        session.peerQuorum = quorum;
+      }
       case SyncMessage.GroupDigests(var digests) when !session.hasState ->
           compareGroups(id, session, digests, out);
       case SyncMessage.State state
@@ -352,6 +357,7 @@ public final class SyncClient {
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
           SyncMessage.Removals _,
+          SyncMessage.GcState _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.RequestDone _,

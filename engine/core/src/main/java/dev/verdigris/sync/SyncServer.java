@@ -253,6 +253,7 @@ public final class SyncServer {
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
           SyncMessage.Removals _,
+          SyncMessage.GcState _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.Changes _,

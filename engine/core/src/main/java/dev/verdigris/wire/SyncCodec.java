@@ -38,7 +38,8 @@ public final class SyncCodec {
               var clock,
               var digest,
               var epochDigest,
-              var recordsHash) -> {
+              var recordsHash,
+              var gcDigest) -> {
         out.u8(WireFormat.SYNC_START);
         SwimCodec.writeActor(out, from);
         out.varint(cluster.packed());
@@ -49,6 +50,9 @@ public final class SyncCodec {
           out.fixed64(epochDigest.settled());
           if (recordsHash != 0) {
             out.fixed64(recordsHash);
+            if (gcDigest != null) {
+              SyncNoticeCodec.write(out, gcDigest);
+            }
           }
         }
       }
@@ -100,6 +104,7 @@ public final class SyncCodec {
           GroupCodec.writeGroups(out, WireFormat.SYNC_SPLIT_GROUPS, groups);
       case SyncMessage.ListGroups(var groups) ->
           GroupCodec.writeGroups(out, WireFormat.SYNC_LIST_GROUPS, groups);
+      case SyncMessage.GcState state -> SyncNoticeCodec.write(out, state);
       case SyncMessage.WantSnapshot() -> out.u8(WireFormat.SYNC_WANT_SNAPSHOT);
       case SyncMessage.SnapshotPart(var bytes) -> {
         out.u8(WireFormat.SYNC_SNAPSHOT_PART);
@@ -151,6 +156,7 @@ public final class SyncCodec {
           known(
               new SyncMessage.ListGroups(GroupCodec.readGroups(in, WireFormat.SYNC_LIST_GROUPS)),
               in);
+      case WireFormat.SYNC_GC_STATE -> known(SyncNoticeCodec.readGcState(in), in);
       case WireFormat.SYNC_WANT_SNAPSHOT -> known(new SyncMessage.WantSnapshot(), in);
       case WireFormat.SYNC_SNAPSHOT_PART ->
           known(
@@ -187,7 +193,14 @@ public final class SyncCodec {
             ? new EpochDigest(in.fixed64("epoch digest"), in.fixed64("epoch digest"))
             : null;
     long recordsHash = in.remaining() >= Long.BYTES ? in.fixed64("records hash") : 0;
-    return new SyncMessage.Start(from, cluster, clock, digest, epochDigest, recordsHash);
+    return new SyncMessage.Start(
+        from,
+        cluster,
+        clock,
+        digest,
+        epochDigest,
+        recordsHash,
+        recordsHash != 0 && in.remaining() > 0 ? SyncNoticeCodec.readGcDigest(in) : null);
   }
 
   private static Timestamp readClock(WireReader in) throws MalformedMessageException {

@@ -8,13 +8,20 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcLimits;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberRemovals;
+import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.protocol.PersistedMember;
+import dev.verdigris.protocol.Quorum;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.stability.Stability.SyncVerdict;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,5 +58,54 @@ class StabilityTest {
     assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.StalenessReported(FIRST)));
     assertThat(evaluate(SECOND)).isEqualTo(SyncVerdict.STALE);
     assertThat(effects).hasSize(1);
+  }
+
+  @Test
+  void nodeAdoptsTheLongestRetentionThatIsStillConfirmed() {
+    long day = Duration.ofDays(1).toSeconds();
+    GcLimits limits = GcLimits.NONE.withRetention(30 * day, 10 * day, day);
+    assertThat(limits.withRetention(7 * day, 11 * day, day).retentionSeconds()).isEqualTo(30 * day);
+    assertThat(limits.withRetention(7 * day, 12 * day, day).retentionSeconds()).isEqualTo(7 * day);
+    stability.mergeLimits(limits, effects::add);
+    assertThat(stability.retention()).isEqualTo(Duration.ofDays(30));
+  }
+
+  @Test
+  void memberThatIsLateAfterAnOutageOfAllHostsGetsTheWholeRetention() {
+    long start = 1_800_000_000;
+    long stopped = start - Duration.ofHours(20).toSeconds();
+    long[] now = {start};
+    var wall = new HybridClock(() -> now[0] * 1_000_000_000L);
+    var before =
+        new TombstoneGcState(
+            stopped,
+            1,
+            0,
+            1,
+            false,
+            Duration.ZERO,
+            new TreeMap<>(),
+            MemberRemovals.NONE,
+            new Quorum(1, stopped, 1, 3, List.of(SELF, FIRST, SECOND)),
+            GcLimits.NONE);
+    var node =
+        new Stability(
+            new StabilityConfig(true, Duration.ofDays(7), Duration.ofDays(1)),
+            new Identity(SELF, new NodeAddress(0, 1, 1), wall.now(), ClusterId.DEFAULT),
+            before,
+            wall);
+    var peer = new Identity(FIRST, new NodeAddress(0, 2, 1), wall.now(), ClusterId.DEFAULT);
+    for (int minute = 0; minute < 30; minute++) {
+      now[0] += 60;
+      var moment = new Moment(Duration.ofMinutes(minute).toNanos());
+      node.onCaughtUp(
+          FIRST, wall.now(), new GcWatermarks(now[0], 1, 1), Quorum.NONE, moment, effects::add);
+      node.tick(
+          List.of(new PersistedMember(new MemberUpdate(peer, 0, Liveness.ALIVE), null)),
+          moment,
+          effects::add);
+    }
+    assertThat(node.state().quorum().voters()).containsExactly(SELF, FIRST);
+    assertThat(node.state().gcWatermark()).isBetween(2L, stopped);
   }
 }

@@ -159,7 +159,7 @@ final class GoldenMessages {
     cases.put("start/plain", new SyncMessage.Start(A, new ClusterId(300), CLOCK, -2));
     cases.put(
         "start/epochs",
-        new SyncMessage.Start(A, new ClusterId(300), CLOCK, -2, new EpochDigest(-3, 4), 0));
+        new SyncMessage.Start(A, new ClusterId(300), CLOCK, -2, new EpochDigest(-3, 4), 0, null));
     cases.put(
         "epochs/two-actors",
         new SyncMessage.Epochs(

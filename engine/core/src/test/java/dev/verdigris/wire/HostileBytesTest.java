@@ -133,7 +133,7 @@ class HostileBytesTest {
       return SyncCodec.decode(whole)
               instanceof
               Decoded.Known<SyncMessage>(
-                  SyncMessage.Start(var from, var cluster, var clock, var digest, _, _),
+                  SyncMessage.Start(var from, var cluster, var clock, var digest, _, _, _),
                   _)
           && SyncCodec.decode(truncated)
               .equals(

@@ -83,6 +83,8 @@ import org.jspecify.annotations.Nullable;
 /// engine keeps rows and the version vector consistent: whatever applies a version also records it
 /// in the pending version vector.
 public final class Engine implements AutoCloseable {
+  public static final int PARKED_VERSIONS_MAX = RemoteWrites.PARKED_MAX;
+
   /// Large enough to need new pages.
   private static final int PROBE_BYTES = 64 * 1024;
 
@@ -156,7 +158,7 @@ public final class Engine implements AutoCloseable {
             merger,
             log,
             discardLog,
-            new UnknownSchemaRegistry(tables, objects),
+            new UnknownSchemaRegistry(sql, tables, objects),
             expressionFailures);
     members = new MemberTable(sql);
     epochs = new EpochTable(sql, sites);
@@ -356,6 +358,14 @@ public final class Engine implements AutoCloseable {
   /// Returns the stored version vector entry of every actor.
   public SortedMap<ActorId, ActorVersions> storedActorVersions() {
     return versionVectorTables.load();
+  }
+
+  /// Returns the actors that have entries in the version log, or parked or partial versions.
+  public List<ActorId> actorsWithChanges() {
+    return sql.query(
+            "SELECT site_id FROM __vg_site WHERE EXISTS (SELECT 1 FROM __vg_log WHERE site ="
+                + " ordinal) OR EXISTS (SELECT 1 FROM __vg_buffer WHERE site = ordinal)")
+        .map(row -> ActorId.ofBytes(row.requireBlob(0)));
   }
 
   /// Advances the clock past the stored timestamps: always past local ones, and past remote ones
@@ -615,7 +625,7 @@ public final class Engine implements AutoCloseable {
     disableForeignKeysIfNeeded(effects.retryPolicy());
     var preparations =
         new RowRepairs.Preparations(
-            new UnknownSchemaRegistry(tables, objects),
+            new UnknownSchemaRegistry(sql, tables, objects),
             expressionFailures,
             causalLength -> {
               if (raiseInitialCausalLength(causalLength)) {
@@ -716,6 +726,12 @@ public final class Engine implements AutoCloseable {
   public int reap(Reaper.ScanResult found) {
     refresh();
     return reaper.remove(found);
+  }
+
+  /// See [UnknownSchemaRegistry#nearLimits].
+  public List<String> nearLimits() {
+    refresh();
+    return new UnknownSchemaRegistry(sql, tables, objects).nearLimits();
   }
 
   /// Returns whether any version is parked.

@@ -229,7 +229,7 @@ final class VectorNode implements AutoCloseable {
         throw e;
       }
       new UnknownSchemaRegistry(
-              engine.tables(), new ReplicationObjects(engine.sql(), engine.tables()))
+              engine.sql(), engine.tables(), new ReplicationObjects(engine.sql(), engine.tables()))
           .register(changes);
       merger.clearCaches();
       merger.resolve(changes);

@@ -11,6 +11,7 @@ import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -47,6 +48,9 @@ public interface Replication {
   default void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
     apply(batch, List.of(), onCompletion);
   }
+
+  /// Returns the actors of which changes may still be stored, in contrast to mere version numbers.
+  List<ActorId> actorsWithChanges();
 
   /// Returns the stored epochs, and the one in which this process writes.
   EpochState loadEpochs();
@@ -92,7 +96,9 @@ public interface Replication {
 
   /// Declares that no node needs the tombstones of deletions made before `beforeEpochSecond`. Those
   /// that the configuration allows are then removed in the background. Does not block.
-  void allowTombstoneGc(long beforeEpochSecond);
+  ///
+  /// @param clusterRetention applies to the tables for which the configuration has none, unless it is zero
+  void allowTombstoneGc(long beforeEpochSecond, Duration clusterRetention);
 
   /// Raises the initial causal length, and rewrites, as local transactions, the rows that only this
   /// node has written.

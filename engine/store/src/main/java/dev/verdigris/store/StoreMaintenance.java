@@ -1,7 +1,9 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.Engine;
 import dev.verdigris.sqlite.SqliteException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Monitors, reconfigures and compacts a store.
@@ -24,6 +26,12 @@ public interface StoreMaintenance {
 
   /// Returns the number of remote versions that are stored but cannot be applied.
   long parkedVersionCount();
+
+  /// The most versions that are parked. Further ones that cannot be applied are rejected.
+  int PARKED_VERSIONS_MAX = Engine.PARKED_VERSIONS_MAX;
+
+  /// Describes each limit that past tables and columns count towards, and of which 80 % is used.
+  List<String> nearLimits();
 
   StoreStats stats();
 

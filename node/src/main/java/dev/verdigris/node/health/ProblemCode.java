@@ -19,10 +19,16 @@ public enum ProblemCode {
   CERTIFICATE_INVALID(true),
   /// A server component cannot do its work.
   COMPONENT_FAILING(true),
+  /// So many remote transactions are parked that further ones are rejected.
+  CHANGES_REJECTED(true),
+
   /// Another node runs with this node's actor ID.
   DUPLICATE_ACTOR(false),
   /// Remote transactions are stored but cannot be applied.
   PARKED_VERSIONS(false),
+  /// Past tables or columns use 80 % of a limit.
+  LIMIT_NEAR(false),
+
   /// The disk that holds the database has little free space.
   DISK_NEARLY_FULL(false),
   /// Another live node has this node's name in the discovery catalog.
@@ -47,6 +53,9 @@ public enum ProblemCode {
 
   /// This node has no peers, and a signer has another cluster ID, as after a missed rollback.
   CLUSTER_ID_MISMATCH(false),
+  /// Tombstone GC cannot tell whether the hosts that are down are gone or partitioned.
+  NO_QUORUM(false),
+
   /// This node may still be missing data that its peers had when it started.
   NOT_CAUGHT_UP(false),
   /// This node should have peers but has none.

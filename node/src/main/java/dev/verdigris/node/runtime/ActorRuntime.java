@@ -316,7 +316,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         .max(Comparator.naturalOrder())
         .map(
             longest ->
-                new StabilityConfig(true, longest.compareTo(slack) < 0 ? slack : longest, slack))
+                new StabilityConfig(
+                    true,
+                    longest.compareTo(slack) < 0 ? slack : longest,
+                    slack,
+                    tombstoneGc.defaultRetention() != null))
         .orElse(StabilityConfig.DEFAULT);
   }
 
@@ -471,6 +475,24 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     }
     submit(new Input.RemoveMember(member));
     store().saveGcState(inspect(machine -> machine.stability().state()));
+  }
+
+  @Override
+  public void confirmMembers() throws InterruptedException {
+    store().saveGcState(inspect(NodeStateMachine::confirmMembers));
+  }
+
+  @Override
+  public void setSigners(Set<ActorId> signers) {
+    try {
+      loop.inspect(
+          machine -> {
+            machine.setSigners(signers);
+            return true;
+          });
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // the node is stopping
+    }
   }
 
   @Override

@@ -88,7 +88,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
           Thread.ofVirtual().name("save-members").start(() -> saveMembers(members));
       case Effect.SaveGcState(var gcState) ->
           Thread.ofVirtual().name("save-gc-state").start(() -> saveGcState(gcState));
-      case Effect.AllowTombstoneGc(var before) -> store.allowTombstoneGc(before);
+      case Effect.AllowTombstoneGc(var before, var retention) ->
+          store.allowTombstoneGc(before, retention);
       case Effect.RaiseInitialCausalLength(var from) ->
           Thread.ofVirtual()
               .name("raise-causal-length")

@@ -27,6 +27,8 @@ final class HealthMonitor {
   /// As long as the default timeout of a transaction, so that the waiting clients are failing.
   static final int WRITER_STALL_POLLS = 30;
 
+  private static final int LIMIT_CHECK_POLLS = 600;
+
   private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
 
   private final Store store;
@@ -34,6 +36,8 @@ final class HealthMonitor {
   private final CatchUpStatus catchUp;
   private final Sampler<ProtocolSample> protocol;
   private final Sampler<Long> parked;
+  private final Sampler<Boolean> limits = new Sampler<>(this::checkLimits, false);
+  private long polls;
   private final Instant started = Instant.now();
   private final StallDetector loopStall = new StallDetector();
   private final StallDetector writerStall = new StallDetector();
@@ -83,6 +87,9 @@ final class HealthMonitor {
         ProblemCode.WRITER_STALLED,
         writerPolls >= WRITER_STALL_POLLS,
         writerStallMessage(period.multipliedBy(writerPolls)));
+    if (polls++ % LIMIT_CHECK_POLLS == 0) {
+      var _ = limits.refresh();
+    }
     DiskSpace space = store.diskSpace();
     report(
         ProblemCode.DISK_NEARLY_FULL,
@@ -120,6 +127,18 @@ final class HealthMonitor {
         ProblemCode.ISOLATED,
         sample.isIsolated(),
         "no other node is reachable, so writes do not replicate and reads may be stale");
+    if (report(
+            ProblemCode.NO_QUORUM,
+            sample.needsQuorum(),
+            "tombstones are not collected, because too many hosts or signers went down without"
+                + " leaving; if they are not running behind a network partition, run `verdigris"
+                + " cluster confirm-members`")
+        && sample.needsQuorum()) {
+      LOG.log(
+          Level.WARNING,
+          "tombstone GC has had no quorum for a day problem={0}",
+          ProblemCode.NO_QUORUM.code());
+    }
     // A schema change applies parked versions without notifying the event loop.
     if (sample.mayHaveParked() || problems.has(ProblemCode.PARKED_VERSIONS)) {
       var _ = parked.refresh();
@@ -127,8 +146,20 @@ final class HealthMonitor {
     return sample;
   }
 
+  private boolean checkLimits() {
+    List<String> near = store.nearLimits();
+    return report(
+        ProblemCode.LIMIT_NEAR,
+        !near.isEmpty(),
+        String.join("; ", near) + "; at the limit, changes from other nodes are parked");
+  }
+
   private long countParked() {
     long count = store.parkedVersionCount();
+    report(
+        ProblemCode.CHANGES_REJECTED,
+        count >= Store.PARKED_VERSIONS_MAX,
+        "this node rejects the transactions that it cannot apply, because it has parked " + count);
     report(
         ProblemCode.PARKED_VERSIONS,
         count > 0,

@@ -113,6 +113,13 @@ public interface NodeContext {
   /// @throws IllegalArgumentException if the actor is this node, is not down, or is unknown
   void removeMember(ActorId member) throws InterruptedException;
 
+  /// Declares that the members that are down are not running elsewhere, which gives the others the
+  /// quorum for tombstone GC. The decision is durable when this method returns, and spreads through sync.
+  void confirmMembers() throws InterruptedException;
+
+  /// Sets the actors of the nodes that can enroll hosts, which decide ties for that quorum.
+  void setSigners(Set<ActorId> signers);
+
   /// Stops using the configured bootstrap peers that are in `retired`. Replaces an earlier call.
   ///
   /// @param substitutes the bootstrap peers to use if all configured ones are retired

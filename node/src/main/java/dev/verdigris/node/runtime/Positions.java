@@ -185,10 +185,13 @@ public final class Positions implements AutoCloseable {
 
   /// Returns a goal for each range of versions that this node has stored. Peers can get all of
   /// those from this node, whereas a version in one of its gaps may be lost for good.
+  /// Actors whose changes have all been overwritten are skipped.
   private List<WaitGoal> storedVersions(int replicas) {
+    List<ActorId> writers = store.actorsWithChanges();
     SortedMap<ActorId, ActorVersions> versions = store.storedVersionVector();
     EpochState state = store.loadEpochs();
-    var epochs = new ArrayList<>(state.stored());
+    var epochs = new ArrayList<Epoch>();
+    writers.forEach(actor -> epochs.addAll(state.records().get(actor).epochs()));
     if (state.current() instanceof EpochState.Current(long id, long first)) {
       epochs.add(new Epoch(store.actor(), id, first, Epoch.VALUE_MAX));
     }

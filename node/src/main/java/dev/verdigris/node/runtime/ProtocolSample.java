@@ -16,13 +16,15 @@ import java.util.Set;
 ///     another actor at the same address
 /// @param isIsolated whether the node has no live peer although it knows of some or looks for them
 /// @param mayHaveParked whether the last merge left parked versions
+/// @param needsQuorum whether tombstone GC waits for an operator to decide on its quorum
 public record ProtocolSample(
     ProtocolStats stats,
     LagView lag,
     List<PeerBehind> peersBehind,
     long missingMembers,
     boolean isIsolated,
-    boolean mayHaveParked) {
+    boolean mayHaveParked,
+    boolean needsQuorum) {
   public ProtocolSample {
     peersBehind = List.copyOf(peersBehind);
   }
@@ -45,7 +47,8 @@ public record ProtocolSample(
             .toList(),
         missingMembers(machine, members),
         machine.isIsolated(),
-        machine.stability().hasParkedVersions());
+        machine.stability().hasParkedVersions(),
+        machine.stability().needsDecision());
   }
 
   private static long missingMembers(NodeStateMachine machine, List<MemberView> members) {

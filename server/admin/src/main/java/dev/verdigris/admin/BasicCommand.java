@@ -36,6 +36,8 @@ public enum BasicCommand implements AdminCommand {
   /// The actor ID and the name of each node that has a name.
   NODE_NAMES("Cluster", "Names"),
   REJOIN("Cluster", "Rejoin"),
+  /// Gives the members that are up the quorum for tombstone GC.
+  CONFIRM_MEMBERS("Cluster", "ConfirmMembers"),
   /// How far this node and each member are behind.
   CLUSTER_LAG("Cluster", "Lag"),
   /// The peers that the node is trying to reach without success.

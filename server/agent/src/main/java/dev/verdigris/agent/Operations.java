@@ -76,6 +76,7 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.MEMBERSHIP_STATES -> cluster.listMembershipStates(replies);
       case BasicCommand.CLUSTER_LAG -> cluster.reportLag(replies);
       case BasicCommand.UNREACHABLE_PEERS -> cluster.listUnreachablePeers(replies);
+      case BasicCommand.CONFIRM_MEMBERS -> cluster.confirmMembers(replies);
       case BasicCommand.REJOIN -> cluster.rejoin(replies);
       case AdminCommand.RemoveMember(var member) -> cluster.remove(member, replies);
       case AdminCommand.RemoveNode(var node) -> removal.remove(node, replies);

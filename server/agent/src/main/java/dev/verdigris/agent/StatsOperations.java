@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// The admin commands that report the statistics of the node and its components, and the digest of
 /// its data.
 record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet components) {
+  /// With more past actors, hosts are evidently being replaced, and leave tombstones.
+  private static final int ACTORS_WITHOUT_RETENTION_MAX = 100;
+
   Map<String, Object> all() throws InterruptedException {
     ProtocolStats protocol = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();
@@ -47,7 +50,12 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
         this.node.inspect(
             machine ->
                 tombstoneGc(
-                    machine.stability(), store.stats().reaper(), protocol.stalePushes(), names)));
+                    machine.stability(),
+                    machine.syncState().actors().size()
+                        > ACTORS_WITHOUT_RETENTION_MAX + 2 * protocol.peers(),
+                    store.stats().reaper(),
+                    protocol.stalePushes(),
+                    names)));
     return json;
   }
 
@@ -95,7 +103,11 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
 
   /// Returns the tombstone GC statistics. Must run on the event loop.
   private static Map<String, @Nullable Object> tombstoneGc(
-      Stability stability, ReaperStats reaper, long stalePushes, Map<ActorId, String> names) {
+      Stability stability,
+      boolean hasManyPastHosts,
+      ReaperStats reaper,
+      long stalePushes,
+      Map<ActorId, String> names) {
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("remembered", reaper.remaining() < 0 ? null : reaper.remaining());
     json.put("forgotten", reaper.removed());
@@ -104,6 +116,11 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
         stability.collectibleBefore() == 0
             ? null
             : Instant.ofEpochSecond(stability.collectibleBefore()).toString());
+    json.put(
+        "retention_seconds",
+        stability.retention().isZero() ? null : stability.retention().toSeconds());
+    json.put("keeps_growing", hasManyPastHosts && stability.retention().isZero());
+    json.put("has_quorum", stability.hasQuorum());
     GcBlocker blocker = stability.blocker();
     json.put("waits_for", blocker == null ? null : blocker.member().toString());
     json.put("waits_for_name", blocker == null ? null : names.get(blocker.member()));

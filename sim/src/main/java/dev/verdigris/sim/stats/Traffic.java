@@ -97,6 +97,7 @@ public final class Traffic {
               SyncMessage.Watermarks _,
               SyncMessage.CatchingUp _,
               SyncMessage.Removals _,
+              SyncMessage.GcState _,
               SyncMessage.Equal _,
               SyncMessage.Rejected _,
               SyncMessage.RequestDone _,

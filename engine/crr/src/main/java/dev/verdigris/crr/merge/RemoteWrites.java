@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteWrites {
   /// The maximum number of parked versions. Any further unmergeable version remains a gap and is
   /// requested from peers repeatedly, while other versions continue to merge.
-  static final int PARKED_MAX = 10_000;
+  public static final int PARKED_MAX = 10_000;
 
   private final EngineSql sql;
   private final Tables tables;

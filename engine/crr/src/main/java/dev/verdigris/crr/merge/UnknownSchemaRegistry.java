@@ -1,10 +1,13 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
+import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.Change;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,17 +19,22 @@ import java.util.stream.Collectors;
 ///
 /// Versions that would exceed the limits are parked.
 public final class UnknownSchemaRegistry {
-  /// The maximum number of absent tables. The generations of one name count once, so that a job
+  /// The maximum number of absent tables that no `DROP TABLE` has retired. The generations of one name count once, so that a job
   /// that regularly recreates a table does not reach the limit.
   static final int TABLES_MAX = 1_000;
 
   /// The maximum number of columns per table, including absent ones.
   static final int COLUMNS_MAX = 4_000;
 
+  /// The replicated table in which `engine/schema` records DDL.
+  private static final String SCHEMA_TABLE = Names.TABLE_PREFIX + "schema";
+
+  private final EngineSql sql;
   private final Tables tables;
   private final ReplicationObjects objects;
 
-  public UnknownSchemaRegistry(Tables tables, ReplicationObjects objects) {
+  public UnknownSchemaRegistry(EngineSql sql, Tables tables, ReplicationObjects objects) {
+    this.sql = sql;
     this.tables = tables;
     this.objects = objects;
   }
@@ -97,11 +105,7 @@ public final class UnknownSchemaRegistry {
     if (keyColumns == 0) {
       throw new UnmergeableException("empty primary key for table " + name);
     }
-    Set<String> absent =
-        tables.all().stream()
-            .filter(table -> !table.isPresent())
-            .map(table -> countedAs(table.identity(), table.keys().size()))
-            .collect(Collectors.toSet());
+    Set<String> absent = tables.all().size() < TABLES_MAX ? Set.of() : absentTables();
     if (absent.size() >= TABLES_MAX
         && !absent.contains(countedAs(tables.identities().tables().identityOf(name), keyColumns))) {
       throw new UnmergeableException(
@@ -113,6 +117,45 @@ public final class UnknownSchemaRegistry {
     }
     objects.addAbsent(name, keyColumns);
     tables.refresh();
+  }
+
+  private Set<String> absentTables() {
+    Set<String> dropped =
+        tables.find(SCHEMA_TABLE) == null
+            ? Set.of()
+            : Set.copyOf(
+                sql.query("SELECT tbl FROM " + SCHEMA_TABLE + " WHERE kind = 'TABLE DROPPED'")
+                    .texts());
+    return tables.all().stream()
+        .filter(table -> !table.isPresent() && !dropped.contains(table.identity()))
+        .map(table -> countedAs(table.identity(), table.keys().size()))
+        .collect(Collectors.toSet());
+  }
+
+  /// Describes each limit of which at least 80 % is used.
+  public List<String> nearLimits() {
+    var near = new ArrayList<String>();
+    int absent = absentTables().size();
+    if (5 * absent >= 4 * TABLES_MAX) {
+      near.add(
+          absent
+              + " of at most "
+              + TABLES_MAX
+              + " tables are stored that this node's schema does not define");
+    }
+    for (ReplicatedTable table : tables.all()) {
+      if (5 * table.columns().size() >= 4 * COLUMNS_MAX) {
+        near.add(
+            "table "
+                + table.name()
+                + " has had "
+                + table.columns().size()
+                + " of at most "
+                + COLUMNS_MAX
+                + " columns");
+      }
+    }
+    return near;
   }
 
   private static String countedAs(String identity, int keyColumns) {

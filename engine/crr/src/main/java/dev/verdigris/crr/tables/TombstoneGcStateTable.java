@@ -2,12 +2,16 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.GcLimits;
 import dev.verdigris.protocol.MemberRemovals;
+import dev.verdigris.protocol.Quorum;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.TombstoneGcState.Absence;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Persists the tombstone GC state as one string in `__vg_state`.
 ///
@@ -19,6 +23,10 @@ public final class TombstoneGcStateTable {
 
   /// One line per removed member: actor ID, time, and 1 if it is still removed or else 0.
   private static final String REMOVALS_KEY = "member removals";
+
+  /// Three lines of fields: the numbers of the [Quorum] and of the [GcLimits]; the voters; and the
+  /// holds as pairs of times. Release 0.3.0 ignores it.
+  private static final String QUORUM_KEY = "quorum";
 
   private final EngineSql sql;
 
@@ -51,11 +59,42 @@ public final class TombstoneGcStateTable {
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + KEY + "', ?1)")
         .bindText(1, text.toString())
         .run();
+    storeQuorum(state.quorum(), state.limits());
     if (!state.removals().entries().isEmpty()) {
       // States may be stored out of order, and an earlier one must not undo an acknowledged
       // removal.
       storeRemovals(loadRemovals().merge(state.removals()));
     }
+  }
+
+  private void storeQuorum(Quorum quorum, GcLimits limits) {
+    String text =
+        String.join(
+            "\n",
+            join(
+                Stream.of(
+                    quorum.foundedAt(),
+                    quorum.confirmedAt(),
+                    quorum.since(),
+                    quorum.size(),
+                    limits.retentionSeconds(),
+                    limits.retentionAt(),
+                    limits.lastAbsenceAt())),
+            join(quorum.voters().stream()),
+            join(
+                limits.holds().entrySet().stream()
+                    .map(hold -> hold.getKey() + " " + hold.getValue())));
+    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + QUORUM_KEY + "', ?1)")
+        .bindText(1, text)
+        .run();
+  }
+
+  private static String join(Stream<?> fields) {
+    return fields.map(Object::toString).collect(Collectors.joining(" "));
+  }
+
+  private static Stream<String> fields(String line) {
+    return Stream.of(line.split(" ", -1)).filter(field -> !field.isEmpty());
   }
 
   private void storeRemovals(MemberRemovals removals) {
@@ -102,6 +141,16 @@ public final class TombstoneGcStateTable {
               Duration.ofSeconds(Long.parseLong(member[3]))));
     }
     boolean parked = sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
+    String[] shared =
+        sql.state(QUORUM_KEY)
+            .firstOr("0 0 0 0 0 0 0\n\n", row -> row.requireText(0))
+            .split("\n", -1);
+    long[] numbers = fields(shared[0]).mapToLong(Long::parseLong).toArray();
+    long[] times = fields(shared[2]).mapToLong(Long::parseLong).toArray();
+    var holds = new TreeMap<Long, Long>();
+    for (int i = 0; i < times.length; i += 2) {
+      holds.put(times[i], times[i + 1]);
+    }
     return new TombstoneGcState(
         Long.parseLong(first[0]),
         Long.parseLong(first[1]),
@@ -110,6 +159,13 @@ public final class TombstoneGcStateTable {
         parked,
         Duration.ofSeconds(Long.parseLong(first[3])),
         members,
-        loadRemovals());
+        loadRemovals(),
+        new Quorum(
+            numbers[0],
+            numbers[1],
+            numbers[2],
+            numbers[3],
+            fields(shared[1]).map(ActorId::parse).toList()),
+        new GcLimits(numbers[4], numbers[5], numbers[6], holds));
   }
 }

@@ -326,6 +326,11 @@ public final class Store
   }
 
   @Override
+  public List<ActorId> actorsWithChanges() {
+    return writer.callLocal(Deadline.NONE, replica -> replica.engine().actorsWithChanges());
+  }
+
+  @Override
   public EpochState loadEpochs() {
     return writer.callLocal(Deadline.NONE, replica -> replica.transactions().epochs());
   }
@@ -401,8 +406,8 @@ public final class Store
   }
 
   @Override
-  public void allowTombstoneGc(long beforeEpochSecond) {
-    tombstoneGc.allowRemovalBefore(beforeEpochSecond);
+  public void allowTombstoneGc(long beforeEpochSecond, Duration clusterRetention) {
+    tombstoneGc.allowRemovalBefore(beforeEpochSecond, clusterRetention);
   }
 
   @Override
@@ -494,6 +499,11 @@ public final class Store
   @Override
   public long blockingWriterJob() {
     return writer.blockingJob();
+  }
+
+  @Override
+  public List<String> nearLimits() {
+    return writer.callLocal(Deadline.NONE, replica -> replica.engine().nearLimits());
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.verdigris.store.writer.Writer;
 import dev.verdigris.time.HybridClock;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -47,6 +48,7 @@ public final class TombstoneGcTask implements AutoCloseable {
   private final Set<String> tablesWithBadFilter = new HashSet<>();
   private final LongAdder removed = new LongAdder();
   private volatile long allowedBefore;
+  private volatile Duration clusterRetention = Duration.ZERO;
   private volatile long remaining = -1;
   private Reaper.@Nullable Position position;
   private long scanStartNanos;
@@ -76,7 +78,8 @@ public final class TombstoneGcTask implements AutoCloseable {
   }
 
   /// Allows the removal of tombstones from before this Unix time. May be called from any thread.
-  public void allowRemovalBefore(long epochSecond) {
+  public void allowRemovalBefore(long epochSecond, Duration retention) {
+    clusterRetention = retention;
     allowedBefore = epochSecond;
   }
 
@@ -99,7 +102,7 @@ public final class TombstoneGcTask implements AutoCloseable {
   /// @return how long to wait before the following step, at most `maxWaitNanos`
   long step(long maxWaitNanos) {
     applyLatestConfig();
-    if (config.isOff() || position == null && !isDue()) {
+    if (config.isOff() && clusterRetention.isZero() || position == null && !isDue()) {
       return maxWaitNanos;
     }
     long started = System.nanoTime();
@@ -156,6 +159,9 @@ public final class TombstoneGcTask implements AutoCloseable {
 
   private Reaper.@Nullable Rule rule(String table) {
     ReaperConfig.Retention retention = config.retentionOf(table);
+    if (retention == null && !clusterRetention.isZero()) {
+      retention = new ReaperConfig.Retention(clusterRetention, null);
+    }
     if (onlyCounts || retention == null || tablesWithBadFilter.contains(table)) {
       return null;
     }

@@ -446,7 +446,7 @@ class StoreTest {
       execute(store, "INSERT INTO t VALUES (1, 'x')");
       execute(store, "DELETE FROM t");
       seconds.set(1_000);
-      store.allowTombstoneGc(500);
+      store.allowTombstoneGc(500, Duration.ZERO);
       store.reconfigure(
           config.with(
               new ReaperConfig(
