@@ -1,5 +1,6 @@
 package dev.verdigris.pki;
 
+import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -67,6 +68,15 @@ final class Roster {
   /// they run version 0.2.0 or have just started.
   Set<Endpoint> unreported() {
     return unreported;
+  }
+
+  /// Returns the actors of the signers that have run.
+  Set<ActorId> signerActors() {
+    return nodes.stream()
+        .filter(
+            each -> each.signer() != null && each.actor().replace("-", "").matches("[0-9a-f]{32}"))
+        .map(each -> ActorId.parse(each.actor()))
+        .collect(Collectors.toSet());
   }
 
   /// Returns the addresses that only revoked nodes have had, as `join` writes bootstrap peers.
