@@ -29,7 +29,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The few writes to rows that this node does not own: deregistration requests, external nodes, and
@@ -37,6 +40,15 @@ import org.jspecify.annotations.Nullable;
 /// the catalog shows the change, or fails with a [RegistryException]. Thread-safe.
 public final class ForeignRows {
   private static final System.Logger LOG = Environment.logger(ForeignRows.class);
+
+  /// A node that is down for a shorter time, as in a reboot, causes no write.
+  private static final Duration RECORD_AFTER = Duration.ofMinutes(5);
+
+  /// The Unix times in milliseconds at which this node and any node first found a node down.
+  private record Failure(long seenAt, long since) {}
+
+  /// The recorded failures of the nodes that are down.
+  private final Map<String, Failure> failures = new ConcurrentHashMap<>();
 
   private final Environment node;
   private final Catalog catalog;
@@ -237,22 +249,49 @@ public final class ForeignRows {
         });
   }
 
-  /// Deletes the nodes that have been down for `age`. To avoid duplicate writes, only the live node
-  /// with the first name does this. A node that is isolated deletes nothing.
+  /// Deletes the nodes that have been down for `age`, by the earliest time that a node has recorded. To
+  /// avoid duplicate writes, only the live node with the first name does this, and records that time for
+  /// its successors. A node that is isolated does neither.
   void removeFailedNodes(Duration age) {
     MembershipView membership = loader.membership();
-    long limit = node.unixMillis() - age.toMillis();
-    List<String> expired =
-        membership.downSince().entrySet().stream()
-            .filter(each -> each.getValue() <= limit)
-            .map(Map.Entry::getKey)
-            .toList();
-    if (expired.isEmpty() || !removal.isDone() || membership.isIsolated() || !isFirstLiveNode()) {
+    Map<String, Long> downSince = membership.downSince();
+    failures
+        .entrySet()
+        .removeIf(each -> !Objects.equals(downSince.get(each.getKey()), each.getValue().seenAt()));
+    long now = node.unixMillis();
+    var expired = new ArrayList<String>();
+    var unrecorded = new TreeMap<String, Long>();
+    downSince.forEach(
+        (name, seenAt) -> {
+          Failure failure = failures.get(name);
+          if ((failure == null ? seenAt : failure.since()) <= now - age.toMillis()) {
+            expired.add(name);
+          } else if (failure == null && seenAt <= now - RECORD_AFTER.toMillis()) {
+            unrecorded.put(name, seenAt);
+          }
+        });
+    if (expired.isEmpty() && unrecorded.isEmpty()
+        || !removal.isDone()
+        || membership.isIsolated()
+        || !isFirstLiveNode()) {
       return;
     }
     removal =
-        CompletableFuture.allOf(
-            expired.stream().map(this::removeFailedNode).toArray(CompletableFuture<?>[]::new));
+        expired.isEmpty()
+            ? recordFailures(unrecorded)
+            : CompletableFuture.allOf(
+                expired.stream().map(this::removeFailedNode).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> recordFailures(Map<String, Long> seenAt) {
+    var recorded = new ConcurrentHashMap<String, Failure>();
+    return transact(
+            rows -> {
+              seenAt.forEach(
+                  (name, at) -> recorded.put(name, new Failure(at, rows.recordFailure(name, at))));
+              return List.of();
+            })
+        .thenRun(() -> failures.putAll(recorded));
   }
 
   private CompletableFuture<Void> removeFailedNode(String name) {

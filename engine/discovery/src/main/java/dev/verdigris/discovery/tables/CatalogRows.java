@@ -49,6 +49,10 @@ public final class CatalogRows {
   /// the instance that it saw. A new column would keep release 0.2.0 from opening the database.
   private static final String SEEN_SUFFIX = "\nseen";
 
+  /// The ID of the deregistration request that records since when a node has been down. No instance has
+  /// it, so a node of any release that returns deletes the row.
+  private static final String DOWN_ID = "\ndown";
+
   private final Function<String, Statement> prepare;
   private final RowDecoder decoder = new RowDecoder();
 
@@ -257,6 +261,15 @@ public final class CatalogRows {
   public void putDeregistration(String node, Service seen, long requestedAtMillis) {
     execute(UPSERT_DEREGISTRATION, node, seen.id(), requestedAtMillis);
     execute(UPSERT_DEREGISTRATION, node, seen.id() + SEEN_SUFFIX, fingerprint(seen));
+  }
+
+  /// Records that a node is down, unless that is recorded, and returns the earlier of the two times.
+  public long recordFailure(String node, long sinceMillis) {
+    Long recorded = deregistration(node, DOWN_ID);
+    if (recorded == null && node(node) != null) {
+      execute(UPSERT_DEREGISTRATION, node, DOWN_ID, sinceMillis);
+    }
+    return recorded == null ? sinceMillis : Math.min(recorded, sinceMillis);
   }
 
   public void deleteService(String node, String id) {
