@@ -31,7 +31,10 @@ public enum Scenario {
   STORM(
       FleetConfig.geo19(200)
           .with(Load.of(4, 50).withRows(10_000))
-          .with(FaultConfig.NONE.withFlapping(100).withCrash(0.5, 1)));
+          .with(FaultConfig.NONE.withFlapping(100).withCrash(0.5, 1))),
+
+  /// A year of a fleet whose hosts are replaced daily. [AgeingFleet] runs it, and has no use for the configuration.
+  AGEING(FleetConfig.geo19(12));
 
   private final FleetConfig config;
 
@@ -47,7 +50,7 @@ public enum Scenario {
   /// SWIM, or null if the scenario has no baseline.
   public @Nullable FleetConfig baselineFor(FleetConfig run) {
     return switch (this) {
-      case STEADY, GLOMERS, DETECTION -> null;
+      case STEADY, GLOMERS, DETECTION, AGEING -> null;
       case CRASH, STORM -> run.with(FaultConfig.loss(run.faultConfig().loss()));
       case FALSE_ALARMS -> run.with(run.node().with(SwimConfig.PLAIN));
     };

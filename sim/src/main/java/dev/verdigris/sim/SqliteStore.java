@@ -15,6 +15,7 @@ import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.check.RowKey;
+import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
@@ -80,6 +81,9 @@ final class SqliteStore implements HostStore {
   /// The seed for the next start only, if that resumes a copy of a process.
   private @Nullable ActorId resumedSeed;
 
+  private boolean mayLosePower = true;
+  private long collectionStep;
+  private long collectedBefore;
   private boolean rejects;
   private boolean hasRejected;
   private boolean schemaChanged;
@@ -199,7 +203,22 @@ final class SqliteStore implements HostStore {
 
   @Override
   public void syncDisk() {
-    synced = image();
+    synced = mayLosePower ? image() : synced;
+  }
+
+  /// Makes this store cheaper: it does not support [#losePower], and collects tombstones about twice a day.
+  SqliteStore forLongRuns() {
+    mayLosePower = false;
+    collectionStep = Duration.ofHours(10).toSeconds();
+    return this;
+  }
+
+  /// Returns the size of the pages in use.
+  long usedBytes() {
+    Connection connection = replica().connection();
+    return (connection.query("PRAGMA page_count").number()
+            - connection.query("PRAGMA freelist_count").number())
+        * connection.query("PRAGMA page_size").number();
   }
 
   @Override
@@ -252,7 +271,7 @@ final class SqliteStore implements HostStore {
   public @Nullable Commit loadSchemaFiles(List<String> tables) {
     List<String> files = Stream.concat(Workload.SCHEMA.stream(), tables.stream()).toList();
     Commit commit = replica().applySchema(files).commit();
-    synced = image();
+    syncDisk();
     return commit;
   }
 
@@ -286,7 +305,7 @@ final class SqliteStore implements HostStore {
                     return true;
                   })
               .commit();
-      synced = image();
+      syncDisk();
       return commit;
     } catch (SqliteException e) {
       if (rejects || usesClientDdl && !e.isFatal()) {
@@ -315,7 +334,7 @@ final class SqliteStore implements HostStore {
         .forEach(
             commit -> {
               orphanCommits.add(commit);
-              synced = image();
+              syncDisk();
             });
     return result.updatedVersions();
   }
@@ -336,7 +355,9 @@ final class SqliteStore implements HostStore {
   @Override
   public @Nullable Commit resolveOrphans(Duration gracePeriod) {
     Commit commit = replica().resolveOrphans(gracePeriod);
-    synced = commit == null ? synced : image();
+    if (commit != null) {
+      syncDisk();
+    }
     return commit;
   }
 
@@ -391,8 +412,11 @@ final class SqliteStore implements HostStore {
 
   @Override
   public long collectTombstones(long before) {
-    replica().reap(_ -> new Reaper.Rule(before, null));
-    replica().pruneLog();
+    if (Math.abs(before - collectedBefore) >= collectionStep) {
+      collectedBefore = before;
+      replica().reap(_ -> new Reaper.Rule(before, null));
+      replica().pruneLog();
+    }
     return replica().initialCausalLength();
   }
 
@@ -435,7 +459,7 @@ final class SqliteStore implements HostStore {
       }
     }
     retired.clear();
-    synced = image();
+    syncDisk();
     return commits;
   }
 

@@ -57,24 +57,38 @@ final class World {
   /// Generates the IDs of nodes that restart as a new actor.
   private final RandomGenerator newActorIds;
 
+  private final RandomGenerator actors;
+
   World(WorldConfig worldConfig, SeededRandom seededRandom) {
+    this(worldConfig, seededRandom, worldConfig.latencyModel().hosts());
+  }
+
+  /// @param initialHosts the others that the latency model has space for can be [added][#addHost]
+  World(WorldConfig worldConfig, SeededRandom seededRandom, int initialHosts) {
     this.worldConfig = worldConfig;
     this.seededRandom = seededRandom;
     network = new SimNetwork(worldConfig.latencyModel(), schedule, seededRandom.of("network"));
     failures = seededRandom.stream("failures");
     sampling = seededRandom.stream("sampling");
     newActorIds = seededRandom.stream("new actors");
-    RandomGenerator actors = seededRandom.stream("actors");
-    for (int i = 0; i < worldConfig.latencyModel().hosts(); i++) {
-      var actor = new ActorId(actors.nextLong(), actors.nextLong());
-      hosts.add(
-          new SimHost(
-              i,
-              actor,
-              worldConfig.stores().of(i, actor),
-              new InvariantChecker("node " + i, worldConfig.fullChecks()),
-              this::trueUnixNanos));
+    actors = seededRandom.stream("actors");
+    for (int i = 0; i < initialHosts; i++) {
+      addHost();
     }
+  }
+
+  /// Adds a host with an empty disk and a new address, without starting it.
+  SimHost addHost() {
+    int index = hosts.size();
+    var actor = new ActorId(actors.nextLong(), actors.nextLong());
+    hosts.add(
+        new SimHost(
+            index,
+            actor,
+            worldConfig.stores().of(index, actor),
+            new InvariantChecker("node " + index, worldConfig.fullChecks()),
+            this::trueUnixNanos));
+    return hosts.getLast();
   }
 
   long trueUnixNanos() {

@@ -1,6 +1,7 @@
 package dev.verdigris.cli.sim;
 
 import dev.verdigris.cli.output.PrettyJson;
+import dev.verdigris.sim.AgeingFleet;
 import dev.verdigris.sim.Fleet;
 import dev.verdigris.sim.FleetConfig;
 import dev.verdigris.sim.FleetReport;
@@ -8,12 +9,14 @@ import dev.verdigris.sim.Scenario;
 import dev.verdigris.sim.fault.Fault;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -34,7 +37,8 @@ public final class SimCommand implements Callable<Integer> {
               + " under constant load, the default), glomers (the Gossip Glomers broadcast"
               + " challenge), crash (20%% of the nodes crash at once), detection (time to detect"
               + " crashes), false-alarms (false failure detection of CPU-starved and healthy nodes)"
-              + " or storm (crashes and 10000-row transactions).")
+              + ", storm (crashes and 10000-row transactions) or ageing (a year of hosts that are"
+              + " replaced daily, which accepts only --days, --seed and --json).")
   private Scenario scenario = Scenario.STEADY;
 
   @Option(
@@ -133,6 +137,12 @@ public final class SimCommand implements Callable<Integer> {
               + " intended for tests.")
   private Set<Fault> faults = Set.of();
 
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      description = "Duration of the scenario ageing (default: 365).")
+  private int days = 365;
+
   @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
 
@@ -146,6 +156,30 @@ public final class SimCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      String name = option.longestName();
+      if (!option.inherited()
+          && !List.of("--scenario", "--seed", "--json").contains(name)
+          && name.equals("--days") != (scenario == Scenario.AGEING)) {
+        throw new ParameterException(
+            spec.commandLine(), name + " does not apply to the scenario " + scenario);
+      }
+    }
+    if (scenario == Scenario.AGEING) {
+      if (days < AgeingFleet.DAYS_MIN || days > AgeingFleet.DAYS_MAX) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "--days must be between "
+                + AgeingFleet.DAYS_MIN
+                + " and "
+                + AgeingFleet.DAYS_MAX
+                + ", but is "
+                + days);
+      }
+      out.print(AgeingRun.run(days, seed, json));
+      out.flush();
+      return ExitCode.OK;
+    }
     FleetConfig config = config();
     FleetReport report = Fleet.run(config, seed);
     FleetConfig baselineConfig = scenario.baselineFor(config);

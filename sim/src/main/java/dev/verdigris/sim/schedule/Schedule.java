@@ -56,6 +56,12 @@ public final class Schedule {
     return entry;
   }
 
+  /// Advances the clock without running anything, as if all processes were suspended. The actions that
+  /// fall due run late.
+  public void skip(Duration duration) {
+    nowNanos += duration.toNanos();
+  }
+
   /// Runs the next action if it is due by `endNanos`, and otherwise advances the clock to that
   /// time.
   ///
@@ -65,7 +71,7 @@ public final class Schedule {
       long nanos = queue.firstNanos();
       Entry next = queue.removeFirst();
       if (!next.cancelled) {
-        nowNanos = nanos;
+        nowNanos = Math.max(nowNanos, nanos);
         next.action.run();
         return true;
       }

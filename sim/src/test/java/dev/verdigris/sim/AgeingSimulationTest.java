@@ -1,0 +1,36 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The short version of `verdigris sim --scenario ageing`: one cycle of its faults, in fewer steps.
+@Tag("long")
+class AgeingSimulationTest {
+  private static final AgeingReport.Meter NO_METER =
+      new AgeingReport.Meter() {
+        @Override
+        public long cpuNanos() {
+          return 0;
+        }
+
+        @Override
+        public long heapBytes() {
+          return 0;
+        }
+      };
+
+  @Test
+  void fleetKeepsItsRowsAndCollectsTombstonesThroughAllFaults() {
+    AgeingReport report = AgeingFleet.run(104, 4, Long.getLong("verdigris.sim.seed", 1), NO_METER);
+    assertThat(report.rebuilds()).as("only the host that was offline for a month").isEqualTo(1);
+    assertThat(report.decisions()).as("only after most hosts have vanished at once").isEqualTo(1);
+    assertThat(report.late().tombstones()).isLessThan(report.early().tombstones() * 6 / 5);
+    assertThat(report.early().tombstones())
+        .as("at most 12 days of deletions")
+        .isLessThan(12 * 4 * 10 * 3);
+    assertThat(report.late().databaseBytes() - report.early().databaseBytes())
+        .isLessThan(200L * (report.late().pastHosts() - report.early().pastHosts()));
+  }
+}
