@@ -8,6 +8,7 @@ import dev.verdigris.sim.network.UniformLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.statemachine.ProtocolConfig;
+import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.wire.SyncCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -354,8 +355,9 @@ public final class AgeingFleet {
   private void terminate(SimHost host) {
     stop(host);
     pastHosts++;
+    host.store.replaceDisk(new HostStore.Image(new ReplicaConfig.Location.Memory(), false));
     firstGone = Objects.requireNonNullElse(firstGone, host);
-    world.hosts.set(host.index, firstGone); // any host that is down will do, and its disk is freed
+    world.hosts.set(host.index, firstGone); // any host that is down will do
   }
 
   private void scaleIn(int count, boolean leaves) {

@@ -183,6 +183,7 @@ final class SqliteStore implements HostStore {
     if (usesClientDdl) {
       replica.setDdlMode(Ddl.CLUSTER);
     }
+    disk = mayLosePower ? disk : new ReplicaConfig.Location.Memory(); // a crash saves a new image
     synced = disk;
     if (hasRejected || schemaChanged) {
       updateSchema();

@@ -58,7 +58,9 @@ final class AgeingRun implements AgeingReport.Meter {
 
   @Override
   public long heapBytes() {
-    ManagementFactory.getMemoryMXBean().gc();
+    for (int i = 0; i < 4; i++) { // the serial collector compacts fully only every fourth time
+      ManagementFactory.getMemoryMXBean().gc();
+    }
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }
