@@ -86,13 +86,25 @@ final class QuorumTracker {
 
   /// Drops a voter that does not count as a failure.
   ///
-  /// @param shrinks false if another actor has taken its place
+  /// @param shrinks whether the fleet is known to be smaller for good
   void drop(ActorId voter, boolean shrinks) {
     if (quorum.isVoter(voter)) {
       var rest = new ArrayList<>(quorum.voters());
       rest.remove(voter);
       setVoters(rest, Math.max(0, quorum.size() - (shrinks ? 1 : 0)));
     }
+  }
+
+  /// Records that the fleet has one host less.
+  void shrink() {
+    setVoters(quorum.voters(), Math.max(0, quorum.size() - 1));
+  }
+
+  /// Keeps the GC watermark from advancing for some seconds, at most for the retention.
+  void pause(long now, long seconds, long retention) {
+    long since = Math.max(quorum.since(), now - Math.max(0, retention - seconds));
+    quorum =
+        new Quorum(quorum.foundedAt(), quorum.confirmedAt(), since, quorum.size(), quorum.voters());
   }
 
   private void setVoters(Collection<ActorId> voters, long size) {
@@ -172,11 +184,11 @@ final class QuorumTracker {
   /// @param observed for how long before `now` this node has seen the quorum up
   private void confirm(long now, long observed, Duration slack, long retention) {
     long pause = now - quorum.confirmedAt() - observed;
-    long since =
-        pause > slack.toSeconds()
-            ? Math.max(quorum.since(), now - Math.max(0, retention - pause))
-            : quorum.since();
+    if (pause > slack.toSeconds()) {
+      pause(now, pause, retention);
+    }
     quorum =
-        new Quorum(quorum.foundedAt(), now, Math.min(since, now), quorum.size(), quorum.voters());
+        new Quorum(
+            quorum.foundedAt(), now, Math.min(quorum.since(), now), quorum.size(), quorum.voters());
   }
 }

@@ -78,6 +78,9 @@ public final class Stability {
   /// The members that were active at the last tick of this process.
   private Set<ActorId> wereActive = Set.of();
 
+  /// The voters that have just left, each with the number of hosts that were up until then.
+  private final TreeMap<ActorId, Integer> leavers = new TreeMap<>();
+
   private GcLimits limits;
   private Duration observedFor;
 
@@ -165,10 +168,15 @@ public final class Stability {
       // Otherwise this node is new in a cluster that collects tombstones.
       return senderWatermark == 0 || appliedWatermark > 0;
     }
-    return Math.max(
+    long watermark =
+        Math.max(
             senderWatermark,
-            lastSyncs.getOrDefault(sender, LastSync.NEVER).peerWatermarks().appliedWatermark())
-        >= Math.max(gcWatermark, joinWatermark);
+            lastSyncs.getOrDefault(sender, LastSync.NEVER).peerWatermarks().appliedWatermark());
+    boolean accepts = watermark >= Math.max(gcWatermark, joinWatermark);
+    if (accepts && isJoining()) {
+      appliedWatermark = Math.min(appliedWatermark, watermark);
+    }
+    return accepts;
   }
 
   /// Records whether the database has parked versions, whose deletions have not taken effect yet.
@@ -229,6 +237,11 @@ public final class Stability {
     peerInitialCausalLength =
         Math.max(peerInitialCausalLength, peerWatermarks.initialCausalLength());
     hasUncheckedChanges |= gcWatermark == 0 && !isJoining();
+    if (isJoining() && peerHasNewVersions && peerWatermarks.appliedWatermark() < appliedWatermark) {
+      // If this peer turns out to be stale, so is this node.
+      appliedWatermark = peerWatermarks.appliedWatermark();
+      saveState(now, out);
+    }
     return SyncVerdict.ACCEPT;
   }
 
@@ -302,14 +315,9 @@ public final class Stability {
     quorum
         .tick(up, time, elapsed, config.slack(), retention().toSeconds())
         .forEach(voter -> newVoters.put(voter, time));
-    // The margin does not cover even a short absence of a voter that was far behind, as after an
-    // outage of all hosts.
     for (ActorId voter : votersBefore) {
-      if (!quorum.quorum().isVoter(voter)
-          && !isRemoved(voter)
-          && lastSyncWith(voter).peerWatermarks().appliedWatermark()
-              < time - config.slack().toSeconds() / 4) {
-        limits = limits.withAbsence(time);
+      if (!quorum.quorum().isVoter(voter) && !isRemoved(voter)) {
+        waitForFormerVoter(lastSyncWith(voter).peerWatermarks().appliedWatermark(), time);
       }
     }
     lastSyncs.keySet().removeIf(member -> !up.contains(member) && !quorum.quorum().isVoter(member));
@@ -326,6 +334,20 @@ public final class Stability {
             || now.since(savedAt).multipliedBy(SAVES_PER_SLACK).compareTo(config.slack()) >= 0;
     if (isDue || !hasSavedGcWatermark && gcWatermark > 0) {
       saveState(now, out);
+    }
+  }
+
+  /// The margin does not cover even a short absence of a voter that was behind, as after an outage of
+  /// all hosts. If it was far behind, the retention does not either.
+  private void waitForFormerVoter(long itsAppliedWatermark, long time) {
+    long lag = time - itsAppliedWatermark;
+    long slack = config.slack().toSeconds();
+    long retention = retention().toSeconds();
+    if (lag > slack / 4) {
+      limits = limits.withAbsence(time);
+    }
+    if (itsAppliedWatermark > 0 && lag > Math.max(2 * slack, retention / 2)) {
+      quorum.pause(time, lag, retention);
     }
   }
 
@@ -361,7 +383,9 @@ public final class Stability {
     long stable = Math.min(advertisedGcWatermark, minGcWatermark) - margin;
     allowCollection(Math.max(collectibleBefore, stable), out);
     if (upFor >= retention) {
-      long absentSince = time - limits.lastAbsenceAt() < retention ? time - retention : time;
+      // By the slowest voter's clock, so that one fast clock does not shorten the retention.
+      long absentSince =
+          minSyncTime - limits.lastAbsenceAt() < retention ? minSyncTime - retention : minSyncTime;
       gcWatermark =
           Math.max(
               gcWatermark,
@@ -517,6 +541,7 @@ public final class Stability {
   /// @return the active members, including this node
   private SortedSet<ActorId> updateAbsences(List<PersistedMember> known, Duration elapsed) {
     SortedSet<ActorId> up = upAmong(known);
+    int upBefore = wereActive.size();
     var knownActors = new TreeSet<ActorId>();
     var addressesInUse = new TreeSet<>(List.of(self.address()));
     for (PersistedMember member : known) {
@@ -529,8 +554,13 @@ public final class Stability {
       } else {
         members.putIfAbsent(actor, new Absence(address, Duration.ZERO));
         // A member that is restored as down has no accusers either, but was never active here.
-        if (!member.update().isVerdict() && wereActive.contains(actor)) {
-          quorum.drop(actor, true);
+        if (!member.update().isVerdict()
+            && wereActive.contains(actor)
+            && quorum.quorum().isVoter(actor)) {
+          quorum.drop(actor, false);
+          if (quorum.isUp() || !leavers.isEmpty()) {
+            leavers.put(actor, upBefore--);
+          }
         }
       }
     }
@@ -547,10 +577,16 @@ public final class Stability {
           if (up.contains(actor) || absence.isExpired()) {
             return absence;
           }
-          return addressesInUse.contains(absence.address()) || isRemoved(actor)
-              ? new Absence(absence.address(), Absence.EXPIRED)
-              : prolong(absence, elapsed);
+          if (isRemoved(actor)) {
+            return new Absence(absence.address(), Absence.EXPIRED);
+          }
+          if (addressesInUse.contains(absence.address())) {
+            limits = limits.withAbsence(seconds(clock.now())); // it may return with another address
+            return new Absence(absence.address(), Absence.EXPIRED);
+          }
+          return prolong(absence, elapsed);
         });
+    settleLeavers(up);
     // A removed member's address is kept, because it may still be configured as a bootstrap peer.
     List<Map.Entry<ActorId, Absence>> unlisted =
         members.entrySet().stream()
@@ -568,6 +604,22 @@ public final class Stability {
       }
     }
     return up;
+  }
+
+  /// A host that has left shrinks the fleet only if it has neither returned nor been replaced soon.
+  /// Otherwise a rolling restart would turn a minority into a majority.
+  private void settleLeavers(Set<ActorId> up) {
+    for (var iterator = leavers.entrySet().iterator(); iterator.hasNext(); ) {
+      Map.Entry<ActorId, Integer> leaver = iterator.next();
+      Absence absence = members.get(leaver.getKey());
+      if (up.contains(leaver.getKey()) || up.size() >= leaver.getValue()) {
+        iterator.remove();
+      } else if (absence == null
+          || absence.duration().compareTo(config.slack().dividedBy(SAVES_PER_SLACK)) >= 0) {
+        iterator.remove();
+        quorum.shrink();
+      }
+    }
   }
 
   /// The margin of the GC watermark covers a short absence, such as a reboot.

@@ -306,7 +306,7 @@ public final class NodeStateMachine {
     forks.onEpochs(push.epochs(), now, out);
     for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
-      stability.onChangeset(rumor.changeset(), now, out);
+      holdIfLate(rumor.changeset(), now, out);
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
       switch (intake.offerPushed(rumor.changeset())) {
         case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), now);
@@ -321,6 +321,13 @@ public final class NodeStateMachine {
     }
     for (RumorId id : push.requested()) {
       broadcast.onRequested(id, push.sender(), now);
+    }
+  }
+
+  /// A host rebroadcasts its last version after each start, which must not renew a hold.
+  private void holdIfLate(Changeset.Full changeset, Moment now, Consumer<? super Effect> out) {
+    if (!versionVector.get(changeset.actor()).contains(changeset)) {
+      stability.onChangeset(changeset, now, out);
     }
   }
 
@@ -431,7 +438,7 @@ public final class NodeStateMachine {
         if (message instanceof SyncMessage.Changes(var changeset)) {
           if (changeset instanceof Changeset.Full full) {
             broadcast.onSeen(full);
-            stability.onChangeset(full, now, out);
+            holdIfLate(full, now, out);
           }
           if (syncClient.acceptChangeset(id, changeset, now, reportingLostHistory(now, out))
               && !intake.offerSynced(id, changeset)) {

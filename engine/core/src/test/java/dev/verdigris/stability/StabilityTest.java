@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 class StabilityTest {
@@ -107,5 +108,68 @@ class StabilityTest {
     }
     assertThat(node.state().quorum().voters()).containsExactly(SELF, FIRST);
     assertThat(node.state().gcWatermark()).isBetween(2L, stopped);
+  }
+
+  @Test
+  void joiningNodeIsStaleIfItHasSyncedFromAStalePeer() {
+    var wall = new HybridClock(() -> 1_000_000L * 1_000_000_000L);
+    var node =
+        new Stability(
+            StabilityConfig.DEFAULT,
+            new Identity(SELF, new NodeAddress(0, 1, 1), wall.now(), ClusterId.DEFAULT),
+            TombstoneGcState.NEW,
+            wall);
+    BiFunction<ActorId, GcWatermarks, SyncVerdict> evaluate =
+        (peer, watermarks) ->
+            node.evaluatePeer(
+                peer,
+                watermarks,
+                new SyncState(new TreeMap<>()),
+                false,
+                true,
+                new Moment(0),
+                effects::add);
+    assertThat(evaluate.apply(new ActorId(0, 9), PEER_WATERMARKS)).isEqualTo(SyncVerdict.ACCEPT);
+    var current = new GcWatermarks(999_000, 500_000, 3);
+    assertThat(evaluate.apply(FIRST, current)).isEqualTo(SyncVerdict.REJECT);
+    assertThat(evaluate.apply(SECOND, current)).isEqualTo(SyncVerdict.STALE);
+  }
+
+  @Test
+  void onlyHostsThatLeaveForGoodShrinkTheFleet() {
+    assertThat(sizeAfterLeaving(2)).isEqualTo(3);
+    assertThat(sizeAfterLeaving(90)).isEqualTo(2);
+  }
+
+  /// Of three hosts, one is partitioned, and another is stopped gracefully for some minutes. Returns the
+  /// size of the quorum.
+  private long sizeAfterLeaving(int minutes) {
+    var before =
+        new TombstoneGcState(
+            0,
+            0,
+            0,
+            1,
+            false,
+            Duration.ZERO,
+            new TreeMap<>(),
+            MemberRemovals.NONE,
+            new Quorum(1, 1, 1, 3, List.of(SELF, FIRST)),
+            GcLimits.NONE);
+    var node =
+        new Stability(
+            StabilityConfig.DEFAULT,
+            new Identity(SELF, new NodeAddress(0, 1, 1), clock.now(), ClusterId.DEFAULT),
+            before,
+            clock);
+    var peer = new Identity(FIRST, new NodeAddress(0, 2, 1), clock.now(), ClusterId.DEFAULT);
+    for (int minute = 0; minute < 120; minute++) {
+      Liveness liveness = minute > 0 && minute <= minutes ? Liveness.DOWN : Liveness.ALIVE;
+      node.tick(
+          List.of(new PersistedMember(new MemberUpdate(peer, 0, liveness), null)),
+          new Moment(Duration.ofMinutes(minute).toNanos()),
+          effects::add);
+    }
+    return node.state().quorum().size();
   }
 }

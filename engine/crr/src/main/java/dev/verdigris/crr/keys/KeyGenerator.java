@@ -119,7 +119,11 @@ public final class KeyGenerator {
                 + " ordinal",
             SlotOwners.RECENT_MAX)
         .forEach(row -> addActor(ActorId.ofBytes(row.requireBlob(0))));
-    setMembers(new MemberTable(sql).load());
+    List<PersistedMember> members = new MemberTable(sql).load();
+    setMembers(members);
+    // A member that is down was active later than most actors that were merely seen first more
+    // recently.
+    members.forEach(member -> addActor(member.update().member().actor()));
     for (ActorId actor : owners.actors()) {
       long newest =
           sql.query("SELECT max(id) FROM __vg_epoch WHERE actor = ?1", actor.toBytes()).number();
