@@ -312,6 +312,11 @@ public final class SimCluster implements AutoCloseable {
     guarded(() -> process.handle(new Input.RemoveMember(world.hosts.get(member).actor)));
   }
 
+  boolean isRemoved(int host, int member) {
+    SimProcess process = Objects.requireNonNull(world.hosts.get(host).process());
+    return process.node().stability().isRemoved(world.hosts.get(member).actor);
+  }
+
   public void restart(int host) {
     guarded(() -> start(world.hosts.get(host)));
   }

@@ -50,9 +50,10 @@ class MemberRemovalSimulationTest {
       cluster.removeMember(0, GONE);
       cluster.crash(0);
       List.of(0, 1, 2).forEach(cluster::restart);
-      cluster.run(COLLECTION_TIME);
+      cluster.run(RETENTION); // a removal does not end the wait that an absence has begun
       for (int node = 0; node < GONE; node++) {
         assertThat(cluster.query(node, CLOCKS)).as("node %d", node).containsExactly(List.of("2"));
+        assertThat(cluster.isRemoved(node, GONE)).as("node %d", node).isTrue();
       }
 
       cluster.heal(GONE);
