@@ -5,6 +5,8 @@ import dev.verdigris.protocol.Quorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -20,7 +22,7 @@ final class QuorumTracker {
   private static final int SETTLE_PERIODS_PER_SLACK = 144;
 
   private Quorum quorum;
-  private Set<ActorId> signers = Set.of();
+  private Set<ActorId> signers = Collections.emptySet();
 
   /// How long each voter has been down, and each other member has been up.
   private final TreeMap<ActorId, Duration> changingFor = new TreeMap<>();
@@ -48,7 +50,7 @@ final class QuorumTracker {
   }
 
   void setSigners(Set<ActorId> actors) {
-    signers = Set.copyOf(actors);
+    signers = new LinkedHashSet<>(actors);
   }
 
   void found(Collection<ActorId> voters, int up, long now) {

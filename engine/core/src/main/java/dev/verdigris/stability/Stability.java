@@ -21,6 +21,7 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ public final class Stability {
   private final TreeMap<ActorId, Long> newVoters = new TreeMap<>();
 
   /// The members that were active at the last tick of this process.
-  private Set<ActorId> wereActive = Set.of();
+  private Set<ActorId> wereActive = Collections.emptySet();
 
   /// The voters that have just left, each with the number of hosts that were up until then.
   private final TreeMap<ActorId, Integer> leavers = new TreeMap<>();
