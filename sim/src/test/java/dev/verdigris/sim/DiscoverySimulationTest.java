@@ -32,6 +32,7 @@ class DiscoverySimulationTest {
         LongStream.of(
             104, // packet loss left out an instance with probe_remotely
             148, // a restarted node began to serve without its own instances
+            175, // packet loss made all remote checks time out at once
             191, // a restart of the owner revealed the old address of a moved instance
             253, // a prober that resumed brought back an instance of a hung host
             320, // a node returned instances of a host that only it could not reach

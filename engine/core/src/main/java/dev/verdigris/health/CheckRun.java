@@ -14,7 +14,7 @@ final class CheckRun {
   /// The same limit for complete connections, which a server may count as errors of this host.
   private static final Duration THOROUGH_RETRY_MAX = Duration.ofMinutes(1);
 
-  /// A check that has passed fails after this many inconclusive runs, because packet loss causes some.
+  /// A check that has passed fails after this many missed runs, because packet loss causes some.
   /// They follow each other at once.
   private static final int MISSES_MAX = 4;
 
@@ -64,16 +64,16 @@ final class CheckRun {
   }
 
   /// Ignores the result of a run that this object did not start.
-  void finish(HealthEffect.RunCheck run, Outcome result, Moment now) {
+  ///
+  /// @param isSupervised whether the owner runs the check too, so that a failure can wait for a repeat
+  void finish(HealthEffect.RunCheck run, Outcome result, boolean isSupervised, Moment now) {
     if (running != run) {
       return;
     }
     running = null;
-    misses = result == Outcome.INCONCLUSIVE ? misses + 1 : 0;
-    if (result == Outcome.INCONCLUSIVE
-        && hasPassed
-        && outcome != Outcome.FAILED
-        && misses < MISSES_MAX) {
+    boolean isMiss = result == Outcome.INCONCLUSIVE || (result == Outcome.FAILED && isSupervised);
+    misses = isMiss ? misses + 1 : 0;
+    if (isMiss && hasPassed && outcome != Outcome.FAILED && misses < MISSES_MAX) {
       dueAt = now;
       return;
     }

@@ -290,7 +290,8 @@ final class PeerProber {
     checksRunning--;
     Target target = find(run.owner(), run.instance());
     if (target != null) {
-      target.checks.forEach(check -> check.finish(run, outcome, now));
+      boolean isSupervised = target.duty.assignment.supervision() == Supervision.ACTIVE;
+      target.checks.forEach(check -> check.finish(run, outcome, isSupervised, now));
       report(target, now);
     }
   }
