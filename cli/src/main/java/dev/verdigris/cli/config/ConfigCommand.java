@@ -2,9 +2,13 @@ package dev.verdigris.cli.config;
 
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.cli.doctor.CertificateChecks;
+import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
 import dev.verdigris.config.Config;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.discovery.runtime.DefinitionFiles;
 import java.time.Instant;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,7 +21,8 @@ public final class ConfigCommand extends CommandGroup {
   @Command(
       name = "check",
       description =
-          "Validate the configuration and report all errors. No node is started or contacted.")
+          "Validate the configuration and its service definition files, and report all errors. No"
+              + " node is started or contacted.")
   void check(
       @Option(
               names = "--show",
@@ -29,7 +34,17 @@ public final class ConfigCommand extends CommandGroup {
         .forEach(finding -> printNotice("warning: " + finding.problem()));
     if (show) {
       config.settings().forEach(setting -> printLine(setting.toml()));
-    } else {
+    }
+    DiscoveryConfig discovery = config.get(DiscoveryConfig.class);
+    List<String> errors =
+        DefinitionFiles.check(
+            discovery.services(),
+            discovery.servicePaths(),
+            notice -> printNotice("warning: " + notice));
+    if (!errors.isEmpty()) {
+      throw new CommandFailedException(String.join("\n", errors));
+    }
+    if (!show) {
       printLine("the configuration is valid: " + config.files().getFirst());
     }
   }

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigCommandTest {
   private static final String VALID =
@@ -51,6 +53,54 @@ class ConfigCommandTest {
     assertThat(cli.execute("config", "check", "-c", file)).isZero();
     assertThat(cli.out()).isEqualTo("the configuration is valid: " + file + "\n");
     assertThat(cli.err()).startsWith("warning: perf.apply_channel_len");
+  }
+
+  @Test
+  void reportsEveryInvalidDefinitionFile() throws IOException {
+    Path services = Files.createDirectory(directory.resolve("services"));
+    Files.writeString(services.resolve("empty.json"), "\r\n");
+    String file = file(VALID + "[discovery]\nservice_paths = ['" + services + "']\n");
+    assertThat(cli.execute("config", "check", "-c", file)).isZero();
+
+    Files.writeString(services.resolve("web.hcl"), "service {\n  name = \"web\"\n");
+    Files.writeString(
+        services.resolve("check.hcl"), "check {\nid = \"c\"\nttl = \"5s\"\nservice_id = \"x\"\n}");
+    assertThat(cli.execute("config", "check", "-c", file)).isEqualTo(1);
+    assertThat(cli.err()).contains("web.hcl: ", "check.hcl: check c").doesNotContain("empty.json");
+  }
+
+  @Test
+  void acceptsMetadataAsATable() throws IOException {
+    String file =
+        file(
+            VALID
+                + """
+                [discovery.node_meta]
+                Rack = "r=12"
+                [[discovery.services]]
+                name = "web"
+                meta = { version = 2 }
+                """);
+    assertThat(cli.execute("config", "check", "--show", "-c", file)).isZero();
+    assertThat(cli.out()).contains("\"Rack=r=12\"", "\"version=2\"");
+    assertThat(cli.err()).doesNotContain("unknown key");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          discovery.node_meta = { version = 1.10 } | such as { rack = "r12" }
+          discovery.node_meta = { "a=b" = "c" }    | such as { rack = "r12" }
+          discovery.node_meta.a.b = "c"            | such as { rack = "r12" }
+          discovery.services.name = "web"          | write [[discovery.services]]
+          discovery.services = "web"               | write [[discovery.services]]
+          reaper.tables.retention = "1d"           | write [reaper.tables.NAME]
+          """)
+  void adviceForAWrongFormShowsTheRightOne(String line, String advice) throws IOException {
+    assertThat(cli.execute("config", "check", "-c", file(line + "\n" + VALID))).isEqualTo(1);
+    assertThat(cli.err()).contains(advice);
   }
 
   @Test

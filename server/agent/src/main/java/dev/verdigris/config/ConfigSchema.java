@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,10 @@ public final class ConfigSchema {
   private record PathPattern(List<String> parts, Key<?> key) {}
 
   private static final String WILDCARD = "*";
+
+  /// The tables whose wildcard is a name. Any other is an index in an array of tables.
+  private static final Set<String> NAMED_TABLES = Set.of("reaper.tables", "bridge.queries");
+
   private static final int SUGGESTION_DISTANCE_MAX = 2;
 
   /// The schema of the standard server.
@@ -136,6 +141,26 @@ public final class ConfigSchema {
             pattern ->
                 pattern.parts().size() > written.size()
                     && startsWith(pattern.parts().subList(0, written.size()), written));
+  }
+
+  /// Says how to write the [table][#isTable] at `written`, which was given a value instead.
+  String describeTable(List<String> written) {
+    for (PathPattern pattern : patterns) {
+      int wildcard = pattern.parts().indexOf(WILDCARD);
+      if (wildcard > 0
+          && written.size() - wildcard <= 1
+          && startsWith(written, pattern.parts().subList(0, wildcard))
+          && !(written.size() > wildcard && isPredefinedTable(written))) {
+        String table = String.join(".", written.subList(0, wildcard));
+        return NAMED_TABLES.contains(normalize(table))
+            ? "must be a section: write [%s.NAME] on its own line, followed by its keys"
+                .formatted(table)
+            : "needs a list of sections: write [[%s]] on its own line, followed by its keys"
+                .formatted(table);
+      }
+    }
+    return "is a section: write [%s] on its own line, followed by its keys"
+        .formatted(String.join(".", written));
   }
 
   /// Returns whether `written` is a table with a fixed name rather than a user-defined one.

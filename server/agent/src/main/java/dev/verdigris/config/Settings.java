@@ -70,7 +70,14 @@ final class Settings {
 
   private void add(Object value, List<String> path, int line) {
     if (value instanceof TomlTable inner) {
-      addTable(inner, path);
+      if (schema.resolve(path).filter(each -> each.key().type().acceptsTable()).isPresent()) {
+        String name = String.join(".", path);
+        List<Setting> members =
+            inner.entrySet().stream().map(member -> setting(member, name, line)).toList();
+        addLeaf(setting(members, name, line), path);
+      } else {
+        addTable(inner, path);
+      }
     } else if (value instanceof TomlArray array
         && array.size() > 0
         && array.toList().stream().allMatch(TomlTable.class::isInstance)) {
@@ -154,14 +161,7 @@ final class Settings {
   private @Nullable ResolvedKey resolve(Setting setting, List<String> path) {
     ResolvedKey resolved = schema.resolve(path).orElse(null);
     if (resolved == null && schema.isTable(path)) {
-      reject(
-          setting,
-          setting.name()
-              + " ("
-              + setting.origin()
-              + ") is a section: write ["
-              + setting.name()
-              + "] on its own line, followed by its keys");
+      reject(setting, setting.name() + " (" + setting.origin() + ") " + schema.describeTable(path));
     } else if (resolved == null) {
       unknown.add(setting);
     }

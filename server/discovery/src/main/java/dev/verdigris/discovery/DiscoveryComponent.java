@@ -40,6 +40,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,13 +126,12 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
         host.address() == null
             ? NetUtil.toAddressString(node.gossipAddress().getAddress())
             : host.address();
-    return new Node(
-        name,
-        Node.idOf(name),
-        address,
-        datacenter,
-        Map.of("lan", address, "wan", address),
-        host.meta());
+    var tagged = new HashMap<>(Map.of("lan", address, "wan", address));
+    if (NetUtil.isValidIpV4Address(address) || NetUtil.isValidIpV6Address(address)) {
+      String family = address.contains(":") ? "_ipv6" : "_ipv4";
+      tagged.putAll(Map.of("lan" + family, address, "wan" + family, address));
+    }
+    return new Node(name, Node.idOf(name), address, datacenter, tagged, host.meta());
   }
 
   private static String hostName() {

@@ -21,8 +21,24 @@ import java.util.TreeMap;
 final class ServicesSection {
   private static final String TABLE = "discovery.services";
 
-  /// A list of `KEY=VALUE` strings.
-  static final Type<List<String>> PAIRS = Types.listOf(ServicesSection::pair);
+  /// Metadata: a table, or a list of `KEY=VALUE` strings.
+  static final Type<List<String>> PAIRS =
+      new Type<>() {
+        @Override
+        public List<String> read(Setting setting) throws InvalidValueException {
+          return Types.listOf(ServicesSection::pair).read(setting);
+        }
+
+        @Override
+        public boolean isList() {
+          return true;
+        }
+
+        @Override
+        public boolean acceptsTable() {
+          return true;
+        }
+      };
 
   private static final Key<String> NAME = text("name").required();
 
@@ -59,14 +75,25 @@ final class ServicesSection {
   }
 
   private static String pair(Setting setting) throws InvalidValueException {
-    String text = Types.TEXT.read(setting);
-    String[] parts = text.split("=", 2);
+    String[] parts =
+        switch (setting.value()) {
+          case String text -> text.split("=", 2);
+          case Map.Entry<?, ?> member when isScalar(member.getValue()) ->
+              new String[] {member.getKey().toString(), member.getValue().toString()};
+          default -> new String[0];
+        };
     if (parts.length < 2
         || !Names.isMetaKey(parts[0])
         || parts[1].length() > DefinitionLimits.META_VALUE_CHARS_MAX) {
-      throw new InvalidValueException(setting, "a key and a value, such as \"rack=r12\"");
+      throw new InvalidValueException(
+          setting, "keys with string values, such as { rack = \"r12\" } or [\"rack=r12\"]");
     }
-    return text;
+    return parts[0] + "=" + parts[1];
+  }
+
+  /// A float is excluded, because `1.10` would become `1.1`.
+  private static boolean isScalar(Object value) {
+    return value instanceof String || value instanceof Long || value instanceof Boolean;
   }
 
   static Map<String, String> toMap(List<String> pairs) {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -180,6 +181,54 @@ class RegistryTest {
 
     assertThat(a.instances("web")).isEmpty();
     assertThat(a.context().problems().has(ProblemCode.INVALID_SERVICE_FILE)).isFalse();
+  }
+
+  @Test
+  void keepsDefinitionsAndMaintenanceWhileTheirDirectoryIsMissing() throws Exception {
+    Path services = Files.createDirectory(directory.resolve("services"));
+    Files.writeString(services.resolve("web.json"), "{\"name\":\"web\"}");
+    a.servicePaths.add(services);
+    a.start();
+    a.registry().setServiceMaintenance("web", true, "");
+
+    Path moved = Files.move(services, directory.resolve("moved"));
+    a.reload();
+    assertThat(a.context().problems().has(ProblemCode.INVALID_SERVICE_FILE)).isTrue();
+    a.expect("web", "a/web=critical");
+
+    Files.move(moved, services);
+    a.reload();
+    assertThat(a.context().problems().has(ProblemCode.INVALID_SERVICE_FILE)).isFalse();
+    assertThat(a.instances("web")).containsExactly("a/web=critical");
+  }
+
+  @Test
+  @Tag("long")
+  void removesADeletedFileOnlyAfterTheFilesHaveSettled() throws Exception {
+    Path services = Files.createDirectory(directory.resolve("services"));
+    Path web = Files.writeString(services.resolve("web.json"), "{\"name\":\"web\"}");
+    a.servicePaths.add(services);
+    a.start();
+    a.registry().setServiceMaintenance("web", true, "");
+
+    Files.delete(web);
+    Path db = Files.writeString(services.resolve("db.json"), "{\"name\":\"db\"}");
+    a.expect("db", "a/db=passing");
+    assertThat(a.instances("web")).containsExactly("a/web=critical");
+
+    Files.writeString(services.resolve("web.hcl"), "service { name = \"web\" }");
+    Files.writeString(db, "");
+    a.expect("db");
+    assertThat(a.instances("web")).containsExactly("a/web=critical");
+    assertThat(a.context().problems().has(ProblemCode.INVALID_SERVICE_FILE)).isFalse();
+  }
+
+  @Test
+  void nodeHasTaggedAddressesOfItsFamily() throws Exception {
+    a.start();
+
+    assertThat(a.catalog().localNode().taggedAddresses())
+        .containsOnlyKeys("lan", "wan", "lan_ipv4", "wan_ipv4");
   }
 
   @Test

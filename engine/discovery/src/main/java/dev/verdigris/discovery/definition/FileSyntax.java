@@ -23,11 +23,15 @@ public final class FileSyntax {
 
   private FileSyntax() {}
 
-  /// Parses HCL, or JSON if the name of the file or its first character says so.
+  /// Parses HCL, or JSON if the name of the file or its first character says so. An empty file
+  /// defines nothing.
   public static @Nullable Object parse(String fileName, String text)
       throws InvalidDefinitionException {
     Definitions.requireSize(text.length());
     String start = text.stripLeading();
+    if (start.isEmpty()) {
+      return Map.of();
+    }
     return fileName.toLowerCase(Locale.ROOT).endsWith(".json")
             || start.startsWith("{")
             || start.startsWith("[")

@@ -14,4 +14,10 @@ public interface Type<T> {
   default boolean isList() {
     return false;
   }
+
+  /// Returns whether the key also accepts a TOML table. Its setting then has one element for each
+  /// member, whose value is a `Map.Entry`.
+  default boolean acceptsTable() {
+    return false;
+  }
 }

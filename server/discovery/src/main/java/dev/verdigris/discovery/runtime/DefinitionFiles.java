@@ -1,12 +1,12 @@
 package dev.verdigris.discovery.runtime;
 
 import dev.verdigris.component.Component;
-import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.FileSyntax;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.registry.RegistryException;
+import dev.verdigris.discovery.runtime.DefinitionSet.Listing;
 import dev.verdigris.node.files.FileWatcher;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
@@ -14,33 +14,30 @@ import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.Scheduler;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the definitions in the configuration and in `discovery.service_paths`, at startup and
-/// whenever the files change. A file that is invalid keeps its previous definitions, and does not
-/// affect the others. Of two definitions with the same ID, the later one counts. Thread-safe.
+/// whenever the files change. A file that is invalid or cannot be read keeps its previous
+/// definitions, and does not affect the others. Of two definitions with the same ID, the later one
+/// counts. Thread-safe.
 public final class DefinitionFiles implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(DefinitionFiles.class);
 
   /// A change is applied once the files have been stable for one interval.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /// How many more intervals the definitions of a deleted or emptied file are kept. Deployments
+  /// delete files before they write the new ones, and a deregistration also ends maintenance.
+  private static final int REMOVAL_POLLS = 5;
 
   private final RegistryService registry;
   private final ProblemRegistry problems;
@@ -49,15 +46,14 @@ public final class DefinitionFiles implements AutoCloseable {
   // Guarded by this.
   private Definitions configured = Definitions.NONE;
   private List<Path> paths = List.of();
-  private Listing listing = new Listing(List.of(), List.of());
+  private Listing listing = new Listing(List.of(), List.of(), List.of());
+  private int pollsUntilRemoval;
   private FileWatcher watcher = new FileWatcher(List.of());
   private Map<Path, Definitions> applied = Map.of();
   private List<String> errors = List.of();
   private List<String> notices = List.of();
   private Scheduler.@Nullable Task polls;
   private boolean isClosed;
-
-  private record Listing(List<Path> files, List<String> errors) {}
 
   public DefinitionFiles(RegistryService registry, ProblemRegistry problems, Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -80,9 +76,10 @@ public final class DefinitionFiles implements AutoCloseable {
     if (isClosed) {
       throw new NodeStoppingException();
     }
-    listing = list();
+    listing = Listing.of(paths, applied.keySet());
     watcher = new FileWatcher(listing.files());
-    apply();
+    pollsUntilRemoval = 0;
+    apply(new DefinitionSet(configured, listing, applied));
     return List.copyOf(errors);
   }
 
@@ -90,38 +87,32 @@ public final class DefinitionFiles implements AutoCloseable {
     if (isClosed) {
       return;
     }
-    Listing current = list();
+    Listing current = Listing.of(paths, applied.keySet());
     if (!current.equals(listing)) {
       listing = current;
-      watcher = new FileWatcher(current.files()).markChanged();
-      if (current.files().isEmpty()) {
-        apply(); // a watcher without files reports nothing
-      }
+      // A watcher without files would report nothing.
+      watcher = new FileWatcher(current.files().isEmpty() ? paths : current.files()).markChanged();
+      pollsUntilRemoval = 0;
     } else if (watcher.pollForChange()) {
-      apply();
+      var read = new DefinitionSet(configured, listing, applied);
+      pollsUntilRemoval = read.keepVanished(applied) ? REMOVAL_POLLS : 0;
+      apply(read);
+    } else if (pollsUntilRemoval > 0 && --pollsUntilRemoval == 0) {
+      apply(new DefinitionSet(configured, listing, applied));
     }
   }
 
-  private Listing list() {
-    var found = new Listing(new ArrayList<>(), new ArrayList<>());
-    for (Path path : paths) {
-      if (!Files.isDirectory(path)) {
-        found.files().add(path);
-        continue;
-      }
-      try (Stream<Path> entries = Files.list(path)) {
-        for (Path each : entries.sorted().toList()) {
-          String name = each.getFileName().toString().toLowerCase(Locale.ROOT);
-          if (!name.startsWith(".") && (name.endsWith(".json") || name.endsWith(".hcl"))) {
-            found.files().add(each);
-          }
-        }
-      } catch (IOException | UncheckedIOException failure) {
-        found.errors().add(path + " cannot be listed: " + failure);
-        applied.keySet().stream().filter(each -> each.startsWith(path)).forEach(found.files()::add);
-      }
-    }
-    return found;
+  /// Reads the files as a starting node does, and returns the errors.
+  ///
+  /// @param notices receives what the files contain without effect
+  public static List<String> check(
+      List<ServiceDefinition> services, List<Path> paths, Consumer<String> notices) {
+    var read =
+        new DefinitionSet(
+            new Definitions(services, List.of()), Listing.of(paths, Set.of()), Map.of());
+    read.merge();
+    read.notices().forEach(notices);
+    return read.errors();
   }
 
   /// Returns the text of a definition file.
@@ -150,95 +141,22 @@ public final class DefinitionFiles implements AutoCloseable {
     }
   }
 
-  private void apply() {
-    var found = new ArrayList<>(listing.errors());
-    var reserved = new HashSet<>(ids(configured));
-    var skipped = new TreeSet<String>();
-    var next = new LinkedHashMap<Path, Definitions>();
-    for (Path file : new LinkedHashSet<>(listing.files())) {
-      try {
-        Parsed parsed = parse(file.toString(), text(file), true);
-        requireUnreserved(file, parsed.definitions(), reserved);
-        skipped.addAll(FileSyntax.agentSettings(parsed.document()));
-        next.put(file, parsed.definitions());
-      } catch (InvalidDefinitionException invalid) {
-        found.add(String.valueOf(invalid.getMessage()));
-        Definitions previous = applied.getOrDefault(file, Definitions.NONE);
-        if (Collections.disjoint(reserved, ids(previous))) {
-          next.put(file, previous);
-        }
-      }
-    }
-    logNotices(skipped, next);
-    var services = new LinkedHashMap<String, ServiceDefinition>();
-    Stream.concat(Stream.of(configured), next.values().stream())
-        .flatMap(each -> each.services().stream())
-        .forEach(each -> services.put(each.service().id(), each));
-    var checks = new ArrayList<CheckDefinition>();
-    next.forEach(
-        (file, definitions) -> {
-          for (CheckDefinition check : definitions.checks()) {
-            if (check.serviceId().isEmpty() || services.containsKey(check.serviceId())) {
-              checks.add(check);
-            } else {
-              found.add(
-                  "%s: check %s refers to service %s, which no file defines"
-                      .formatted(file, check.id(), check.serviceId()));
-            }
-          }
-        });
+  private void apply(DefinitionSet read) {
+    Definitions all = read.merge();
+    var found = new ArrayList<>(read.errors());
+    var logged = new HashSet<>(notices);
+    notices = read.notices();
+    notices.stream().filter(logged::add).forEach(each -> LOG.log(Level.WARNING, "{0}", each));
     try {
-      registry.replaceFiles(
-          new Definitions(List.copyOf(services.values()), checks), found.isEmpty());
-      applied = next;
+      registry.replaceFiles(all, found.isEmpty());
+      applied = read.byFile();
     } catch (RegistryException rejected) {
       found.add(String.valueOf(rejected.getMessage()));
-      watcher.markChanged();
-    }
-    report(found);
-  }
-
-  private static void requireUnreserved(Path file, Definitions definitions, Set<String> reserved)
-      throws InvalidDefinitionException {
-    for (String id : ids(definitions)) {
-      if (reserved.contains(id)) {
-        throw new InvalidDefinitionException(
-            "%s: %s is already defined in the configuration; give each its own ID"
-                .formatted(file, id));
+      if (pollsUntilRemoval == 0) { // otherwise the removal may make room, and is the next attempt
+        watcher.markChanged();
       }
     }
-  }
-
-  /// Logs once what the files contain without effect.
-  private void logNotices(Set<String> skipped, Map<Path, Definitions> files) {
-    var current = new ArrayList<String>();
-    if (!skipped.isEmpty()) {
-      current.add(
-          "skipped the settings of Consul's agent in discovery.service_paths keys=" + skipped);
-    }
-    var seen = new HashSet<String>();
-    files.forEach(
-        (file, definitions) ->
-            ids(definitions).stream()
-                .filter(id -> !seen.add(id))
-                .forEach(
-                    id ->
-                        current.add(
-                            "a definition replaces an earlier one with the same ID file=%s definition=%s"
-                                .formatted(file, id))));
-    var logged = new HashSet<>(notices);
-    current.stream().filter(logged::add).forEach(each -> LOG.log(Level.WARNING, "{0}", each));
-    notices = current;
-  }
-
-  private static List<String> ids(Definitions definitions) {
-    var ids = new ArrayList<String>();
-    for (ServiceDefinition each : definitions.services()) {
-      ids.add("service " + each.service().id());
-      each.checks().forEach(check -> ids.add("check " + check.id()));
-    }
-    definitions.checks().forEach(check -> ids.add("check " + check.id()));
-    return ids;
+    report(found);
   }
 
   private void report(List<String> found) {

@@ -228,7 +228,7 @@ final class CatalogReader {
             () -> ifComplete(index.getAsLong(), isComplete),
             isCacheable,
             isSmall,
-            () -> ifComplete(render.get(), isComplete));
+            () -> ifComplete(isCached ? asCacheHit(render.get()) : render.get(), isComplete));
     // An index that this node has not issued comes from Consul, another node or a clock that was
     // wrong. Waiting for it would hide changes, so the client gets a valid index at once.
     Reply reply =
@@ -240,6 +240,11 @@ final class CatalogReader {
                 timeout,
                 read);
     return isConsistent ? new Reply.Delayed(sync::request, reply) : reply;
+  }
+
+  /// Every response comes from this node's copy, as one from Consul's agent cache does.
+  private static Response asCacheHit(Response response) {
+    return response.withHeader("X-Cache", "HIT").withHeader("Age", "0");
   }
 
   private static <T> T ifComplete(T result, BooleanSupplier isComplete) {

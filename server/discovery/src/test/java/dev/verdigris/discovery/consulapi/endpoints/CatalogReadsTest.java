@@ -135,6 +135,15 @@ class CatalogReadsTest {
   }
 
   @Test
+  void onlyACachedReadReportsACacheHit() throws IOException {
+    catalog.markReady();
+
+    assertThat(client.get("health/service/web").headers()).doesNotContainKey("X-Cache");
+    assertThat(client.get("health/service/web?cached").headers()).containsEntry("X-Cache", "HIT");
+    assertThat(client.get("catalog/service/web?cached").headers()).containsEntry("Age", "0");
+  }
+
+  @Test
   void selectsByDatacenterAndNodeMetadata() throws IOException {
     catalog.markReady();
     assertThat(ids(client.get("health/service/web"))).containsExactly("a", "b", "c");
