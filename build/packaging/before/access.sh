@@ -8,7 +8,7 @@ verdigris tls ca generate
 verdigris tls client generate --name app.example
 cp -r server ca_cert.pem /var/lib/verdigris
 chown -R verdigris /var/lib/verdigris
-cat >>/etc/corrosion/config.toml <<END
+cat >>/etc/verdigris/config.toml <<END
 [api.pg]
 addr = "127.0.0.1:5432"
 [api.pg.tls]

@@ -1,7 +1,7 @@
 # The listener and the user of the page, with a password that psql finds.
 echo '127.0.0.1:5470:verdigris:app:correct-horse' >.pgpass
 chmod 600 .pgpass
-cat >>/etc/corrosion/config.toml <<END
+cat >>/etc/verdigris/config.toml <<END
 [api.pg]
 addr = "127.0.0.1:5470"
 [[access.users]]

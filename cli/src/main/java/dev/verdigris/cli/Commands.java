@@ -39,6 +39,7 @@ import dev.verdigris.cli.setup.JoinTokenCommand;
 import dev.verdigris.cli.setup.NodeCommand;
 import dev.verdigris.cli.sim.SimCommand;
 import dev.verdigris.cli.template.TemplateCommand;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -46,66 +47,105 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// The top-level commands, in the order in which the help lists them.
 ///
 /// Picocli takes about 10 ms to inspect each command class, so only the commands that the arguments
 /// may refer to are registered.
 final class Commands {
-  static final Map<String, Class<?>> ALL =
-      inOrder(
-          List.of(
-              Map.entry("agent", AgentCommand.class),
-              Map.entry("init", InitCommand.class),
-              Map.entry("join", JoinCommand.class),
-              Map.entry("demo", DemoCommand.class),
-              Map.entry("devcluster", DevclusterCommand.class),
-              Map.entry("query", QueryCommand.class),
-              Map.entry("exec", ExecCommand.class),
-              Map.entry("load", LoadCommand.class),
-              Map.entry("template", TemplateCommand.class),
-              Map.entry("service", ServiceCommand.class),
-              Map.entry("reload", ReloadCommand.class),
-              Map.entry("doctor", DoctorCommand.class),
-              Map.entry("status", StatusCommand.class),
-              Map.entry("health", HealthCommand.class),
-              Map.entry("shutdown", ShutdownCommand.class),
-              Map.entry("cluster", ClusterCommand.class),
-              Map.entry("bridge", BridgeCommand.class),
-              Map.entry("join-token", JoinTokenCommand.class),
-              Map.entry("node", NodeCommand.class),
-              Map.entry("ca", CaCommand.class),
-              Map.entry("sync", SyncCommand.class),
-              Map.entry("subs", SubsCommand.class),
-              Map.entry("statements", StatementsCommand.class),
-              Map.entry("actor", ActorCommand.class),
-              Map.entry("db", DbCommand.class),
-              Map.entry("backup", BackupCommand.class),
-              Map.entry("restore", RestoreCommand.class),
-              Map.entry("reseed", ReseedCommand.class),
-              Map.entry("import", ImportCommand.class),
-              Map.entry("consul", ConsulCommand.class),
-              Map.entry("config", ConfigCommand.class),
-              Map.entry("log", LogCommand.class),
-              Map.entry("tls", TlsCommand.class),
-              Map.entry("user", UserCommand.class),
-              Map.entry("access", AccessCommand.class),
-              Map.entry("console", ConsoleCommand.class),
-              Map.entry("sim", SimCommand.class),
-              Map.entry("reload-dicts", ReloadDictsCommand.class),
-              Map.entry("plumtree", PlumtreeCommand.class),
-              Map.entry("help", HelpCommand.class),
-              Map.entry("completion", CompletionCommand.class),
-              Map.entry("train-start", AotTrainingCommand.class)));
+  /// The commands for one task.
+  private record Group(String heading, List<Map.Entry<String, Class<?>>> commands) {}
+
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group(
+              "Try it",
+              List.of(
+                  Map.entry("demo", DemoCommand.class),
+                  Map.entry("devcluster", DevclusterCommand.class),
+                  Map.entry("sim", SimCommand.class))),
+          new Group(
+              "Set up a cluster",
+              List.of(
+                  Map.entry("init", InitCommand.class),
+                  Map.entry("join", JoinCommand.class),
+                  Map.entry("agent", AgentCommand.class),
+                  Map.entry("join-token", JoinTokenCommand.class),
+                  Map.entry("node", NodeCommand.class),
+                  Map.entry("ca", CaCommand.class))),
+          new Group(
+              "Discover services",
+              List.of(
+                  Map.entry("service", ServiceCommand.class),
+                  Map.entry("template", TemplateCommand.class),
+                  Map.entry("consul", ConsulCommand.class))),
+          new Group(
+              "Read and write data",
+              List.of(
+                  Map.entry("query", QueryCommand.class),
+                  Map.entry("exec", ExecCommand.class),
+                  Map.entry("load", LoadCommand.class))),
+          new Group(
+              "Monitor and diagnose",
+              List.of(
+                  Map.entry("status", StatusCommand.class),
+                  Map.entry("health", HealthCommand.class),
+                  Map.entry("doctor", DoctorCommand.class),
+                  Map.entry("console", ConsoleCommand.class),
+                  Map.entry("cluster", ClusterCommand.class),
+                  Map.entry("bridge", BridgeCommand.class),
+                  Map.entry("sync", SyncCommand.class),
+                  Map.entry("subs", SubsCommand.class),
+                  Map.entry("statements", StatementsCommand.class),
+                  Map.entry("actor", ActorCommand.class),
+                  Map.entry("log", LogCommand.class))),
+          new Group(
+              "Configure and stop a node",
+              List.of(
+                  Map.entry("config", ConfigCommand.class),
+                  Map.entry("reload", ReloadCommand.class),
+                  Map.entry("shutdown", ShutdownCommand.class))),
+          new Group(
+              "Control access",
+              List.of(
+                  Map.entry("user", UserCommand.class),
+                  Map.entry("access", AccessCommand.class),
+                  Map.entry("tls", TlsCommand.class))),
+          new Group(
+              "Back up and recover",
+              List.of(
+                  Map.entry("backup", BackupCommand.class),
+                  Map.entry("restore", RestoreCommand.class),
+                  Map.entry("reseed", ReseedCommand.class),
+                  Map.entry("db", DbCommand.class))),
+          new Group(
+              "Get help",
+              List.of(
+                  Map.entry("help", HelpCommand.class),
+                  Map.entry("completion", CompletionCommand.class),
+                  Map.entry("train-start", AotTrainingCommand.class))),
+          new Group(
+              "Move from Corrosion",
+              List.of(
+                  Map.entry("import", ImportCommand.class),
+                  Map.entry("reload-dicts", ReloadDictsCommand.class),
+                  Map.entry("plumtree", PlumtreeCommand.class))));
+
+  static final Map<String, Class<?>> ALL = inOrder();
 
   /// Commands that need the complete command tree.
   private static final Set<String> NEED_FULL_TREE = Set.of("help", "completion", "train-start");
 
   private Commands() {}
 
-  private static Map<String, Class<?>> inOrder(List<Map.Entry<String, Class<?>>> entries) {
+  private static Map<String, Class<?>> inOrder() {
     var map = new LinkedHashMap<String, Class<?>>();
-    entries.forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+    for (Group group : GROUPS) {
+      group.commands().forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+    }
     return Collections.unmodifiableMap(map);
   }
 
@@ -115,5 +155,33 @@ final class Commands {
     Set<String> named =
         Arrays.stream(arguments).filter(ALL::containsKey).collect(Collectors.toSet());
     return named.isEmpty() || !Collections.disjoint(named, NEED_FULL_TREE) ? ALL.keySet() : named;
+  }
+
+  /// Makes the root's help list the commands by task, in front of the global options.
+  static void groupInHelp(CommandLine root) {
+    UsageMessageSpec usage = root.getCommandSpec().usageMessage();
+    var keys = new ArrayList<>(usage.sectionKeys());
+    keys.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    keys.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+    keys.add(
+        keys.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1,
+        UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
+    usage.sectionKeys(keys);
+    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::render);
+  }
+
+  private static String render(Help root) {
+    var text = new StringBuilder();
+    Map<String, Help> visible = root.subcommands();
+    for (Group group : GROUPS) {
+      var listed = new LinkedHashMap<String, Help>();
+      for (Map.Entry<String, Class<?>> each : group.commands()) {
+        listed.compute(each.getKey(), (name, _) -> visible.get(name));
+      }
+      if (!listed.isEmpty()) {
+        text.append("%n%s:%n%s".formatted(group.heading(), root.commandList(listed)));
+      }
+    }
+    return text + "%nGlobal options:%n".formatted();
   }
 }

@@ -14,13 +14,14 @@ final class Examples {
           Map.entry(
               "",
               List.of(
-                  "verdigris agent --dev",
-                  "verdigris query 'SELECT name, port FROM apps'",
+                  "verdigris demo",
+                  "verdigris init",
+                  "verdigris service list",
                   "verdigris help query")),
           Map.entry(
               "agent",
               List.of(
-                  "verdigris agent --dev", "verdigris agent --config /etc/corrosion/config.toml")),
+                  "verdigris agent --dev", "verdigris agent --config /etc/verdigris/config.toml")),
           Map.entry("demo", List.of("verdigris demo", "verdigris demo --input rows.csv --keep")),
           Map.entry(
               "devcluster",

@@ -27,7 +27,10 @@ import picocli.CommandLine.ScopeType;
 /// The options defined here may appear before or after the subcommand.
 @Command(
     name = "verdigris",
-    description = "SQLite on every node, replicated by gossip.",
+    description =
+        "Service discovery without servers or a quorum. Every node serves DNS, Consul's HTTP API"
+            + " and xDS from its own copy of a replicated SQLite database, which also stores your"
+            + " tables.",
     mixinStandardHelpOptions = true,
     scope = ScopeType.INHERIT,
     versionProvider = Main.Version.class)
@@ -36,7 +39,9 @@ public final class Main extends CommandGroup implements GlobalOptions {
       names = {"-c", "--config"},
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Configuration file (default: /etc/corrosion/config.toml).")
+      description =
+          "Configuration file (default: /etc/verdigris/config.toml, or else"
+              + " /etc/corrosion/config.toml).")
   private @Nullable Path config;
 
   @Option(
@@ -134,6 +139,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
   private static CommandLine commandLine(Set<String> names) {
     var root = new CommandLine(new Main());
     names.forEach(name -> root.addSubcommand(new CommandLine(Commands.ALL.get(name))));
+    Commands.groupInHelp(root);
     return Examples.addTo(OptionConverters.registerWith(root))
         .setExpandAtFiles(false) // `--param @name` is a literal value
         .setUsageHelpAutoWidth(true)

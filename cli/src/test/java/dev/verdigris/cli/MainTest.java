@@ -25,6 +25,22 @@ class MainTest {
   }
 
   @Test
+  void helpGroupsEveryCommandByTaskWithCorrosionsLast() {
+    assertThat(cli.execute("--help")).isZero();
+
+    assertThat(cli.out())
+        .containsSubsequence(
+            "Service discovery",
+            "\nSet up a cluster:\n  init ",
+            "\nMove from Corrosion:\n",
+            "\n  plumtree ",
+            "\nGlobal options:\n");
+    Commands.ALL.keySet().stream()
+        .filter(name -> !name.equals("train-start"))
+        .forEach(name -> assertThat(cli.out()).containsOnlyOnce("\n  " + name + " "));
+  }
+
+  @Test
   void usageErrorExitsWith2() {
     assertThat(cli.execute()).isEqualTo(2);
     assertThat(cli.execute("--nope")).isEqualTo(2);

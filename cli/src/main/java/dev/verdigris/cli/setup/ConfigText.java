@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.config.DefaultPaths;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
 import dev.verdigris.pki.PkiFiles;
@@ -26,12 +27,16 @@ record ConfigText(
       List.of(
           "[db]",
           "path = \"/var/lib/verdigris/state.db\"",
-          "schema_paths = [\"/etc/corrosion/schema\"]",
+          "schema_paths = [\"/etc/verdigris/schema\"]",
           "[api]",
           "bind_addr = \"127.0.0.1:8080\"",
           "[gossip]",
           "bind_addr = \"127.0.0.1:8787\"",
           "plaintext = true");
+
+  /// The lines that an installation in `/etc/corrosion` lacks.
+  private static final List<String> PACKAGED_ADMIN =
+      List.of("[admin]", "uds_path = " + quote(DefaultPaths.ADMIN_SOCKET));
 
   /// Returns whether a file has no settings other than the packaged ones, so that replacing it loses
   /// nothing.
@@ -40,6 +45,8 @@ record ConfigText(
         text.lines()
             .map(String::strip)
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+            .filter(line -> !PACKAGED_ADMIN.contains(line))
+            .map(line -> line.replace("/etc/corrosion/", "/etc/verdigris/"))
             .toList();
     return settings.isEmpty() || settings.equals(PACKAGED);
   }

@@ -3,8 +3,10 @@ package dev.verdigris.cli.setup;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.config.Config;
+import dev.verdigris.config.DefaultPaths;
 import dev.verdigris.pki.PkiFiles;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +21,22 @@ record NodeLayout(
   static NodeLayout of(Target target, @Nullable Path dataDirectory) {
     Path config =
         absolute(Objects.requireNonNullElse(target.configFile(), target.context().defaultConfig()));
-    boolean isSystemWide = config.equals(Config.DEFAULT_FILE);
+    List<Path> defaults = List.of(DefaultPaths.SYSTEM.current(), DefaultPaths.SYSTEM.legacy());
+    boolean isSystemWide = defaults.contains(config);
     boolean isService =
         isSystemWide
-            || config.equals(Config.DEFAULT_FILE.resolveSibling(GlobalOptions.GATEWAY_CONFIG));
+            || defaults.stream()
+                .anyMatch(each -> config.equals(each.resolveSibling(GlobalOptions.GATEWAY_CONFIG)));
     Path data =
         absolute(
             Objects.requireNonNullElse(
                 dataDirectory, isSystemWide ? SYSTEM_DATA : config.resolveSibling("data")));
-    Path socket =
-        target.adminPath() == null && !isSystemWide
-            ? data.resolve("admin.sock")
-            : target.adminPath();
+    Path socket = target.adminPath();
+    if (socket == null && !isSystemWide) {
+      socket = data.resolve("admin.sock");
+    } else if (socket == null && Config.DEFAULT_FILE.equals(DefaultPaths.SYSTEM.current())) {
+      socket = DefaultPaths.ADMIN_SOCKET;
+    }
     return new NodeLayout(
         config,
         isService,

@@ -462,6 +462,9 @@ class JoinCommandTest {
   void packagedConfigurationCountsAsUnedited() throws IOException {
     String packaged = Files.readString(Path.of("../build/packaging/config.toml"));
     assertThat(ConfigText.isUnedited(packaged)).isTrue();
+    String legacy =
+        packaged.replace("/etc/verdigris", "/etc/corrosion").replaceFirst("\\[admin]\n.*", "");
+    assertThat(ConfigText.isUnedited(legacy)).isTrue();
     assertThat(ConfigText.isUnedited(packaged + "bootstrap = []\n")).isFalse();
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// `docs/reference/configuration.md` describes. [Section] explains how to add a section.
 public final class Config {
   /// The configuration file that is used unless the command line specifies another.
-  public static final Path DEFAULT_FILE = Path.of("/etc/corrosion/config.toml");
+  public static final Path DEFAULT_FILE = DefaultPaths.SYSTEM.config();
 
   /// The `[db]` section.
   ///

@@ -83,6 +83,7 @@ public record ConfigSource(
     var warnings = new ArrayList<String>();
     var files = new ArrayList<Path>();
     if (file != null) {
+      DefaultPaths.SYSTEM.describeIgnored(file).ifPresent(warnings::add);
       files.addAll(ConfigDirectory.list(ConfigDirectory.of(file), warnings::add));
     }
     for (Path each : files) {
