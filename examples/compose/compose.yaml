@@ -6,6 +6,8 @@ name: verdigris
 
 x-node: &node
   image: verdigris
+  read_only: true
+  cap_drop: [ALL]
   restart: unless-stopped
   stop_grace_period: 60s
   entrypoint: [sh, -ec]
@@ -25,7 +27,7 @@ x-joining-node: &joining-node
   command:
     - |
       [ -e /var/lib/verdigris/pki/admin-token ] ||
-        echo "$$JOIN_TOKEN" | verdigris join - --advertise "$$(hostname)" --no-start
+        echo "$$JOIN_TOKEN" | verdigris join - --advertise "$$(uname -n)" --no-start
       exec verdigris agent
 
 services:
@@ -37,15 +39,15 @@ services:
         [ -e /var/lib/verdigris/pki/admin-token ] || verdigris init --advertise node-1 --ttl 1s --no-start >/dev/null
         exec verdigris agent
     ports: ["127.0.0.1:8080:8080"]
-    volumes: ["config-1:/etc/corrosion", "data-1:/var/lib/verdigris"]
+    volumes: ["config-1:/etc/verdigris", "data-1:/var/lib/verdigris"]
   node-2:
     <<: *joining-node
     hostname: node-2
-    volumes: ["config-2:/etc/corrosion", "data-2:/var/lib/verdigris"]
+    volumes: ["config-2:/etc/verdigris", "data-2:/var/lib/verdigris"]
   node-3:
     <<: *joining-node
     hostname: node-3
-    volumes: ["config-3:/etc/corrosion", "data-3:/var/lib/verdigris"]
+    volumes: ["config-3:/etc/verdigris", "data-3:/var/lib/verdigris"]
 
 volumes:
   config-1:

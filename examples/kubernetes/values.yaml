@@ -1,6 +1,6 @@
 # See docs/operations/kubernetes.md.
 
-# Your build of the Containerfile, such as registry.example.com/verdigris:TAG. Required.
+# The image in your registry, such as registry.example.com/verdigris:TAG. Required.
 image: ""
 imagePullSecrets: []
 clusterDomain: cluster.local

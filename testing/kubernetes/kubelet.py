@@ -1,7 +1,6 @@
 """Runs the containers of a pod specification in namespaces, in place of a kubelet.
 
-A container's root has this machine's /usr and the distribution under test, laid out as in the
-Containerfile. One hosts file stands in for the cluster's DNS.
+One hosts file stands in for the cluster's DNS.
 """
 
 import base64
@@ -12,62 +11,25 @@ import signal
 import ssl
 import subprocess
 from contextlib import suppress
-from functools import cache
 from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
 from apiserver import ApiServer
-from harness import launchers
+from containers import Image, Mount, add_host
 from harness.waiting import TIMEOUT_SECONDS, await_true
 
 Json = dict[str, Any]
 
 
-def ip(arguments: str) -> None:
-    subprocess.run(["ip", *arguments.split()], check=True)
-
-
-def _mount(source: Path, target: str | Path, is_writable: bool = False) -> list[str]:
-    """Creates the parent directory explicitly, because only root could enter an implicit one."""
-    bind = "--bind" if is_writable else "--ro-bind"
-    return ["--dir", str(Path(target).parent), bind, str(source), str(target)]
-
-
-@cache
-def _image() -> list[str]:
-    """Returns the options with which bubblewrap builds a container's root and environment."""
-    launcher = launchers.current().resolve()
-    subprocess.run([launcher, "--version"], check=True, capture_output=True)  # records the cache
-    java = subprocess.check_output([launcher.parent / "find-jdk", "--runtime"], text=True).strip()
-    options = ["--proc", "/proc", "--dev", "/dev", "--symlink", "/run", "/var/run", "--clearenv"]
-    system = [Path("/usr"), Path("/bin"), *Path("/").glob("lib*"), *Path("/etc").glob("java*")]
-    for path in *system, Path(java), launcher.parents[1]:
-        options += _mount(path, path)
-    options += ["--setenv", "PATH", f"{launcher.parent}:/usr/bin:/bin"]
-    options += ["--setenv", "HOME", "/var/lib/verdigris", "--setenv", "VERDIGRIS_JAVA_HOME", java]
-    return options
-
-
 class Kubelet:
     """The network and the shared files of all pods."""
 
-    def __init__(self, api: ApiServer, directory: Path) -> None:
+    def __init__(self, api: ApiServer, image: Image, directory: Path) -> None:
         self.api = api
+        self.image = image
         self.directory = directory
         self.pods: list[Pod] = []
-        self.etc = {
-            "passwd": "root:x:0:0::/:\nverdigris:x:999:999::/var/lib/verdigris:\n",
-            "group": "root:x:0:\nverdigris:x:999:\n",
-            "nsswitch.conf": "hosts: files\n",
-            "host.conf": "multi on\n",
-            "hosts": "",
-        }
-        for name, text in self.etc.items():
-            (directory / name).write_text(text)
-        ip("link add pods type bridge")
-        ip("address add 192.0.2.1/24 dev pods")
-        ip("link set pods up")
 
     def create_pod(self, workload: Json, name: str) -> "Pod":
         """Creates a pod with a new address, and with the volume of an earlier one of its name.
@@ -104,15 +66,10 @@ class Pod:
         self._directory = kubelet.directory / self._namespace
         self._directory.mkdir()
         self.log = self._directory / "log"
-        self._pending: list[Json] = [*self.spec["initContainers"], self.main]
+        self._pending: list[Json] = [*self.spec.get("initContainers", []), self.main]
         self._process: subprocess.Popen[bytes] | None = None
-        ip(f"netns add {self._namespace}")
-        ip(f"link add {self._namespace} type veth peer eth0 netns {self._namespace}")
-        ip(f"link set {self._namespace} master pods up")
-        ip(f"-n {self._namespace} link set lo up")
-        ip(f"-n {self._namespace} link set eth0 up")
         self.ip = f"192.0.2.{number}"
-        ip(f"-n {self._namespace} address add {self.ip}/24 dev eth0")
+        add_host(self._namespace, self.ip)
         self._volumes = self._create_volumes()
         self.update_volumes()
 
@@ -159,27 +116,25 @@ class Pod:
         return variables
 
     def _command(self, container: Json, command: list[str]) -> list[str]:
-        options = ["--unshare-uts", "--hostname", self.name]
-        for name in self.kubelet.etc:
-            options += _mount(self.kubelet.directory / name, f"/etc/{name}")
+        mounts = [Mount(self.kubelet.directory / "hosts", "/etc/hosts")]
         for mount in container["volumeMounts"]:
             volume = self._volumes[mount["name"]]
             source = volume / mount.get("subPath", "")
             if not source.exists():
                 source.mkdir()
                 source.chmod(volume.stat().st_mode)
-            options += _mount(source, mount["mountPath"], is_writable=not mount.get("readOnly"))
-        options += _image()  # after the volumes, because the distribution may be below /tmp
-        for name, value in self._environment(container).items():
-            options += ["--setenv", name, value]
+            mounts.append(Mount(source, mount["mountPath"], not mount.get("readOnly")))
         security = self.spec["securityContext"] | container["securityContext"]
-        if security["readOnlyRootFilesystem"]:
-            options += ["--remount-ro", "/"]
-        added = "".join(f",+{each.lower()}" for each in security["capabilities"].get("add", []))
-        user = f"--reuid {security['runAsUser']} --regid {security['runAsGroup']} --clear-groups"
-        limits = f"--no-new-privs --inh-caps -all --bounding-set -all{added}"
-        network = ["nsenter", f"--net=/run/netns/{self._namespace}"]
-        return [*network, "bwrap", *options, "setpriv", *f"{user} {limits}".split(), *command]
+        assert security["readOnlyRootFilesystem"]
+        return self.kubelet.image.command(
+            command,
+            hostname=self.name,
+            network=self._namespace,
+            mounts=mounts,
+            variables=self._environment(container),
+            user=f"{security['runAsUser']}:{security['runAsGroup']}",
+            capabilities=security["capabilities"].get("add", []),
+        )
 
     def advance(self) -> None:
         """Starts the next container if the previous one has finished. None may fail."""

@@ -35,7 +35,7 @@ def register(agent: Pod, service: str, address: str, token: str) -> int:
 
 
 def authority(pod: Pod) -> str:
-    return pod.exec("cat", "/etc/corrosion/cluster-ca.pem")
+    return pod.exec("cat", "/etc/verdigris/cluster-ca.pem")
 
 
 def test_api_server_accepts_the_defaults(api: ApiServer) -> None:
@@ -50,6 +50,29 @@ def test_helm_rejects_an_unusable_value(api: ApiServer, setting: str) -> None:
     result = api.try_run("helm", "template", CHART, IMAGE, "--set", setting)
     assert result.returncode != 0
     assert re.split("[.=]", setting)[0] in result.stderr
+
+
+def test_upgrade_restarts_the_pods_for_every_setting(api: ApiServer) -> None:
+    def templates() -> list[object]:
+        workloads = api.get("statefulset", "up-signer"), api.get("daemonset", "up-agent")
+        return [each["spec"]["template"] for each in workloads]
+
+    api.run("helm", "install", "up", CHART, IMAGE, "--set=consulApiAnonymous=write")
+    upgrade = ("helm", "upgrade", "up", CHART, "--reuse-values")
+    for setting in "consulApiAnonymous=none", "config=# changed", r"schema.a\.sql=-- changed":
+        before = templates()
+        api.run(*upgrade, "--set", setting)
+        assert all(old != new for old, new in zip(before, templates(), strict=True)), setting
+
+    before = templates()
+    api.run(*upgrade)
+    assert templates() == before
+    assert "cannot change" in api.try_run(*upgrade, "--set", "ports.gossip=9000").stderr
+
+
+def test_service_keeps_an_agent_that_is_not_ready(api: ApiServer) -> None:
+    api.run("helm", "install", "dns", CHART, IMAGE)
+    assert api.get("service", "dns")["spec"]["publishNotReadyAddresses"]
 
 
 def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) -> None:

@@ -10,6 +10,11 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
+{{/* Some settings apply only when a node starts, so every change restarts the pods. */}}
+{{- define "verdigris.annotations" -}}
+checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
+{{- end }}
+
 {{- define "verdigris.pod" -}}
 terminationGracePeriodSeconds: 60
 enableServiceLinks: false
@@ -46,10 +51,10 @@ securityContext:
 
 {{- define "verdigris.mounts" -}}
 - { name: state, mountPath: /var/lib/verdigris, subPath: data }
-- { name: state, mountPath: /etc/corrosion, subPath: config }
-- { name: settings, mountPath: /etc/corrosion/config.d, readOnly: true }
-- { name: schema, mountPath: /etc/corrosion/schema, readOnly: true }
-- { name: run, mountPath: /run/corrosion }
+- { name: state, mountPath: /etc/verdigris, subPath: config }
+- { name: settings, mountPath: /etc/verdigris/config.d, readOnly: true }
+- { name: schema, mountPath: /etc/verdigris/schema, readOnly: true }
+- { name: run, mountPath: /run/verdigris }
 - { name: tmp, mountPath: /tmp }
 {{- end }}
 
@@ -62,7 +67,7 @@ securityContext:
 
 {{/* Shell lines that join the cluster. A pod that is already a member needs no token. */}}
 {{- define "verdigris.join" -}}
-until [ -e /etc/corrosion/config.toml ] || [ -s /join/token ]; do sleep 2; done
+until [ -e /etc/verdigris/config.toml ] || [ -s /join/token ]; do sleep 2; done
 exec verdigris join --token-file /join/token --via {{ include "verdigris.signers" . }}:{{ .Values.ports.gossip }} \
   --name "$NAME" --advertise "$ADDRESS" --no-start "$@"
 {{- end }}

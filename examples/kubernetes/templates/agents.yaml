@@ -5,6 +5,7 @@ metadata:
   name: {{ .Release.Name }}
 spec:
   internalTrafficPolicy: Local # each pod reaches the agent on its own Kubernetes node
+  publishNotReadyAddresses: true # there is no other, and one with a full disk still answers
   selector: {{- $labels | nindent 4 }}
   ports:
     - { name: dns, port: 53, targetPort: dns, protocol: UDP }
@@ -21,6 +22,7 @@ spec:
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+      annotations: {{- include "verdigris.annotations" . | nindent 8 }}
     spec:
       {{- include "verdigris.pod" . | nindent 6 }}
       hostNetwork: true
@@ -50,7 +52,7 @@ spec:
             - |
               # The certificate contains the host's IP address, so a new address needs a new one.
               ADDRESS=$POD_IP:{{ .Values.ports.gossip }}
-              if [ -e /etc/corrosion/config.toml ] && ! grep -qF "bind_addr = \"$ADDRESS\"" /etc/corrosion/config.toml; then
+              if [ -e /etc/verdigris/config.toml ] && ! grep -qF "bind_addr = \"$ADDRESS\"" /etc/verdigris/config.toml; then
                 set -- --force
               fi
               {{- include "verdigris.join" . | nindent 14 }}

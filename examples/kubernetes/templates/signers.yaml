@@ -1,9 +1,15 @@
 {{- $labels := include "verdigris.labels" (list . "signer") }}
 {{- $signers := include "verdigris.signers" . }}
+{{- $address := printf "%s:%v" $signers .Values.ports.gossip }}
+{{- $installed := lookup "v1" "Service" .Release.Namespace (print .Release.Name "-signers") }}
+{{- if ne $address (dig "metadata" "annotations" "signers-address" $address $installed) }}
+{{- fail "ports.gossip and clusterDomain cannot change, because certificates and join tokens contain them" }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-signers
+  annotations: { signers-address: {{ quote $address }} }
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # a node needs its peers to become ready
@@ -35,6 +41,7 @@ spec:
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+      annotations: {{- include "verdigris.annotations" . | nindent 8 }}
     spec:
       {{- include "verdigris.pod" . | nindent 6 }}
       topologySpreadConstraints:
@@ -52,7 +59,7 @@ spec:
               # The certificate contains the pod's DNS name, so its IP address may change.
               ADDRESS=$NAME.{{ $signers }}:{{ .Values.ports.gossip }}
               # A token or a running signer shows that the cluster exists, and that this pod has lost its volume.
-              if [ "$NAME" = {{ .Release.Name }}-signer-0 ] && [ ! -e /etc/corrosion/config.toml ] && [ ! -s /join/token ] &&
+              if [ "$NAME" = {{ .Release.Name }}-signer-0 ] && [ ! -e /etc/verdigris/config.toml ] && [ ! -s /join/token ] &&
                 ! timeout 10 bash -c ': </dev/tcp/{{ $signers }}/{{ .Values.ports.gossip }}' 2>/dev/null; then
                 exec verdigris init --name "$NAME" --advertise "$ADDRESS" --ttl 1s --no-start >/dev/null
               fi
