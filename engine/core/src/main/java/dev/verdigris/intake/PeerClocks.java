@@ -1,5 +1,6 @@
 package dev.verdigris.intake;
 
+import org.jspecify.annotations.Nullable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -24,6 +25,10 @@ public final class PeerClocks {
   /// The number of most recently heard peers with which the local clock is compared.
   static final int COMPARED_MAX = 9;
 
+  /// After a pause, timestamps that seem behind are ignored for this long, because the messages
+  /// that waited for this node carry old ones.
+  static final Duration BACKLOG_MAX = Duration.ofSeconds(5);
+
   private final HybridClock clock;
   private final TreeSet<ActorId> drifting = new TreeSet<>();
   private final TreeSet<ActorId> behind = new TreeSet<>();
@@ -33,6 +38,8 @@ public final class PeerClocks {
 
   private boolean localIsSkewed;
   private boolean localIsUnset;
+  private @Nullable Timestamp observedAt;
+  private @Nullable Timestamp resumedAt;
 
   public PeerClocks(HybridClock clock) {
     this.clock = clock;
@@ -66,6 +73,9 @@ public final class PeerClocks {
       out.accept(new Effect.EmitEvent(new Event.ClockDrift(actor, peerTime)));
     }
     Duration offset = clock.wallTimeSince(peerTime);
+    if (isReadingBacklog() && offset.compareTo(BACKLOG_MAX) > 0) {
+      return;
+    }
     if (offset.compareTo(BEHIND_MIN) <= 0) {
       if (behind.remove(actor)) {
         out.accept(new Effect.EmitEvent(new Event.ClockBehind(actor, Duration.ZERO)));
@@ -79,6 +89,20 @@ public final class PeerClocks {
       offsets.remove(offsets.firstEntry().getKey());
     }
     checkLocalSkew(out);
+  }
+
+  /// Returns whether timestamps have only just resumed after a long interval. The timestamp that
+  /// follows such a period always counts, so that rare ones are not all ignored.
+  private boolean isReadingBacklog() {
+    if (resumedAt != null) {
+      if (clock.wallTimeSince(resumedAt).abs().compareTo(BACKLOG_MAX) > 0) {
+        resumedAt = null;
+      }
+    } else if (observedAt != null && clock.wallTimeSince(observedAt).compareTo(BACKLOG_MAX) > 0) {
+      resumedAt = clock.wallTime();
+    }
+    observedAt = clock.wallTime();
+    return resumedAt != null;
   }
 
   /// Blames the local clock if most peers agree with each other. With only two nodes it is

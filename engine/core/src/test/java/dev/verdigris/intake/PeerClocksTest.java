@@ -57,6 +57,28 @@ class PeerClocksTest {
   }
 
   @Test
+  void messagesThatWaitedDuringAFreezeReportNoSkew() {
+    observePeer(1, TRUE_TIME);
+    localTime = TRUE_TIME.plusSeconds(40);
+    for (int second = 0; second <= 40; second++) {
+      observePeer(1 + second % 2, TRUE_TIME.plusSeconds(second));
+    }
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void localClockThatJumpsAheadIsReportedAfterTheBacklogPeriod() {
+    observePeer(1, TRUE_TIME);
+    for (int second = 0; second < 10; second++) {
+      localTime = TRUE_TIME.plus(HOUR).plusSeconds(second);
+      observePeer(1 + second % 2, TRUE_TIME.plusSeconds(second));
+    }
+
+    assertThat(events).contains(new Event.LocalClockSkewed(HOUR));
+  }
+
+  @Test
   void localClockIsNotBlamedWithOnlyOnePeer() {
     observePeer(1, TRUE_TIME.plus(HOUR));
     assertThat(events).singleElement().isInstanceOf(Event.ClockDrift.class);
