@@ -1,6 +1,5 @@
 package dev.verdigris.intake;
 
-import org.jspecify.annotations.Nullable;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Advances the hybrid clock from incoming timestamps and detects clock skew, both on peers and on
 /// this node.

@@ -45,6 +45,10 @@ public final class SyncSessions implements AutoCloseable {
   static final Duration FIRST_FRAME_TIMEOUT = Duration.ofSeconds(5);
   static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
+  /// How long the remaining frames may take once the peer has finished. A node stops reading then,
+  /// and QUIC does not always report that to a blocked writer.
+  static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+
   /// A last resort: the state machine's own timer ends an idle session much earlier.
   static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
 
@@ -181,6 +185,11 @@ public final class SyncSessions implements AutoCloseable {
     }
   }
 
+  /// Returns the number of sessions that have not ended.
+  int count() {
+    return sessions.size();
+  }
+
   private static @Nullable SyncMessage decode(byte[] frame) throws MalformedFrameException {
     try {
       return switch (SyncCodec.decode(
@@ -254,7 +263,7 @@ public final class SyncSessions implements AutoCloseable {
         if (end != SyncEnd.DONE || !jobs.offer(new Job.Finish())) {
           writerThread.interrupt();
         }
-        writerThread.join(WRITE_TIMEOUT);
+        writerThread.join(DRAIN_TIMEOUT);
       } catch (InterruptedException interrupted) {
         // If the writer has finished the local side, further frames from the peer are irrelevant.
         if (!finished.get()) {

@@ -2,6 +2,7 @@ package dev.verdigris.node.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -115,6 +116,19 @@ class SyncSessionsTest {
       assertThat(next()).isEqualTo(new Input.SyncClosed(id, SyncEnd.DONE));
       assertThat(client.read(TIMEOUT)).isNotNull();
       assertThat(client.read(TIMEOUT)).isNull();
+    }
+  }
+
+  @Test
+  void senderEndsSoonAfterItsPeerHasFinishedAndStoppedReading() throws Exception {
+    try (BiStream client = connect()) {
+      var id = ((Input.SyncAccepted) next()).session();
+      for (int version = 1; version <= 4; version++) {
+        sessions.send(id, changes(version, 4 << 20));
+      }
+      client.finish();
+
+      await().atMost(SyncSessions.WRITE_TIMEOUT.dividedBy(2)).until(() -> sessions.count() == 0);
     }
   }
 
