@@ -10,7 +10,7 @@ from pg8000.native import Connection, DatabaseError
 
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.host import POSTGRES_PORT, Host, StatusError
-from harness.waiting import await_true
+from harness.waiting import await_equal, await_true
 
 COLUMNS = 300
 PASSWORD = "only-for-this-test"
@@ -124,3 +124,42 @@ def test_largest_rows_replicate(cluster: Cluster, limit_mib: int, size: int) -> 
         for table in tables:
             cluster.await_column(f"SELECT length(v) FROM {table}", [size, size])
         cluster.await_healthy()
+
+
+def test_small_node_skips_large_rows_and_makes_its_peers_reject_them(cluster: Cluster) -> None:
+    large, small = cluster.new_host("large"), cluster.new_host("small")
+    small.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": "192"}
+    for host in cluster.hosts:
+        schema = "CREATE TABLE blobs (id INTEGER NOT NULL PRIMARY KEY, v BLOB);"
+        (host.directory / "schema/blobs.sql").write_text(schema)
+    token = join_token(large.set_up("init"))
+    large.start()
+    small.set_up("join", token)
+    large.register(SERVICE)
+
+    def insert(number: int, size: int) -> bool:
+        try:
+            large.execute(f"INSERT OR REPLACE INTO blobs VALUES ({number}, zeroblob({size}))")
+        except StatusError as error:
+            assert "below 384 MiB" in str(error)
+            return False
+        return True
+
+    assert insert(1, 8_000_000)
+    large.execute("INSERT INTO blobs VALUES (2, randomblob(8000000))")
+    assert insert(3, 10)
+    small.start()
+    small.register(SERVICE)
+    with within(small, 192, "rows that it cannot hold"):
+        await_true("the problem", lambda: "row_too_large" in str(small.health()["problems"]))
+        await_equal(lambda: small.column("SELECT id FROM blobs"), [3])
+        await_true("the limit", lambda: not insert(1, 4_000_000))
+        assert insert(4, 3 << 20)
+        large.execute("DELETE FROM blobs WHERE id < 3")
+        cluster.await_column("SELECT id FROM blobs", [3, 4])
+
+    small.stop()
+    small.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": "384"}
+    small.start()
+    await_true("the limit to end", lambda: insert(5, 4_000_000))
+    cluster.await_column("SELECT id FROM blobs", [3, 4, 5])

@@ -31,6 +31,10 @@ public interface BiStream extends AutoCloseable {
   /// buffered. It is called on an event loop, so it must not block.
   void setFrameAdmission(IntPredicate admission);
 
+  /// Discards each incoming frame whose size `filter` rejects, without buffering it. This is tested
+  /// before the admission, and must not block either.
+  void setFrameFilter(IntPredicate filter);
+
   /// Returns whether the peer accepts compressed frames.
   boolean acceptsCompression();
 

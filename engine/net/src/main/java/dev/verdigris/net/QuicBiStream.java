@@ -48,6 +48,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   private boolean lingering;
 
   private volatile IntPredicate admission = _ -> true;
+  private volatile IntPredicate filter = _ -> true;
 
   // Set once by the event loop, before the stream is published.
   private @Nullable QuicStreamChannel channel;
@@ -137,6 +138,11 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
   @Override
   public void setFrameAdmission(IntPredicate next) {
     admission = next;
+  }
+
+  @Override
+  public void setFrameFilter(IntPredicate next) {
+    filter = next;
   }
 
   @Override
@@ -252,8 +258,11 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     ctx.close();
   }
 
-  /// No frame may be delivered after one that was skipped.
+  /// No frame may be delivered after one that was not admitted.
   private boolean admit(int frameBytes) {
+    if (!filter.test(frameBytes)) {
+      return false;
+    }
     hasRejectedFrame = hasRejectedFrame || !admission.test(frameBytes);
     return !hasRejectedFrame;
   }

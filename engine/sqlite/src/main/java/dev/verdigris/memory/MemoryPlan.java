@@ -108,6 +108,12 @@ public final class MemoryPlan {
     return limitBytes < FULL_POOLS_LIMIT_BYTES ? Math.ceilDiv(preferred, 2) : preferred;
   }
 
+  /// Returns whether the process can receive a burst of rows of the maximum size.
+  public boolean holdsLargestRows() {
+    // A limit of 384 MiB has a heap of 128, of which the serial collector reports a little less.
+    return limitBytes >= FULL_POOLS_LIMIT_BYTES && heapBytes >= 120L << 20;
+  }
+
   /// Returns how much the process can still grow, as the kernel measures it. The result turns
   /// negative shortly before the limit.
   public long headroomBytes() {

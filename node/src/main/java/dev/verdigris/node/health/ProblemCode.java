@@ -28,6 +28,8 @@ public enum ProblemCode {
   PARKED_VERSIONS(false),
   /// Past tables or columns use 80 % of a limit.
   LIMIT_NEAR(false),
+  /// Peers have a row that this node has too little memory to receive.
+  ROW_TOO_LARGE(false),
 
   /// The disk that holds the database has little free space.
   DISK_NEARLY_FULL(false),

@@ -233,6 +233,10 @@ public final class SyncSessions implements AutoCloseable {
     /// The announced size of the requested snapshot, or 0 if none was requested.
     private volatile long snapshotBytes;
 
+    /// Whether the peer has sent its state, after which only changesets are large. Confined to the
+    /// reader.
+    private boolean hasPeerState;
+
     private volatile boolean aborted;
     private volatile @Nullable BiStream stream;
     private volatile @Nullable Thread reader;
@@ -298,11 +302,17 @@ public final class SyncSessions implements AutoCloseable {
       if (frame == null) {
         return false;
       }
+      if (hasPeerState && !largeRows.canHold(FrameCompressor.decompressedBytes(frame))) {
+        return true;
+      }
       if (!transfer.admit(FrameCompressor.decompressedBytes(frame))) {
         throw new IOException("another session is receiving large rows");
       }
       SyncMessage message = decode(frame);
-      if (message instanceof SyncMessage.Changes changes) {
+      if (message instanceof SyncMessage.State) {
+        hasPeerState = true;
+        open.setFrameFilter(largeRows::canHold);
+      } else if (message instanceof SyncMessage.Changes changes) {
         credit.acquire(Effect.GrantSyncCredit.costOf(changes));
       }
       if (snapshotBytes > 0) {

@@ -79,6 +79,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,7 @@ import org.jspecify.annotations.Nullable;
 final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final Duration HEALTH_POLL_PERIOD = PauseDetector.TICK_PERIOD;
+  private static final Duration ROW_SIZE_PERIOD = Duration.ofSeconds(2);
 
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
@@ -109,6 +111,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private final Positions positions;
   private final Loop loop;
   private final ReplicaVerifier verifier;
+  private final LargeRowLimits largeRows;
   private final HealthMonitor healthMonitor;
   private volatile @Nullable Integer memberId;
 
@@ -162,7 +165,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
             clock,
             acceptsSnapshots,
             termination::requestActorEnd);
-    var largeRows = new LargeRowLimits(QueueSizes.ofNode().heapBytes());
+    largeRows = new LargeRowLimits(QueueSizes.ofNode().heapBytes());
     verifier = new ReplicaVerifier(this, transport, clock, largeRows);
     var sessions =
         resources.add(
@@ -272,9 +275,23 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
             "record-relay", RecordRelay.POLL_PERIOD, RecordRelay.POLL_PERIOD, relay::poll));
     verifier.start();
     resources.add("verifier", verifier);
+    var rowSizes = new RowSizePolicy(this, largeRows, this::memberIds);
+    resources.add(
+        "row sizes", scheduler.repeat("row-sizes", Duration.ZERO, ROW_SIZE_PERIOD, rowSizes::poll));
     clock.pauses().start(() -> new SecureRandom().nextLong());
     resources.add(
         "health monitor", healthMonitor.start(scheduler, HEALTH_POLL_PERIOD, clock.pauses()::tick));
+  }
+
+  private Set<String> memberIds() {
+    try {
+      return inspect(NodeStateMachine::membersExceptRemoved).stream()
+          .map(each -> each.identity().actor().toUuidString())
+          .collect(Collectors.toSet());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new NodeStoppingException();
+    }
   }
 
   private static NodeStateMachine newStateMachine(

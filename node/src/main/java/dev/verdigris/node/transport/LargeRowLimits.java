@@ -2,6 +2,7 @@ package dev.verdigris.node.transport;
 
 import dev.verdigris.memory.MemoryPlan;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 
 /// Limits how many copies of a large row a small heap holds. [QueueSizes] cannot do that, because
 /// every queue of every peer and sync session accepts one message of any size. Thread-safe.
@@ -13,17 +14,50 @@ public final class LargeRowLimits {
   /// heap does only one or the other.
   private static final long DUPLEX_HEAP_BYTES_MIN = 128L << 20;
 
+  /// The largest row that a small node holds: 3 MiB, and some space for its key and other columns.
+  public static final int SMALL_NODE_ROW_BYTES = (3 << 20) + (64 << 10);
+
+  /// A changeset also has the rows in front of the large one, and metadata for each column.
+  private static final int SMALL_NODE_FRAME_BYTES = SMALL_NODE_ROW_BYTES + (512 << 10);
+
+  private final boolean isSmall;
+  private final LongAdder skipped = new LongAdder();
   private final Semaphore sending = new Semaphore(1);
   private final Semaphore receiving;
 
   /// @param heapBytes the node's share of the heap
   public LargeRowLimits(long heapBytes) {
+    this(heapBytes, !MemoryPlan.PROCESS.holdsLargestRows());
+  }
+
+  /// @param isSmall whether the node holds only rows up to [#SMALL_NODE_ROW_BYTES]
+  public LargeRowLimits(long heapBytes, boolean isSmall) {
+    this.isSmall = isSmall;
     receiving = heapBytes < DUPLEX_HEAP_BYTES_MIN ? sending : new Semaphore(1);
   }
 
   /// Returns whether a changeset or frame of this size may travel only by sync.
   public static boolean isLarge(long bytes) {
     return bytes > LARGE_BYTES;
+  }
+
+  public boolean isSmall() {
+    return isSmall;
+  }
+
+  /// Returns whether this node can hold a changeset frame of this size, and counts it if not. The
+  /// version stays missing, so a later sync requests it again.
+  public boolean canHold(long frameBytes) {
+    if (isSmall && frameBytes > SMALL_NODE_FRAME_BYTES) {
+      skipped.increment();
+      return false;
+    }
+    return true;
+  }
+
+  /// Returns how many frames this node could not hold.
+  public long skipped() {
+    return skipped.sum();
   }
 
   /// Returns whether large rows are being sent or received.

@@ -432,6 +432,11 @@ public final class Store
     writer.runLocal(replica -> replica.schema().setOutdatedMembers(source));
   }
 
+  /// Sets the size of the largest row that a client may write.
+  public void limitRows(int bytes) {
+    writer.runLocal(replica -> replica.localWrites().limitRows(bytes));
+  }
+
   /// Makes every later client transaction fail with this message, until the store is reopened.
   /// Queries and merges continue.
   public void rejectWrites(String reason) {

@@ -3,7 +3,9 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Limit;
 import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
@@ -16,6 +18,7 @@ public final class LocalWrites {
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
   private final Connection connection;
+  private int rowBytesMax = LocalSession.ROW_BYTES_MAX;
 
   LocalWrites(TransactionManager transactions, Engine engine, ClientSqlAuthorizer authorizer) {
     this.transactions = transactions;
@@ -32,6 +35,11 @@ public final class LocalWrites {
       group.commit();
       return result;
     }
+  }
+
+  /// Sets the size of the largest row that a client may write.
+  public void limitRows(int bytes) {
+    rowBytesMax = Math.min(bytes, LocalSession.ROW_BYTES_MAX);
   }
 
   /// Returns an empty group. Its SQLite transaction begins with the first member.
@@ -136,7 +144,7 @@ public final class LocalWrites {
     engine.beginCapture(version);
     connection.lastInsertRowid(0); // Do not reveal the previous client's rowid.
     authorizer.enable();
-    Connections.limitRowSize(connection, true);
+    connection.limit(Limit.VALUE_BYTES, rowBytesMax);
     try {
       T value = work.run(session);
       authorizer.disable();

@@ -297,7 +297,8 @@ public final class SqlFailureException extends RuntimeException {
           message
               + ": a stored row can be at most "
               + (LocalSession.ROW_BYTES_MAX >> 20)
-              + " MiB in total, because it must fit in one replication message",
+              + " MiB in total, because it must fit in one replication message, or 3 MiB if a"
+              + " member has a memory limit below 384 MiB",
           failure);
     }
     if (failure.isDiskError()) {

@@ -139,7 +139,8 @@ public final class SqlStates {
           message
               + ": the values of a stored row must not exceed "
               + (LocalSession.ROW_BYTES_MAX >> 20)
-              + " MiB in total, and one value in a query must not exceed "
+              + " MiB in total (3 MiB if a member has a memory limit below 384 MiB), and one value"
+              + " in a query must not exceed "
               + (QuerySession.VALUE_BYTES_MAX >> 20)
               + " MiB");
     }
