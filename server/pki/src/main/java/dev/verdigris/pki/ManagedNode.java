@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,8 @@ final class ManagedNode implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(ManagedNode.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /// How often a node asks a signer for its status: without peers, and while a signer is down.
+  /// How often a node asks a signer for its status: while it may be partitioned, and otherwise while a
+  /// signer is down.
   private static final Duration STATUS_INTERVAL_ISOLATED = Duration.ofSeconds(5);
 
   private static final Duration STATUS_INTERVAL = Duration.ofMinutes(5);
@@ -53,7 +55,9 @@ final class ManagedNode implements AutoCloseable {
   private final Object renewalLock = new Object();
   private final List<Scheduler.Task> tasks = new ArrayList<>();
   private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal task
-  private @Nullable Long lastStatusNanos; // likewise
+  private @Nullable Long lastStatusNanos; // likewise, as are the next two fields
+  private Set<Cluster.Member> lastRunning = Set.of();
+  private boolean mayBePartitioned;
   private volatile List<NodeProblem> clusterIdProblem = List.of();
   private volatile Credentials own;
   private volatile @Nullable Signer signer;
@@ -232,19 +236,32 @@ final class ManagedNode implements AutoCloseable {
         lastStatusNanos == null
             ? STATUS_INTERVAL
             : Duration.ofNanos(System.nanoTime() - lastStatusNanos);
-    if (isRevoked()
-        || elapsed.compareTo(STATUS_INTERVAL_ISOLATED) < 0
-        || (elapsed.compareTo(STATUS_INTERVAL) < 0 && pki.cluster().running().size() > 1)) {
+    if (isRevoked() || elapsed.compareTo(STATUS_INTERVAL_ISOLATED) < 0) {
+      return;
+    }
+    Set<Cluster.Member> running = Set.copyOf(pki.cluster().running());
+    boolean isDue = elapsed.compareTo(STATUS_INTERVAL) >= 0;
+    if (!isDue && !mayBePartitioned && running.equals(lastRunning)) {
       return;
     }
     boolean isFirst = lastStatusNanos == null; // the members are still those of the previous run
     lastStatusNanos = System.nanoTime();
+    lastRunning = running;
     try {
       Roster roster = pki.roster();
-      if (isFirst
-          || pki.cluster().running().size() == 1
-          || !roster.signers("").stream().allMatch(roster::isReportedUp)) {
-        compareClusterId(send(new SignerProtocol.Request.Status(), List.of()));
+      List<Ledger.Entry> signers = roster.signers("");
+      List<Endpoint> down =
+          signers.stream()
+              .filter(each -> !roster.isReportedUp(each))
+              .map(each -> Objects.requireNonNull(each.signer()))
+              .toList();
+      // A node that is with a signer learns from it what that signer learns.
+      mayBePartitioned =
+          running.size() == 1
+              || (!down.isEmpty() && (signer != null || down.size() == signers.size()));
+      if (isFirst || mayBePartitioned || (isDue && !down.isEmpty())) {
+        compareClusterId(
+            send(new SignerProtocol.Request.Status(), mayBePartitioned ? down : List.of()));
       }
     } catch (PkiException | TlsException | StoreException | SqliteException failure) {
       boolean isUntrusted =
