@@ -157,6 +157,15 @@ class Pod:
                 start_new_session=True,
             )
 
+    def restart(self) -> int:
+        """Waits for the main container to exit, runs it again, and returns that run's status."""
+        assert self._process
+        self._process.wait(TIMEOUT_SECONDS)
+        self._process, self._pending = None, [self.main]
+        self.advance()
+        assert self._process
+        return int(self._process.wait(TIMEOUT_SECONDS))
+
     def port(self, name: str) -> int:
         return next(int(p["containerPort"]) for p in self.main["ports"] if p["name"] == name)
 

@@ -133,3 +133,11 @@ def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) 
         lambda: second.exec("verdigris", "query", nodes).split(),
         [f"{pod.name}|{pod.ip}|test" for pod in (first, second, kept, lost)],
     )
+
+    # A revoked agent stops, and does not use its token. The message's advice readmits it.
+    second.exec("verdigris", "node", "revoke", kept.name)
+    assert kept.restart() == 1
+    assert "delete the pod's volume or host directory" in kept.log.read_text().splitlines()[-1]
+    kept.delete()
+    kubelet.delete_volume(kept.name)
+    kubelet.create_pod(agents, kept.name).await_ready()

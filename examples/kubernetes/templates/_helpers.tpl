@@ -43,6 +43,7 @@ securityContext:
 
 {{- define "verdigris.container" -}}
 image: {{ .Values.image | quote }}
+terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
@@ -56,11 +57,13 @@ securityContext:
 - { name: schema, mountPath: /etc/verdigris/schema, readOnly: true }
 - { name: run, mountPath: /run/verdigris }
 - { name: tmp, mountPath: /tmp }
+- { name: token, mountPath: /join, readOnly: true }
 {{- end }}
 
 {{- define "verdigris.env" -}}
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }
+- { name: VERDIGRIS__PKI__JOIN_TOKEN_FILE, value: /join/token }
 - name: VERDIGRIS__API__BIND_ADDR
   value: "127.0.0.1:{{ .Values.ports.api }},$(POD_IP):{{ .Values.ports.api }}"
 {{- end }}
@@ -69,7 +72,7 @@ securityContext:
 {{- define "verdigris.join" -}}
 until [ -e /etc/verdigris/config.toml ] || [ -s /join/token ]; do sleep 2; done
 exec verdigris join --token-file /join/token --via {{ include "verdigris.signers" . }}:{{ .Values.ports.gossip }} \
-  --name "$NAME" --advertise "$ADDRESS" --no-start "$@"
+  --name "$NAME" --advertise "$ADDRESS" --no-start
 {{- end }}
 
 {{- define "verdigris.probes" -}}

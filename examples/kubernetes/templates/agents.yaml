@@ -50,11 +50,8 @@ spec:
           command: [bash, -ec]
           args:
             - |
-              # The certificate contains the host's IP address, so a new address needs a new one.
+              # On a new address, this obtains a new certificate.
               ADDRESS=$POD_IP:{{ .Values.ports.gossip }}
-              if [ -e /etc/verdigris/config.toml ] && ! grep -qF "bind_addr = \"$ADDRESS\"" /etc/verdigris/config.toml; then
-                set -- --force
-              fi
               {{- include "verdigris.join" . | nindent 14 }}
           env:
             - name: NAME
@@ -64,7 +61,6 @@ spec:
           resources: {{ toJson .Values.agents.resources }}
           volumeMounts:
             {{- include "verdigris.mounts" . | nindent 12 }}
-            - { name: token, mountPath: /join, readOnly: true }
       containers:
         - name: verdigris
           {{- include "verdigris.container" . | nindent 10 }}

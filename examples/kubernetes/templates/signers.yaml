@@ -70,7 +70,6 @@ spec:
           resources: {{ toJson .Values.signers.resources }}
           volumeMounts:
             {{- include "verdigris.mounts" . | nindent 12 }}
-            - { name: token, mountPath: /join, readOnly: true }
       containers:
         - name: verdigris
           {{- include "verdigris.container" . | nindent 10 }}
@@ -91,7 +90,6 @@ spec:
           resources: {{ toJson .Values.signers.resources }}
           volumeMounts:
             {{- include "verdigris.mounts" . | nindent 12 }}
-            - { name: token, mountPath: /join, readOnly: true }
       volumes: {{- include "verdigris.volumes" (list . "signer") | nindent 8 }}
   volumeClaimTemplates:
     - metadata:

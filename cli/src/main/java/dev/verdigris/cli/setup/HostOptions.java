@@ -84,6 +84,19 @@ final class HostOptions {
         Objects.requireNonNullElse(advertise, previous.endpoint().toString()));
   }
 
+  /// Returns `previous` at the host's present address.
+  Applicant applicantAfterMove(Applicant previous, List<Endpoint> signers) throws IOException {
+    Applicant given = applicantLike(previous);
+    return advertise != null
+        ? given
+        : new Applicant(given.name(), new Endpoint(detect(signers), previous.endpoint().port()));
+  }
+
+  /// Returns whether --advertise specifies this address.
+  boolean advertises(Endpoint address) {
+    return advertise != null && applicant("node", advertise).endpoint().equals(address);
+  }
+
   private static Applicant applicant(String nodeName, String address) {
     try {
       return new Applicant(nodeName, Endpoint.parse(address));

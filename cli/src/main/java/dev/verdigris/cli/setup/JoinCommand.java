@@ -5,6 +5,7 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.config.Config;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
@@ -14,6 +15,7 @@ import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -43,7 +45,7 @@ import picocli.CommandLine.Spec;
     description =
         "Join a cluster with a token, unless this host is already a member, and start the node.")
 public final class JoinCommand implements Callable<Integer> {
-  static final String REVOKED = "this host's node was revoked; add --force to join as a new node";
+  static final String REVOKED = Enrollment.REVOKED;
 
   private static final String TOKEN_VARIABLE = "VERDIGRIS_JOIN_TOKEN";
   private static final long RETRY_MILLIS_MIN = 500;
@@ -90,6 +92,9 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  /// Whether the address in this host's certificate is no longer one of its own.
+  private boolean hasMoved;
+
   JoinCommand() {}
 
   @Override
@@ -105,22 +110,45 @@ public final class JoinCommand implements Callable<Integer> {
     Optional<Config> config = setup.memberConfig();
     Applicant previous =
         membership == Membership.NONE ? null : Enrollment.applicantOf(pki, gossipPort(config));
-    boolean isMember = membership == Membership.VALID && config.isPresent() && !force;
+    hasMoved = previous != null && config.isPresent() && hasLostAddress(previous, config.get());
+    String missingToken =
+        "specify a join token as the argument, with --token-file or in " + TOKEN_VARIABLE;
+    if (hasMoved && !force) {
+      String moved =
+          "this host no longer has the address %s of its certificate. Restore that address, or "
+              .formatted(Objects.requireNonNull(previous).endpoint().host());
+      if (Files.exists(pki.signer())) {
+        throw new CommandFailedException(
+            moved
+                + "add --force and a signer token of another signer. If this is the only signer,"
+                + " first run `verdigris ca add-signer --ca-key FILE` on another node");
+      } else if (!setup.isConfigGenerated()) {
+        throw new CommandFailedException(
+            moved + "correct gossip.bind_addr, and add --force, --advertise and a token");
+      }
+      missingToken = moved + missingToken;
+    }
+    boolean isMember = membership == Membership.VALID && config.isPresent() && !force && !hasMoved;
     if (isMember) {
       confirmMembership(setup, pki, Objects.requireNonNull(previous));
     } else {
-      JoinToken token =
-          token()
-              .orElseThrow(
-                  () ->
-                      new CommandFailedException(
-                          "specify a join token as the argument, with --token-file or in "
-                              + TOKEN_VARIABLE));
+      JoinToken token = token().orElse(null);
+      if (token == null) {
+        throw new CommandFailedException(missingToken);
+      }
       new ExistingDatabase(setup).checkForJoin(token);
       enrollWithRetries(setup, token, previous, limit);
     }
     setup.start(!isMember, () -> awaitPeer(setup, limit));
     return ExitCode.OK;
+  }
+
+  /// An address that --advertise repeats is not lost; its interface may not be up yet.
+  private boolean hasLostAddress(Applicant node, Config config) {
+    InetAddress bound = config.gossip().bindAddr().getAddress();
+    return node.endpoint().isAt(bound)
+        && !host.advertises(node.endpoint())
+        && !HostAddresses.isBindable(bound);
   }
 
   static int gossipPort(Optional<Config> config) {
@@ -219,7 +247,11 @@ public final class JoinCommand implements Callable<Integer> {
   private void enroll(HostSetup setup, JoinToken token, @Nullable Applicant previous)
       throws IOException, TlsException, PkiException {
     Applicant node =
-        previous == null ? host.applicant(token.signers()) : host.applicantLike(previous);
+        previous == null
+            ? host.applicant(token.signers())
+            : hasMoved
+                ? host.applicantAfterMove(previous, token.signers())
+                : host.applicantLike(previous);
     if (token.signers().equals(List.of(node.endpoint()))) {
       throw new CommandFailedException(
           node.endpoint()
@@ -230,6 +262,9 @@ public final class JoinCommand implements Callable<Integer> {
     var database = new ExistingDatabase(setup);
     Enrollment.requireSameCluster(pki, token, database.file());
     database.checkClusterId(token);
+    if (previous != null && !force && Enrollment.isRevokedAtSigner(pki, token)) {
+      throw new CommandFailedException(REVOKED);
+    }
     if (previous != null && setup.memberConfig().isPresent() && !setup.isConfigGenerated()) {
       admit(pki, node, token, database);
       HostSetup.transferOwnership(pki);
@@ -241,6 +276,12 @@ public final class JoinCommand implements Callable<Integer> {
     }
     setup.report(
         "Received a certificate for the node " + node.name() + " at " + node.endpoint() + ".");
+    if (hasMoved && previous != null && !node.equals(previous)) {
+      setup.report(
+          "If other settings, such as api.bind_addr, have the previous address "
+              + previous.endpoint().host()
+              + ", correct them.");
+    }
   }
 
   private static Enrollment.Admission admit(

@@ -40,8 +40,7 @@ final class SecretInput {
     byte[] input = in.readNBytes(TOKEN_BYTES_MAX);
     boolean isUtf16 = input.length > 1 && (input[0] & 0xfe) == 0xfe; // a byte-order mark
     String text = new String(input, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return JoinToken.parse(
-        text.replaceFirst("verdigris (--gateway )?join ", "")); // as `init` prints it
+    return JoinToken.parseSaved(text);
   }
 
   /// Returns the contents of whichever file is specified, or else a reference to the node's own key.

@@ -93,4 +93,9 @@ public record Endpoint(String host, int port) {
   public String toString() {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }
+
+  /// Returns whether the host is this IP address, and not a DNS name.
+  public boolean isAt(InetAddress address) {
+    return literal(host).filter(address::equals).isPresent();
+  }
 }

@@ -21,6 +21,10 @@ import java.util.function.Predicate;
 /// Creates the keys and certificates of a new node. Each node's keys are generated on its host, and
 /// are never sent.
 public final class Enrollment {
+  public static final String REVOKED =
+      "this host's node was revoked; add --force to `verdigris join` to join as a new node. On"
+          + " Kubernetes, delete the pod's volume or host directory, and then the pod";
+
   static final Duration AUTHORITY_LIFETIME = Duration.ofDays(20 * 365);
 
   /// @param signer the one that admitted the node
@@ -124,6 +128,27 @@ public final class Enrollment {
     return trust.allRoots().stream().anyMatch(isPinned);
   }
 
+  /// Asks a signer whether the node in the directory was revoked, and stores the revocation.
+  public static boolean isRevokedAtSigner(PkiFiles files, JoinToken token)
+      throws PkiException, TlsException {
+    Grant status =
+        clientOf(files, token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
+    String id = subjectOf(files, files.loadNode().certificate()).id();
+    var known = new RevocationStore(files);
+    known.add(
+        status.revocations().stream()
+            .filter(each -> NodeSubject.idRevokedBy(each).filter(id::equals).isPresent())
+            .toList());
+    return known.isRevoked(id);
+  }
+
+  /// Returns a client that presents the node's certificate, if the directory has one.
+  private static SignerClient clientOf(PkiFiles files, JoinToken token) throws TlsException {
+    return Files.exists(files.node())
+        ? new SignerClient(List.of(), token.pin(), files.loadNode(), _ -> false)
+        : SignerClient.of(token);
+  }
+
   /// Obtains a certificate from a signer, and stores it in an existing directory. A host that has
   /// never joined stores nothing if the request fails.
   public static Admission join(PkiFiles files, Applicant applicant, JoinToken token)
@@ -133,7 +158,7 @@ public final class Enrollment {
     }
     var keys = NodeKeys.generate();
     SignerClient.Response response =
-        SignerClient.of(token)
+        clientOf(files, token)
             .send(
                 token.signers(),
                 new SignerProtocol.Request.Join(

@@ -1,6 +1,9 @@
 package dev.verdigris.pki;
 
+import dev.verdigris.node.files.TextFile;
+import dev.verdigris.node.files.TextFileException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -84,5 +87,18 @@ public record JoinToken(List<Endpoint> signers, String pin, String secret) {
   @Override
   public String toString() {
     return "JoinToken[" + id() + "]";
+  }
+
+  /// Parses a token, or the command that `init` prints.
+  public static JoinToken parseSaved(String text) throws PkiException {
+    return parse(text.replaceFirst("verdigris (--gateway )?join ", ""));
+  }
+
+  static JoinToken read(Path file) throws PkiException {
+    try {
+      return parseSaved(TextFile.read(file));
+    } catch (TextFileException unreadable) {
+      throw new PkiException("cannot read the join token: " + unreadable.getMessage(), unreadable);
+    }
   }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,8 @@ final class ManagedNode implements AutoCloseable {
   private final RecordSync sync;
   private final Supplier<PkiConfig> config;
   private final LongAdder rejections;
+  private final Runnable shutdown;
+  private final AtomicBoolean isStopping = new AtomicBoolean();
   private final LongAdder failedRenewals = new LongAdder();
   private final Object renewalLock = new Object();
   private final List<Scheduler.Task> tasks = new ArrayList<>();
@@ -64,12 +68,19 @@ final class ManagedNode implements AutoCloseable {
   private volatile @Nullable SignerServer server;
 
   /// @param rejections counts the requests to this node's signer that fail
-  ManagedNode(NodeContext node, PkiFiles files, Supplier<PkiConfig> config, LongAdder rejections)
+  /// @param shutdown stops the process
+  ManagedNode(
+      NodeContext node,
+      PkiFiles files,
+      Supplier<PkiConfig> config,
+      LongAdder rejections,
+      Runnable shutdown)
       throws TlsException, PkiException {
     this.node = node;
     this.pki = NodePki.open(files, new Cluster.Live(node));
     this.config = config;
     this.rejections = rejections;
+    this.shutdown = shutdown;
     this.own = files.loadNode();
     Enrollment.subjectOf(files, own.certificate());
     this.sync = new RecordSync(node, pki, this);
@@ -77,6 +88,9 @@ final class ManagedNode implements AutoCloseable {
 
   /// Starts two tasks, so that an unreachable signer does not delay revocations.
   void start() throws IOException, PkiException, TlsException {
+    if (mustStop()) {
+      throw new PkiException(Enrollment.REVOKED);
+    }
     if (config.get().bindAddress() != null
         && !Files.exists(pki.files().signer())) { // a signer of version 0.2.0
       pki.keys()
@@ -105,6 +119,10 @@ final class ManagedNode implements AutoCloseable {
             () -> {
               checkStatusIfDue();
               renewIfDue();
+              if (mustStop() && !isStopping.getAndSet(true)) {
+                LOG.log(Level.ERROR, "stopping reason={0}", Enrollment.REVOKED);
+                shutdown.run();
+              }
             }));
     tasks.add(repeat("revocations", sync::poll));
   }
@@ -143,6 +161,11 @@ final class ManagedNode implements AutoCloseable {
 
   boolean isRevoked() {
     return pki.revocations().isRevoked(subject().id());
+  }
+
+  /// An unattended node does not go on serving outdated data, because no person would stop it.
+  private boolean mustStop() {
+    return config.get().joinTokenFile() != null && isRevoked();
   }
 
   boolean hasCurrentCertificate() {
@@ -342,14 +365,20 @@ final class ManagedNode implements AutoCloseable {
       Optional<Signer> local = signer();
       boolean canSign =
           pki.keys().issuer().filter(each -> each.root().equals(pki.trust().current())).isPresent();
-      List<X509Certificate> chain =
-          local.isPresent() && canSign
-              ? local.get().certifySelf(endpoint(), keys.p256().getPublic())
-              : send(
-                      new SignerProtocol.Request.Renew(
-                          endpoint().port(), keys.p256().getPublic(), keys.p384().getPublic()),
-                      List.of())
-                  .chain();
+      Path tokenFile = config.get().joinTokenFile();
+      List<X509Certificate> chain;
+      if (local.isPresent() && canSign) {
+        chain = local.get().certifySelf(endpoint(), keys.p256().getPublic());
+      } else if (tokenFile != null
+          && signer == null
+          && certificate().getNotAfter().toInstant().isBefore(Instant.now())) {
+        chain = joinAgain(JoinToken.read(tokenFile), keys);
+      } else {
+        var request =
+            new SignerProtocol.Request.Renew(
+                endpoint().port(), keys.p256().getPublic(), keys.p384().getPublic());
+        chain = send(request, List.of()).chain();
+      }
       Credentials renewed = keys.with(chain);
       CertificateFiles.writeChainAndKey(pki.files().node(), chain, renewed.key());
       own = renewed;
@@ -360,6 +389,21 @@ final class ManagedNode implements AutoCloseable {
           "renewed the node certificate valid_until={0}",
           certificate().getNotAfter().toInstant());
     }
+  }
+
+  /// Replaces an expired certificate, unless a signer knows that this node was revoked.
+  private List<X509Certificate> joinAgain(JoinToken token, NodeKeys keys)
+      throws PkiException, TlsException {
+    send(new SignerProtocol.Request.Status(), token.signers());
+    if (isRevoked()) {
+      throw new PkiException(REVOKED);
+    }
+    var applicant = new Applicant(subject().name(), endpoint());
+    return send(
+            new SignerProtocol.Request.Join(
+                token.secret(), applicant, keys.p256().getPublic(), keys.p384().getPublic()),
+            token.signers())
+        .chain();
   }
 
   /// Obtains an intermediate under the new root from the signer that started the rotation.

@@ -48,7 +48,9 @@ final class PkiComponent implements Component<PkiConfig> {
     try {
       adoptClusterId(files);
       reload(context.latestConfig(PkiConfig.class));
-      var node = new ManagedNode(context.node(), files, () -> config, rejections);
+      var node =
+          new ManagedNode(
+              context.node(), files, () -> config, rejections, context::requestShutdown);
       node.start();
       managed = node;
     } catch (PkiException failure) {
@@ -105,7 +107,11 @@ final class PkiComponent implements Component<PkiConfig> {
     if (next.signer() != null) { // removing the section takes effect after a restart
       config =
           new PkiConfig(
-              initial.files(), next.signer(), initial.bindAddress(), next.certificateLifetime());
+              initial.files(),
+              next.signer(),
+              initial.bindAddress(),
+              next.certificateLifetime(),
+              next.joinTokenFile());
       Optional.ofNullable(managed).ifPresent(ManagedNode::reconfigure);
     }
   }

@@ -26,6 +26,9 @@ public final class PkiSection implements ComponentType<PkiConfig> {
           .orElse(PkiConfig.CERTIFICATE_LIFETIME)
           .reloadable();
 
+  private static final Key<Path> JOIN_TOKEN_FILE =
+      Key.of("pki.join_token_file", Types.PATH).reloadable();
+
   private static Endpoint endpoint(Setting setting) throws InvalidValueException {
     try {
       return Endpoint.parse(Types.TEXT.read(setting));
@@ -42,7 +45,7 @@ public final class PkiSection implements ComponentType<PkiConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(DIRECTORY, SIGNER, BIND_ADDR, LIFETIME);
+    return List.of(DIRECTORY, SIGNER, BIND_ADDR, LIFETIME, JOIN_TOKEN_FILE);
   }
 
   @Override
@@ -59,7 +62,8 @@ public final class PkiSection implements ComponentType<PkiConfig> {
         values.find(DIRECTORY).map(PkiFiles::new).orElse(null),
         values.find(SIGNER).orElse(null),
         values.find(BIND_ADDR).orElse(null),
-        values.get(LIFETIME));
+        values.get(LIFETIME),
+        values.find(JOIN_TOKEN_FILE).orElse(null));
   }
 
   @Override

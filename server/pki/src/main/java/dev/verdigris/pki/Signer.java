@@ -97,7 +97,7 @@ final class Signer {
   Grant respond(SignerProtocol.Request request, List<X509Certificate> client, boolean isLegacy)
       throws PkiException, TlsException {
     return switch (request) {
-      case SignerProtocol.Request.Join join -> join(join);
+      case SignerProtocol.Request.Join join -> join(join, client);
       case SignerProtocol.Request.Renew(int port, PublicKey key, _) ->
           grant(renew(client, port, key, isLegacy), List.of(), List.of(), List.of());
       case SignerProtocol.Request.Status _ -> status(client, isLegacy);
@@ -257,7 +257,7 @@ final class Signer {
   }
 
   /// Uses a token once, and certifies a new node. A rejected request does not use the token.
-  private synchronized Grant join(SignerProtocol.Request.Join request)
+  private synchronized Grant join(SignerProtocol.Request.Join request, List<X509Certificate> client)
       throws PkiException, TlsException {
     Ledger.Token token = token(request.secret());
     Applicant applicant = request.applicant();
@@ -273,12 +273,29 @@ final class Signer {
       signerChain = pki.keys().certifySigner(tokenAuthority(request.secret()), subject, key);
     }
     Roster roster = registry.roster();
-    claimName(applicant, token.replaces(), roster);
+    claimName(applicant, token.replaces() || hasMoved(applicant, client, roster), roster);
     List<X509Certificate> chain = certify(subject, applicant.endpoint(), request.key());
     registry.add(entry(chain, applicant.endpoint().port()));
     registry.use(token);
     return grant(
         chain, pki.revocations().lists(), roster.bootstrapPeers(applicant.endpoint()), signerChain);
+  }
+
+  /// Returns whether the client is the only node with the applicant's name, at another address.
+  private boolean hasMoved(Applicant applicant, List<X509Certificate> client, Roster roster) {
+    NodeSubject previous;
+    try {
+      previous = authenticate(client);
+    } catch (PkiException _) {
+      return false; // a new host
+    }
+    return roster.nodes().stream()
+            .filter(each -> each.subject().name().equalsIgnoreCase(applicant.name()))
+            .allMatch(
+                each ->
+                    each.subject().equals(previous)
+                        && !each.endpoint().equals(applicant.endpoint()))
+        && previous.name().equalsIgnoreCase(applicant.name());
   }
 
   private void claimName(Applicant applicant, boolean replaces, Roster roster)
