@@ -58,6 +58,7 @@ final class HostSetup {
   private final @Nullable String datacenter;
   private final @Nullable RegionalNode regional;
   private final String service;
+  private boolean replacesDatabase;
 
   HostSetup(CommandSpec spec, HostOptions options) throws PkiException, TlsException {
     this.spec = spec;
@@ -215,7 +216,7 @@ final class HostSetup {
     boolean isFirstNode =
         peers.isEmpty()
             && signer.equals(config.node().endpoint())
-            && !Files.exists(layout.database());
+            && (replacesDatabase || !Files.exists(layout.database()));
     text = isFirstNode ? ConfigText.withRetention(text) : text;
     if (isConfigEdited()) {
       Path copy =
@@ -290,9 +291,7 @@ final class HostSetup {
             : "verdigris agent --config " + layout.config();
     if (skipsStart) {
       report("Start the node with: " + agent);
-    } else if (layout.isSystemWide()
-        && Files.isDirectory(Path.of("/run/systemd/system"))
-        && systemctl("cat", Redirect.DISCARD)) {
+    } else if (hasService()) {
       if (!systemctl("enable", Redirect.DISCARD)
           || !systemctl(restarts ? "restart" : "start", Redirect.INHERIT)
           || !systemctl("is-active", Redirect.DISCARD)) {
@@ -319,6 +318,20 @@ final class HostSetup {
           node.config(),
           spec.commandLine().getOut(),
           running -> Thread.startVirtualThread(() -> confirm(running, confirmation)));
+    }
+  }
+
+  private boolean hasService() throws IOException, InterruptedException {
+    return layout.isSystemWide()
+        && Files.isDirectory(Path.of("/run/systemd/system"))
+        && systemctl("cat", Redirect.DISCARD);
+  }
+
+  /// Stops the single node that the package has started.
+  void prepareToReplaceDatabase() throws IOException, InterruptedException {
+    replacesDatabase = true;
+    if (hasService()) {
+      systemctl("stop", Redirect.INHERIT); // if this fails, the database stays locked
     }
   }
 

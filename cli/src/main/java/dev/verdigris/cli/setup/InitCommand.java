@@ -6,6 +6,7 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Enrollment;
 import dev.verdigris.pki.JoinToken;
+import dev.verdigris.pki.LostCluster;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiFiles;
 import dev.verdigris.pki.TokenLimits;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Spec;
 public final class InitCommand implements Callable<Integer> {
   @Mixin private HostOptions host = new HostOptions();
   @Mixin private TokenOptions token = new TokenOptions();
+  @Mixin private RecoveryOptions recovery = new RecoveryOptions();
 
   @Option(names = "--force", description = "Replace an edited configuration file, and keep a copy.")
   private boolean force;
@@ -56,8 +58,13 @@ public final class InitCommand implements Callable<Integer> {
     database.checkForInit();
     TokenLimits limits = token.limits();
     Applicant first = host.applicant(List.of());
+    LostCluster lost = recovery.readAuthority();
     ConfigText config = setup.prepare(first, force);
-    JoinToken created = Enrollment.init(setup.layout().pki(), first, limits);
+    recovery.restore(setup, spec.commandLine().getErr());
+    JoinToken created =
+        lost == null
+            ? Enrollment.init(setup.layout().pki(), first, limits)
+            : Enrollment.init(setup.layout().pki(), first, limits, lost);
     setup.writeConfig(config, first.endpoint(), List.of(), false);
     setup.report(
         "Once the node runs, `verdigris console` opens the web console. Sign in with that token.");

@@ -12,12 +12,14 @@ import dev.verdigris.node.storage.DatabaseReplacer;
 import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.database.ClusterIdentity;
+import dev.verdigris.store.database.ProtectedRecordsFile;
 import dev.verdigris.store.database.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -39,6 +41,12 @@ public final class Restore {
           RegionTables.REMOTE_SERVICES,
           RegionTables.REGIONS,
           RegionTables.GATEWAYS);
+
+  private static final Set<String> AGENT_TABLES = Set.of("discovery_services", "discovery_checks");
+
+  /// The spaces of protected records that describe the cluster's certificates. Nodes come first.
+  private static final List<String> PKI_SPACES =
+      List.of("nodes", "join-tokens", "ca-rotations", "revocations");
 
   private final Path snapshot;
   private final Path database;
@@ -68,6 +76,12 @@ public final class Restore {
     /// Like [NewCluster], with the snapshot of any cluster, but without its users and its service
     /// catalog.
     record Import() implements Identity {}
+
+    /// Like [NewCluster], on the first host after all were lost. The lost hosts are omitted, and the
+    /// database belongs to the CA with which the node starts.
+    ///
+    /// @param keepsAuthority whether that is the snapshot's CA
+    record Recovery(boolean keepsAuthority) implements Identity {}
   }
 
   /// What happens to the snapshot's users if the node's database does not show whether they were
@@ -125,7 +139,8 @@ public final class Restore {
     rejectCorrosionDatabase();
     ActorId actor =
         switch (identity) {
-          case Identity.Fresh(), Identity.NewCluster(), Identity.Import() -> null;
+          case Identity.Fresh(), Identity.NewCluster(), Identity.Import(), Identity.Recovery _ ->
+              null;
           case Identity.Own() -> currentActor();
           case Identity.Of(var given) -> given;
         };
@@ -141,10 +156,16 @@ public final class Restore {
                 + findings.getFirst());
       }
       boolean isImport = identity instanceof Identity.Import;
-      boolean isReseed = isImport || identity instanceof Identity.NewCluster;
+      boolean isRecovery = identity instanceof Identity.Recovery;
+      boolean isReseed = isImport || isRecovery || identity instanceof Identity.NewCluster;
       ClusterIdentity own = ownCluster(policy.trusted());
       ClusterIdentity source = ClusterIdentity.of(from);
-      ClusterIdentity cluster = isImport ? own : requireSameCluster(source, own, policy);
+      ClusterIdentity cluster =
+          isImport
+              ? own
+              : isRecovery
+                  ? source.acceptingNewAuthority(true)
+                  : requireSameCluster(source, own, policy);
       UserRollback users =
           isImport
               ? UserRollback.withoutUsers(database)
@@ -154,7 +175,12 @@ public final class Restore {
         DatabaseFiles.copy(snapshot, staged);
         from = staged;
       }
-      if (isReseed) {
+      if (identity instanceof Identity.Recovery(boolean keepsAuthority)) {
+        resetWithoutHosts(staged, keepsAuthority ? PKI_SPACES.subList(0, 1) : PKI_SPACES);
+      } else if (isReseed && !isImport && source.isForeignTo(own.authorities())) {
+        // No certificate of that time is valid. The nodes that still run report themselves again.
+        addClusterNotes(resetWithoutHosts(staged, PKI_SPACES.subList(0, 1)));
+      } else if (isReseed) {
         reset(staged, isImport);
       }
       users.applyTo(staged, notes);
@@ -201,6 +227,27 @@ public final class Restore {
     } else {
       addClusterNotes(SnapshotFile.resetForNewCluster(staged, () -> false));
     }
+  }
+
+  /// Erases what the nodes have published about themselves, but not the external services.
+  private int resetWithoutHosts(Path staged, List<String> spaces) {
+    progress.report("resetting the CRDT metadata", 0);
+    var erased = new ArrayList<SnapshotFile.Rows>();
+    String ofAgents = "node IN (SELECT name FROM discovery_nodes WHERE actor != '')";
+    for (String table : CATALOG_TABLES) {
+      if (!table.equals("discovery_nodes")) {
+        erased.add(new SnapshotFile.Rows(table, AGENT_TABLES.contains(table) ? ofAgents : "true"));
+      }
+    }
+    erased.add(new SnapshotFile.Rows("discovery_nodes", "actor != ''"));
+    int cluster = SnapshotFile.resetWithout(staged, erased);
+    for (String space : spaces) {
+      if (!ProtectedRecordsFile.read(staged, space).isEmpty()) {
+        ProtectedRecordsFile.update(
+            staged, space, Snapshots.newActor(), Snapshots.clock(), Map::clear);
+      }
+    }
+    return cluster;
   }
 
   /// The cluster ID is derived from the backup, so that the nodes restored from it find each other.

@@ -3,6 +3,7 @@ package dev.verdigris.pki;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;
+import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
@@ -45,15 +46,22 @@ public final class Enrollment {
   /// further nodes. They reach the signer on the TCP port with the number of its gossip port.
   public static JoinToken init(PkiFiles files, Applicant first, TokenLimits limits)
       throws PkiException, TlsException {
-    Instant now = Instant.now();
     var authority =
         CertificateAuthority.create(
-            CertificateAuthority.ROOT_NAME, TrustStore.VALID_FROM, now.plus(AUTHORITY_LIFETIME));
-    authority
-        .credentials()
-        .save(files.authority(), files.authorityKey(), CertificateFiles.Existing.FAIL);
-    CertificateFiles.writeRevocations(
-        files.revocations(), authority.issuingFor(AUTHORITY_LIFETIME).revoke(null, List.of(), now));
+            CertificateAuthority.ROOT_NAME,
+            TrustStore.VALID_FROM,
+            Instant.now().plus(AUTHORITY_LIFETIME));
+    return init(files, first, limits, new LostCluster(authority, List.of(), List.of()));
+  }
+
+  /// Does the same with the CA of a cluster whose nodes are all lost, and revokes those nodes.
+  public static JoinToken init(
+      PkiFiles files, Applicant first, TokenLimits limits, LostCluster lost)
+      throws PkiException, TlsException {
+    Credentials root = lost.authority().credentials();
+    root.save(files.authority(), files.authorityKey(), CertificateFiles.Existing.FAIL);
+    TrustStore.create(files, root.chain(), lost.rotations());
+    CertificateFiles.writeRevocations(files.revocations(), lost.revocations(Instant.now()));
     NodePki pki = NodePki.open(files, new Cluster.Unstarted(first.endpoint()));
     var self = new NodeSubject(first.name(), Lifetimes.newNodeId(false));
     var signer = new Signer(pki, self, InstantSource.system(), () -> {});

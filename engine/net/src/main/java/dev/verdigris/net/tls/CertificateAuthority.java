@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -15,12 +16,16 @@ import java.security.SignatureException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECPoint;
+import java.security.spec.ECPublicKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -37,6 +42,7 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.asn1.x9.ECNamedCurveTable;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
@@ -100,7 +106,31 @@ public final class CertificateAuthority {
 
   /// Creates a self-signed CA with the common name `name`.
   public static CertificateAuthority create(String name, Instant from, Instant until) {
-    KeyPair keys = newKeys();
+    return create(name, newKeys(), from, until);
+  }
+
+  /// Returns a private key together with its public key, or empty if it is not on the CAs' curve.
+  public static Optional<KeyPair> keysOf(PrivateKey key) {
+    if (!(key instanceof ECPrivateKey own)) {
+      return Optional.empty();
+    }
+    var point = ECNamedCurveTable.getByName(CURVE).getG().multiply(own.getS()).normalize();
+    var spec =
+        new ECPublicKeySpec(
+            new ECPoint(point.getXCoord().toBigInteger(), point.getYCoord().toBigInteger()),
+            own.getParams());
+    try {
+      PublicKey derived = KeyFactory.getInstance("EC").generatePublic(spec);
+      return Optional.of(new KeyPair(derived, key))
+          .filter(_ -> Credentials.keysMatch(key, derived));
+    } catch (GeneralSecurityException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Creates a self-signed CA that has the given keys.
+  public static CertificateAuthority create(
+      String name, KeyPair keys, Instant from, Instant until) {
     X500Name subject = commonName(name);
     var builder =
         new JcaX509v3CertificateBuilder(

@@ -28,11 +28,11 @@ import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on a database file for backup and restore: copying it from a node, removing its actor
@@ -183,18 +183,28 @@ public final class SnapshotFile {
   /// @param shouldStop as for [#removeActorId]
   /// @return the ID of the new cluster, which differs from the previous one
   public static int resetForNewCluster(Path copy, BooleanSupplier shouldStop) {
-    return reset(copy, Set.of(), shouldStop);
+    return reset(copy, List.of(), shouldStop);
   }
 
   /// Like [#resetForNewCluster], for a copy from another cluster: it also erases all protected
   /// records, and the rows of `emptiedTables`.
   public static int resetForImport(Path copy, Set<String> emptiedTables) {
-    var emptied = new HashSet<>(emptiedTables);
-    emptied.add(ProtectedTable.NAME);
-    return reset(copy, emptied, () -> false);
+    return resetWithout(
+        copy,
+        Stream.concat(emptiedTables.stream(), Stream.of(ProtectedTable.NAME))
+            .map(table -> new Rows(table, "true"))
+            .toList());
   }
 
-  private static int reset(Path copy, Set<String> emptiedTables, BooleanSupplier shouldStop) {
+  /// The rows of a table that meet a condition, which is SQL and must not come from a client.
+  public record Rows(String table, String condition) {}
+
+  /// Like [#resetForNewCluster], but first erases rows, in order. The tables need not exist.
+  public static int resetWithout(Path copy, List<Rows> erased) {
+    return reset(copy, erased, () -> false);
+  }
+
+  private static int reset(Path copy, List<Rows> erased, BooleanSupplier shouldStop) {
     ClusterIdentity identity = ClusterIdentity.of(copy);
     List<String> tables = new ArrayList<>();
     var cluster = new AtomicInteger();
@@ -212,9 +222,12 @@ public final class SnapshotFile {
                 .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
           }
           sql.connection().exec("PRAGMA secure_delete = ON");
-          tables.stream()
-              .filter(emptiedTables::contains)
-              .forEach(name -> sql.connection().exec("DELETE FROM " + Names.quoted(name)));
+          for (Rows each : erased) {
+            if (tables.contains(each.table())) {
+              sql.connection()
+                  .exec("DELETE FROM " + Names.quoted(each.table()) + " WHERE " + each.condition());
+            }
+          }
         });
     ContentDigest content;
     var clock = new HybridClock(() -> NEW_CLUSTER_UNIX_NANOS);
