@@ -1,10 +1,13 @@
 """docs/operations/cluster.md and certificates.md: hosts that recover without a person."""
 
+import json
+import signal
 import subprocess
+import time
 
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.host import Host
-from harness.waiting import await_true
+from harness.waiting import await_equal, await_true
 
 
 def test_running_node_replaces_an_expired_certificate_unless_it_was_revoked(
@@ -56,3 +59,19 @@ def test_host_with_another_address_joins_again_with_an_ordinary_token(cluster: C
     b.register(SERVICE)
 
     cluster.await_healthy()
+
+
+def test_hosts_that_missed_a_rotation_together_return_promptly(cluster: Cluster) -> None:
+    a, *others = cluster.create("a", "b", "c")
+    for host in others:
+        host.send_signal(signal.SIGSTOP)
+    await_equal(lambda: a.health()["members"], 0)
+    await_true("the rotation", lambda: a.try_run("ca", "rotate").returncode == 0)
+    await_equal(lambda: json.loads(a.run("ca", "status"))["rotating"], False)
+
+    start = time.monotonic()
+    for host in others:
+        host.send_signal(signal.SIGCONT)
+    await_equal(lambda: a.health()["members"], 2)
+    print(f"returned after {time.monotonic() - start:.0f} s")
+    assert time.monotonic() - start < 120  # The periodic request comes after five minutes.

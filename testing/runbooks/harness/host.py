@@ -215,6 +215,10 @@ class Host:
         limit = 0 if is_full else resource.RLIM_INFINITY
         resource.prlimit(self._process.pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
 
+    def send_signal(self, number: int) -> None:
+        assert self._process
+        self._process.send_signal(number)
+
     def resident_bytes(self) -> int:
         assert self._process
         pages = Path(f"/proc/{self._process.pid}/statm").read_text().split()[1]
