@@ -27,5 +27,9 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-sql</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-discovery-engine</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /// What a [MemoryAccount] holds. Metrics depend on the [labels][#label], so none is renamed.
 public enum MemoryUse {
-  /// The in-memory catalog of service discovery, with its indexes and cached responses.
+  /// The in-memory catalog of service discovery, with its indexes and cached responses. On a
+  /// gateway, also the rows of the bridges.
   CATALOG,
   /// The bodies that the Consul API is receiving or sending.
   CONSUL_API,

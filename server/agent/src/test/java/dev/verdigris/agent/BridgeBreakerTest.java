@@ -107,4 +107,44 @@ class BridgeBreakerTest extends BridgeFixture {
 
     awaitRows(eu.global(), "SELECT sum(healthy), count(*) < 100 FROM all_apps", "0|1");
   }
+
+  @Test
+  void pauseEndsOnceTheHeldChangeIsWithinTheLimit() throws Exception {
+    var eu = startRegion("eu", "eu", 20, BOTH);
+    awaitRows(eu.global(), COUNT, "20");
+    eu.regional().execute("DELETE FROM apps");
+    awaitProblem(eu, "20 of 20 rows would be deleted");
+
+    eu.regional().execute(insert(2, 20));
+
+    awaitRows(eu.global(), COUNT, "19");
+    awaitFlowing(eu);
+  }
+
+  @Test
+  void deletingTheRowsOfARetiredRegionPausesNothing() throws Exception {
+    var eu = startRegion("eu", "eu", 1, BOTH);
+    eu.global()
+        .execute("INSERT INTO all_apps SELECT 'old', value, 0, 1 FROM generate_series(1, 30)");
+    awaitRows(eu.regional(), "SELECT count(*) FROM everywhere", "31");
+
+    eu.global().execute("DELETE FROM all_apps WHERE region = 'old'");
+
+    awaitRows(eu.regional(), "SELECT count(*) FROM everywhere", "1");
+  }
+
+  @Test
+  void rowThatViolatesAConstraintIsReportedAndStopsNoOther() throws Exception {
+    var eu = startRegion("eu", "eu", 0, BOTH.replace("\"all_apps\"", "\"strict\""));
+    eu.global()
+        .execute("CREATE TABLE strict" + COPY.replace("n INTEGER", "n INTEGER CHECK (n < 5)"));
+    eu.regional().execute(insert(1, 9), "UPDATE apps SET n = 7 WHERE app = 'a4'");
+
+    awaitRows(eu.global(), "SELECT count(*) FROM strict", "8");
+    awaitProblem(eu, "bridge_failing", "the target rejects the row [\"a4\"]");
+
+    eu.regional().execute("UPDATE apps SET n = 1, healthy = 0");
+    awaitRows(eu.global(), "SELECT count(*), sum(healthy) FROM strict", "9|0");
+    await().until(() -> eu.global().problems().isEmpty());
+  }
 }

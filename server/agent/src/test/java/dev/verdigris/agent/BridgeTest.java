@@ -165,4 +165,18 @@ class BridgeTest extends BridgeFixture {
     awaitProblem(other, "fills all_apps from another query");
     assertThat(eu.global().query("SELECT n FROM all_apps")).containsExactly("0");
   }
+
+  @Test
+  @Tag("long")
+  void gatewayWhoseRegionIsNotItsDatacenterPublishesNothing() throws Exception {
+    var host =
+        regions.addHost(
+            "eu", "[discovery]\ndatacenter = \"eu\"\ndns_addr = []\nconsul_api_addr = []\n");
+    awaitRows(host, "SELECT datacenter FROM discovery_nodes", "eu");
+
+    var gateway = regions.addGateway(host, "europe", "");
+
+    awaitProblem(gateway, "bridge.region is europe", "regional node is eu");
+    assertThat(gateway.global().query("SELECT region FROM bridge_gateways")).isEmpty();
+  }
 }

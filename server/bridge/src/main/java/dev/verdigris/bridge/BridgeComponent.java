@@ -7,6 +7,10 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.discovery.bridge.Coordinator;
+import dev.verdigris.discovery.bridge.Reconciler;
+import dev.verdigris.discovery.bridge.Row;
+import dev.verdigris.discovery.bridge.RowChange;
 import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.Scheduler;
@@ -73,7 +77,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
   }
 
   private List<NodeProblem> problems() {
-    Gateway.Status status = gateway.status;
+    Coordinator.Status status = gateway.status;
     if (!status.reason().isEmpty()) {
       String message = "this gateway copies nothing: " + status.reason();
       return List.of(new NodeProblem(ProblemCode.BRIDGE_FAILING, gateway.since, message));
@@ -86,14 +90,14 @@ final class BridgeComponent implements Component<BridgeConfig> {
     if (gateway.config.regional() == null) {
       return Optional.empty();
     }
-    String rest = " WHERE region NOT IN (SELECT region FROM bridge_gateways)";
-    List<Statement> statements =
-        List.of(
-            Statement.of("DELETE FROM bridge_gateways WHERE name = ? COLLATE NOCASE", name),
-            Statement.of("DELETE FROM bridge_breakers" + rest),
-            Statement.of("DELETE FROM " + RegionTables.REMOTE_SERVICES + rest));
-    boolean isGateway = global().transact(statements).getFirst() > 0;
+    String sql = "DELETE FROM bridge_gateways WHERE name = ? COLLATE NOCASE";
+    boolean isGateway = global().transact(List.of(Statement.of(sql, name))).getFirst() > 0;
+    new ClusterTables(global()).deleteRetiredRegions();
     return Optional.of("removed the gateway " + name).filter(_ -> isGateway);
+  }
+
+  private BreakerRow breaker(Bridge bridge) throws IOException {
+    return new BreakerRow(global(), bridge.query, gateway.config.region());
   }
 
   private Cluster global() throws IOException {
@@ -123,11 +127,11 @@ final class BridgeComponent implements Component<BridgeConfig> {
             .findFirst()
             .orElseThrow(
                 () -> new IllegalArgumentException("there is no bridge " + request.name()));
-    Bridge.Status status = bridge.status;
+    Reconciler.Status status = bridge.status;
     if (gateway.view() == null || status.state().matches("starting|failing")) {
       throw new IllegalStateException("the bridge is not running here; see `bridge status`");
     } else if (request.action().equals("held")) {
-      for (Bridge.Change each : status.held()) {
+      for (RowChange each : status.held()) {
         String change = each.isUpdate() ? "update" : each.to().exists() ? "insert" : "delete";
         Row row = each.to().exists() ? each.to() : each.from();
         replies.json(Map.of("change", change, "row", row.named(status.columns())));
@@ -135,11 +139,11 @@ final class BridgeComponent implements Component<BridgeConfig> {
     } else if (status.held().isEmpty()) {
       replies.log("the bridge holds nothing back");
     } else if (request.action().equals("release")) {
-      bridge.breaker.release(global());
+      breaker(bridge).release();
       replies.log("released " + status.held().size() + " changes");
     } else if (request.action().equals("discard")) {
-      List<Row> keys = Bridge.keys(status.held(), change -> !change.isUpdate());
-      bridge.breaker.discard(global(), keys, status.state());
+      List<Row> keys = RowChange.keys(status.held(), change -> !change.isUpdate());
+      breaker(bridge).resume(keys, status.state());
       replies.log("discarded " + keys.size() + " insertions and deletions");
     } else {
       throw new IllegalArgumentException("unknown action " + request.action());
@@ -147,7 +151,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
   }
 
   private Map<String, Object> status() {
-    Gateway.Status status = gateway.status;
+    Coordinator.Status status = gateway.status;
     return Map.of(
         "region", gateway.config.region(),
         "state", status.state(),
@@ -160,7 +164,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
   }
 
   private static Map<String, Object> describe(Bridge bridge) {
-    Bridge.Status status = bridge.status;
+    Reconciler.Status status = bridge.status;
     return Map.of(
         "name", bridge.query.name(),
         "direction", bridge.query.isUp() ? "up" : "down",

@@ -1,5 +1,6 @@
 package dev.verdigris.bridge;
 
+import dev.verdigris.discovery.bridge.BridgeLimits;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
@@ -7,10 +8,10 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.parser.Sql;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public record BridgeConfig(
     String region, String name, @Nullable Api regional, @Nullable Api global, List<Query> queries) {
   static final String EXPORT = "discovery-export";
   static final String IMPORT = "discovery-import";
+  static final List<String> BUILT_IN = List.of(EXPORT, IMPORT);
 
   /// The HTTP API of one of the gateway's two nodes.
   record Api(URI url, @Nullable String token, @Nullable Path caFile) {
@@ -35,7 +37,22 @@ public record BridgeConfig(
   ///
   /// @param isUp whether the region is the source, and the global cluster the target
   record Query(
-      String name, boolean isUp, String sql, String table, List<String> health, Limits limits) {
+      String name,
+      boolean isUp,
+      String sql,
+      String table,
+      List<String> health,
+      BridgeLimits limits) {
+    /// Returns whether the query's parameter is the actor of the gateway's regional node.
+    boolean isExport() {
+      return isUp && BUILT_IN.contains(name);
+    }
+
+    /// Returns a value that differs between two gateways that fill the table differently.
+    String definition() {
+      return Integer.toHexString(Objects.hash(name, sql));
+    }
+
     /// Returns the tables that the query reads, as `REGION:TABLE` or, if global, as `:TABLE`.
     List<String> reads(String region) {
       Select select = Sql.parseSelect(sql);
@@ -64,13 +81,4 @@ public record BridgeConfig(
       return upstream.contains(writes(region));
     }
   }
-
-  /// The limits of one bridge. The percentages apply to changes of more than `minRows` in `window`.
-  record Limits(
-      long deletePercent,
-      long addPercent,
-      long minRows,
-      Duration window,
-      long rows,
-      long rowsPerSecond) {}
 }

@@ -4,7 +4,6 @@ import static dev.verdigris.bridge.BridgeConfig.EXPORT;
 import static dev.verdigris.bridge.BridgeConfig.IMPORT;
 
 import dev.verdigris.bridge.BridgeConfig.Api;
-import dev.verdigris.bridge.BridgeConfig.Limits;
 import dev.verdigris.bridge.BridgeConfig.Query;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -17,6 +16,7 @@ import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Type;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.bridge.BridgeLimits;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
@@ -138,7 +138,7 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
     }
     for (String name : values.names(QUERIES)) {
       for (Key<?> key : List.of(DIRECTION, QUERY, TABLE)) {
-        if (!name.equals(EXPORT) && !name.equals(IMPORT)) {
+        if (!BridgeConfig.BUILT_IN.contains(name)) {
           values.require(key, name);
         } else if (values.find(key, name).isPresent()) {
           values.reject(
@@ -197,10 +197,12 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
   }
 
   /// Downward limits are wider, because the rows have passed a breaker, and regions are added.
-  private static Limits limits(Values values, String name, boolean isUp) {
-    return new Limits(
-        values.find(DELETES, name).orElse(isUp ? 25L : 50L),
-        values.find(ADDS, name).orElse(isUp ? 100L : COUNT_MAX),
+  /// Service discovery has no breaker, because deployments change it without a person.
+  private static BridgeLimits limits(Values values, String name, boolean isUp) {
+    boolean isDiscovery = BridgeConfig.BUILT_IN.contains(name);
+    return new BridgeLimits(
+        values.find(DELETES, name).orElse(isDiscovery ? 100L : isUp ? 25L : 50L),
+        values.find(ADDS, name).orElse(isUp && !isDiscovery ? 100L : BridgeLimits.ANY_ADDITION),
         values.get(MIN_ROWS, name),
         values.get(WINDOW, name),
         values.find(ROWS, name).orElse(isUp ? 10_000L : 100_000L),
@@ -209,7 +211,7 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
 
   @Override
   public List<SchemaText> tables(BridgeConfig config) {
-    return config.region().isEmpty() ? List.of() : List.of(RegionTables.SCHEMA, Breaker.SCHEMA);
+    return config.region().isEmpty() ? List.of() : List.of(RegionTables.SCHEMA, BreakerRow.SCHEMA);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.verdigris.client.StreamOptions;
 import dev.verdigris.client.Subscription;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.component.SslContexts;
+import dev.verdigris.discovery.bridge.Row;
 import dev.verdigris.jsontree.JsonTree;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;

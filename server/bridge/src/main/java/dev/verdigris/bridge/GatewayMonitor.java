@@ -26,7 +26,7 @@ final class GatewayMonitor {
   private static final System.Logger LOG = Component.logger(GatewayMonitor.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// Longer than a gateway's [View] lasts, so a gateway that is marked down no longer writes.
+  /// Longer than a gateway's view lasts, so a gateway that is marked down no longer writes.
   private static final int SILENT_POLLS = 4;
 
   /// Longer than a gateway's reload or restart.

@@ -2,6 +2,8 @@ package dev.verdigris.bridge;
 
 import dev.verdigris.bridge.BridgeConfig.Query;
 import dev.verdigris.client.Statement;
+import dev.verdigris.discovery.bridge.Row;
+import dev.verdigris.discovery.bridge.RowLayout;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Span;
 import java.util.ArrayList;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TargetTable {
   private final String table;
   private final List<String> columns;
-  private final List<Integer> key = new ArrayList<>();
-  private final List<Integer> health;
-  private final List<String> types;
+  private final RowLayout layout;
   private final @Nullable String region;
 
   /// @param names the columns of the query
@@ -28,7 +29,8 @@ final class TargetTable {
     this.table = query.table();
     this.columns = names.stream().map(Name::folded).toList();
     this.region = query.isUp() ? region : null;
-    this.health = query.health().stream().map(name -> columns.indexOf(Name.folded(name))).toList();
+    List<Integer> health =
+        query.health().stream().map(name -> columns.indexOf(Name.folded(name))).toList();
     var declared = new HashMap<String, String>();
     var keyNames = new ArrayList<String>();
     String sql = "SELECT lower(name), upper(type), pk FROM pragma_table_info(?)";
@@ -46,8 +48,12 @@ final class TargetTable {
     require(declared.keySet().containsAll(columns), "needs the query's columns " + columns);
     require(Set.copyOf(columns).size() == columns.size(), "gets a column twice: " + columns);
     require(!health.contains(-1), "needs the health_columns " + query.health() + " from the query");
-    keyNames.forEach(name -> key.add(columns.indexOf(name)));
-    this.types = columns.stream().map(name -> declared.getOrDefault(name, "")).toList();
+    this.layout =
+        new RowLayout(
+            columns,
+            keyNames.stream().map(columns::indexOf).toList(),
+            health,
+            columns.stream().map(name -> declared.getOrDefault(name, "")).toList());
   }
 
   private void require(boolean condition, String problem) {
@@ -56,37 +62,8 @@ final class TargetTable {
     }
   }
 
-  List<String> columns() {
-    return columns;
-  }
-
-  Row keyOf(Row row) {
-    return Row.of(key.stream().<@Nullable Object>map(row.values()::get).toList());
-  }
-
-  boolean changesHealth(Row from, Row to) {
-    return from.exists()
-        && to.exists()
-        && health.stream().anyMatch(i -> !Objects.equals(from.values().get(i), to.values().get(i)));
-  }
-
-  /// Converts numbers as the columns' affinities would, so that the row equals its stored copy.
-  Row normalize(Row row) {
-    var values = new ArrayList<>(row.values());
-    for (int i = 0; i < values.size(); i++) {
-      String type = types.get(i);
-      if (!(values.get(i) instanceof Number number) || type.matches("|ANY|.*BLOB.*")) {
-        continue;
-      }
-      if (!type.contains("INT") && type.matches(".*(CHAR|CLOB|TEXT).*")) {
-        values.set(i, number.toString());
-      } else if (!type.contains("INT") && type.matches(".*(REAL|FLOA|DOUB).*")) {
-        values.set(i, number.doubleValue());
-      } else if (number.doubleValue() == (double) number.longValue()) {
-        values.set(i, number.longValue());
-      }
-    }
-    return new Row(values);
+  RowLayout layout() {
+    return layout;
   }
 
   Statement select() {
@@ -96,11 +73,18 @@ final class TargetTable {
   /// Returns a statement that changes nothing if the row is no longer `from`.
   Statement write(Row from, Row to) {
     var values = new ArrayList<>(to.parameters());
-    values.addAll(from.parameters());
-    String where = " WHERE " + list(" IS ?", " AND ") + " AND " + scope();
     if (from.exists()) {
-      String update = "UPDATE %s SET " + list(" = ?", ", ");
-      return statement((to.exists() ? update : "DELETE FROM %s") + where, values);
+      var assignments = new StringJoiner(", ", "UPDATE %s SET ", "");
+      values.clear();
+      for (int i = 0; i < to.values().size(); i++) {
+        if (!Objects.equals(from.values().get(i), to.values().get(i))) {
+          assignments.add(quote(columns.get(i)).replace("%", "%%") + " = ?");
+          values.add(to.parameters().get(i));
+        }
+      }
+      values.addAll(from.parameters());
+      String where = " WHERE " + list(" IS ?", " AND ") + " AND " + scope();
+      return statement((to.exists() ? assignments.toString() : "DELETE FROM %s") + where, values);
     }
     String names = list("", ", ") + (region == null ? "" : ", region");
     String marks = "?" + ", ?".repeat(columns.size() - (region == null ? 1 : 0));

@@ -1,4 +1,4 @@
-package dev.verdigris.bridge;
+package dev.verdigris.discovery.bridge;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +23,9 @@ final class Difference {
   /// The writes since the source last changed.
   int attempts;
 
+  /// Why the target rejected the last write; empty if it did not, or the source has changed since.
+  String rejection = "";
+
   /// When the difference arose, was contested or was written.
   long sinceNanos;
 
@@ -32,6 +35,7 @@ final class Difference {
 
   void onSource(Row value) {
     attempts = 0;
+    rejection = "";
     if (!isContested) {
       extendLead(value);
     } else if (reduceLead(value)) {

@@ -1,0 +1,94 @@
+package dev.verdigris.discovery.bridge;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Maintains `bridge_regions`, which changes only when a region's state or distance does.
+public final class Freshness {
+  /// The tables of service discovery that bridges write, after the colon in `REGION:TABLE`.
+  private static final String DISCOVERY_TABLES = ":discovery_remote_";
+
+  private Freshness() {}
+
+  /// Returns whether a status means that the region's changes of health do not arrive.
+  public static boolean isSilent(String status) {
+    return !status.equals("current") && !status.equals("held");
+  }
+
+  /// @param live see [Coordinator.Observation]
+  static void write(
+      GatewayTables regional,
+      List<Row> rows,
+      GatewayRow self,
+      Collection<GatewayRow> all,
+      Map<String, List<Duration>> live) {
+    var previous = new TreeMap<String, Row>();
+    rows.forEach(row -> previous.put(row.text(0), row));
+    var reachable = new TreeMap<String, List<GatewayRow>>();
+    for (GatewayRow row : all.stream().filter(each -> !each.isRejected()).toList()) {
+      List<GatewayRow> gateways = reachable.computeIfAbsent(row.region(), _ -> new ArrayList<>());
+      if (row.equals(self) || live.containsKey(row.id())) {
+        gateways.add(row);
+      }
+    }
+    boolean isImporting =
+        !copying(reachable.getOrDefault(self.region(), List.of()), self.region()).isEmpty();
+    reachable.forEach(
+        (region, gateways) -> {
+          String status = status(gateways);
+          status = isImporting || isSilent(status) ? status : "unknown";
+          Long rtt =
+              gateways.stream()
+                  .flatMap(row -> live.getOrDefault(row.id(), List.of()).stream())
+                  .map(Duration::toMillis)
+                  .min(Long::compare)
+                  .orElse(null);
+          rtt = region.equals(self.region()) ? Long.valueOf(0) : rtt;
+          Row old = previous.remove(region);
+          if (old == null) {
+            regional.putRegion(region, status, false, rtt);
+          } else if (!old.text(1).equals(status)) {
+            regional.putRegion(region, status, isSilent(old.text(1)) && isSilent(status), rtt);
+          } else if (rtt != null
+              && (old.values().get(3) == null
+                  || Math.abs(rtt - old.number(3)) > Math.max(5, rtt / 5))) {
+            regional.putRegion(region, status, true, rtt);
+          }
+        });
+    previous.keySet().forEach(regional::deleteRegion);
+  }
+
+  /// Returns the best status that one of a region's reachable gateways supports.
+  private static String status(List<GatewayRow> reachable) {
+    String best = reachable.isEmpty() ? "unreachable" : "stale";
+    for (GatewayRow gateway : copying(reachable, "")) {
+      boolean isHeld =
+          gateway
+              .bridges(_ -> true)
+              .anyMatch(each -> writes(each, ":") && !"".equals(each.get("reason")));
+      best = isHeld && !best.equals("current") ? "held" : "current";
+    }
+    return best;
+  }
+
+  /// Returns the active gateways in which no bridge of service discovery fails to write a cluster.
+  ///
+  /// @param target a region, or empty for the global cluster
+  private static List<GatewayRow> copying(List<GatewayRow> gateways, String target) {
+    return gateways.stream()
+        .filter(GatewayRow::isActive)
+        .filter(
+            row ->
+                row.bridges("failing"::equals)
+                    .noneMatch(each -> writes(each, target + DISCOVERY_TABLES)))
+        .toList();
+  }
+
+  private static boolean writes(Map<?, ?> bridge, String prefix) {
+    return String.valueOf(bridge.get("writes")).startsWith(prefix);
+  }
+}

@@ -1,0 +1,9 @@
+/// The decisions of a gateway and its bridges (ADR 100), without I/O. The server and the simulator
+/// supply the rows and the time, and perform the writes.
+///
+/// Start with [Coordinator], which decides whether a gateway may write, and [Reconciler], which
+/// decides what one bridge writes. Each is confined to one thread.
+@NullMarked
+package dev.verdigris.discovery.bridge;
+
+import org.jspecify.annotations.NullMarked;
