@@ -41,7 +41,7 @@ class BridgeSectionTest {
     BridgeConfig config = parse(VALID);
 
     assertThat(config.region()).isEqualTo("eu");
-    assertThat(config.queries()).hasSize(4);
+    assertThat(config.queries()).hasSize(6);
     assertThat(config.toString()).contains("rows=5,").doesNotContain("secret");
   }
 

@@ -39,6 +39,9 @@ public final class Restore {
           "discovery_deregistrations",
           RegionTables.EXPORTS,
           RegionTables.REMOTE_SERVICES,
+          RegionTables.DETAIL_EXPORTS,
+          RegionTables.REMOTE_DETAILS,
+          RegionTables.INTERESTS,
           RegionTables.REGIONS,
           RegionTables.GATEWAYS);
 

@@ -1,8 +1,6 @@
 package dev.verdigris.bridge;
 
 import dev.verdigris.bridge.BridgeConfig.Query;
-import dev.verdigris.client.ClientException;
-import dev.verdigris.client.ErrorCode;
 import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.Subscription;
@@ -231,21 +229,9 @@ final class Bridge implements Runnable {
 
     @Override
     public String write(List<RowChange> changes) {
-      try {
-        List<Long> counts =
-            to.transact(changes.stream().map(each -> table.write(each.from(), each.to())).toList());
-        gateway.rowsWritten.add(counts.stream().mapToLong(Long::longValue).sum());
-        return "";
-      } catch (IllegalStateException failure) {
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-          if (each instanceof ClientException rejection
-              && (rejection.code().name().endsWith("_VIOLATION")
-                  || rejection.code() == ErrorCode.TOO_LARGE)) {
-            return String.valueOf(rejection.getMessage());
-          }
-        }
-        throw failure;
-      }
+      List<Statement> statements =
+          changes.stream().map(each -> table.write(each.from(), each.to())).toList();
+      return to.transactUnlessRejected(statements, gateway.rowsWritten::add);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.bridge;
 
+import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.bridge.BridgeLimits;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
@@ -23,7 +24,9 @@ public record BridgeConfig(
     String region, String name, @Nullable Api regional, @Nullable Api global, List<Query> queries) {
   static final String EXPORT = "discovery-export";
   static final String IMPORT = "discovery-import";
-  static final List<String> BUILT_IN = List.of(EXPORT, IMPORT);
+  static final String DETAIL_EXPORT = "discovery-detail-export";
+  static final List<String> BUILT_IN =
+      List.of(EXPORT, IMPORT, DETAIL_EXPORT, RegionTables.DETAIL_IMPORT);
 
   /// The HTTP API of one of the gateway's two nodes.
   record Api(URI url, @Nullable String token, @Nullable Path caFile) {

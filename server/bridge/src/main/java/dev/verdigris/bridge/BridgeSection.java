@@ -183,6 +183,8 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
       List<String> health = List.of("instances");
       queries.add(new Query(EXPORT, true, up, table, health, limits(values, EXPORT, true)));
       queries.add(new Query(IMPORT, false, down, table, health, limits(values, IMPORT, false)));
+      queries.add(details(values, BridgeConfig.DETAIL_EXPORT, true));
+      queries.add(details(values, RegionTables.DETAIL_IMPORT, false));
     }
     for (String name : values.names(QUERIES)) {
       if (Stream.of(DIRECTION, QUERY, TABLE).allMatch(key -> values.find(key, name).isPresent())) {
@@ -196,6 +198,24 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
     return List.copyOf(queries);
   }
 
+  private static Query details(Values values, String name, boolean isUp) {
+    // The region's name has only letters, digits, - and _.
+    String sql =
+        isUp
+            ? "SELECT service, item, value, health FROM discovery_detail_exports WHERE node = ?"
+            : "SELECT region, service, item, value, health FROM discovery_remote_details"
+                + " WHERE region <> '"
+                + values.find(REGION).orElse("")
+                + "'";
+    return new Query(
+        name,
+        isUp,
+        sql,
+        RegionTables.REMOTE_DETAILS,
+        List.of("health"),
+        limits(values, name, isUp));
+  }
+
   /// Downward limits are wider, because the rows have passed a breaker, and regions are added.
   /// Service discovery has no breaker, because deployments change it without a person.
   private static BridgeLimits limits(Values values, String name, boolean isUp) {
@@ -205,7 +225,9 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
         values.find(ADDS, name).orElse(isUp && !isDiscovery ? 100L : BridgeLimits.ANY_ADDITION),
         values.get(MIN_ROWS, name),
         values.get(WINDOW, name),
-        values.find(ROWS, name).orElse(isUp ? 10_000L : 100_000L),
+        values
+            .find(ROWS, name)
+            .orElse(isUp && !name.equals(BridgeConfig.DETAIL_EXPORT) ? 10_000L : 100_000L),
         values.get(RATE, name));
   }
 

@@ -2,9 +2,11 @@ package dev.verdigris.bridge;
 
 import dev.verdigris.admin.JsonFields;
 import dev.verdigris.bridge.BridgeConfig.Api;
+import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.StreamOptions;
 import dev.verdigris.client.Subscription;
+import dev.verdigris.client.TransactionOptions;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.component.SslContexts;
 import dev.verdigris.discovery.bridge.Row;
@@ -27,6 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -125,6 +128,33 @@ final class Cluster {
   /// Returns the number of rows that each statement has changed.
   List<Long> transact(List<Statement> statements) {
     return withTimeout(() -> client.transact(statements, TIMEOUT)).rowsAffected();
+  }
+
+  /// Does the same as [#transact] for statements that may be repeated.
+  ///
+  /// @param changed receives the number of changed rows
+  /// @return why the node rejects a row; empty if the transaction has committed
+  String transactUnlessRejected(List<Statement> statements, LongConsumer changed) {
+    return withTimeout(
+        () -> {
+          try {
+            client.transact(statements, TIMEOUT).rowsAffected().forEach(changed::accept);
+            return "";
+          } catch (ClientException failure) {
+            if (failure.status() == 0) {
+              throw failure;
+            }
+          }
+          try { // Only a session reports the kind of error, but it also stores a key per request.
+            client.newSession().transact(statements, TransactionOptions.DEFAULT);
+            return "";
+          } catch (ClientException failure) {
+            if (failure.status() != 409 && failure.status() != 413) {
+              throw failure;
+            }
+            return String.valueOf(failure.getMessage());
+          }
+        });
   }
 
   /// The subscription fails instead of reconnecting, because a node that returns may be behind.

@@ -51,7 +51,7 @@ record ClusterTables(Cluster cluster) implements GatewayTables {
   public void deleteRetiredRegions() {
     String where = " WHERE region NOT IN (SELECT region FROM bridge_gateways)";
     cluster.transact(
-        Stream.of("bridge_breakers", RegionTables.REMOTE_SERVICES)
+        Stream.of("bridge_breakers", RegionTables.REMOTE_SERVICES, RegionTables.REMOTE_DETAILS)
             .map(table -> Statement.of("DELETE FROM " + table + where))
             .toList());
   }

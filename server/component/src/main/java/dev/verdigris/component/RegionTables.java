@@ -13,6 +13,19 @@ public final class RegionTables {
   /// The exports of all regions, including the own one.
   public static final String REMOTE_SERVICES = "discovery_remote_services";
 
+  /// What each gateway's regional node exports on demand, and what its region demands.
+  public static final String DETAIL_EXPORTS = "discovery_detail_exports";
+
+  /// Those rows of all regions. A region does not import its own.
+  public static final String REMOTE_DETAILS = "discovery_remote_details";
+
+  /// The services of other regions that a region's hosts have looked up, with the Unix time in
+  /// milliseconds until which they are exported in full. The empty service stands for everything.
+  public static final String INTERESTS = "discovery_interests";
+
+  /// The bridge that fills [#REMOTE_DETAILS] in a region.
+  public static final String DETAIL_IMPORT = "discovery-detail-import";
+
   /// The freshness and distance of each region, as this region's gateways see it.
   public static final String REGIONS = "bridge_regions";
 
@@ -36,6 +49,28 @@ public final class RegionTables {
             service TEXT NOT NULL,
             instances TEXT NOT NULL DEFAULT '[]',
             options TEXT NOT NULL DEFAULT '{}',
+            PRIMARY KEY (region, service)
+          ) WITHOUT ROWID;
+          CREATE TABLE IF NOT EXISTS discovery_detail_exports (
+            node TEXT NOT NULL,
+            service TEXT NOT NULL,
+            item TEXT NOT NULL,
+            value TEXT NOT NULL DEFAULT '',
+            health TEXT NOT NULL DEFAULT '',
+            PRIMARY KEY (node, service, item)
+          ) WITHOUT ROWID;
+          CREATE TABLE IF NOT EXISTS discovery_remote_details (
+            region TEXT NOT NULL,
+            service TEXT NOT NULL,
+            item TEXT NOT NULL,
+            value TEXT NOT NULL DEFAULT '',
+            health TEXT NOT NULL DEFAULT '',
+            PRIMARY KEY (region, service, item)
+          ) WITHOUT ROWID;
+          CREATE TABLE IF NOT EXISTS discovery_interests (
+            region TEXT NOT NULL,
+            service TEXT NOT NULL,
+            until INTEGER NOT NULL DEFAULT 0,
             PRIMARY KEY (region, service)
           ) WITHOUT ROWID;
           CREATE TABLE IF NOT EXISTS bridge_regions (

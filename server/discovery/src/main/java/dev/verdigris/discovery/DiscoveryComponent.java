@@ -18,6 +18,7 @@ import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.regions.RegionsConfig;
 import dev.verdigris.discovery.registry.RegistryCounters;
 import dev.verdigris.discovery.registry.RegistrySettings;
 import dev.verdigris.discovery.runtime.BugReporter;
@@ -103,8 +104,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     var bugs = new BugReporter();
     this.catalog =
         new MemoryCatalog(
-            localNode(
-                node, name == null ? hostName() : name, config.host().datacenter(), config.host()),
+            localNode(node, name == null ? hostName() : name, config.host().datacenter(), config),
             System::currentTimeMillis,
             bugs,
             memory);
@@ -121,16 +121,25 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   private static Node localNode(
-      NodeContext node, String name, String datacenter, DiscoveryConfig.Host host) {
+      NodeContext node, String name, String datacenter, DiscoveryConfig config) {
+    DiscoveryConfig.Host host = config.host();
+    String wan =
+        config.frontEnds().get(RegionsConfig.class) instanceof RegionsConfig regions
+            ? regions.wanAddress()
+            : null;
     String address =
         host.address() == null
             ? NetUtil.toAddressString(node.gossipAddress().getAddress())
             : host.address();
-    var tagged = new HashMap<>(Map.of("lan", address, "wan", address));
-    if (NetUtil.isValidIpV4Address(address) || NetUtil.isValidIpV6Address(address)) {
-      String family = address.contains(":") ? "_ipv6" : "_ipv4";
-      tagged.putAll(Map.of("lan" + family, address, "wan" + family, address));
-    }
+    var tagged = new HashMap<String, String>();
+    Map.of("lan", address, "wan", wan == null ? address : wan)
+        .forEach(
+            (tag, each) -> {
+              tagged.put(tag, each);
+              if (NetUtil.isValidIpV4Address(each) || NetUtil.isValidIpV6Address(each)) {
+                tagged.put(tag + (each.contains(":") ? "_ipv6" : "_ipv4"), each);
+              }
+            });
     return new Node(name, Node.idOf(name), address, datacenter, tagged, host.meta());
   }
 
@@ -206,7 +215,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
       return;
     }
     catalog.setLocalNode(
-        localNode(node, catalog.localNode().name(), initial.host().datacenter(), config.host()));
+        localNode(node, catalog.localNode().name(), initial.host().datacenter(), config));
     registry.reconfigure(settings(config.limits()));
     files.configure(config.services(), config.servicePaths());
     for (FrontEnd<?> each : frontEnds) {

@@ -71,8 +71,10 @@ public interface Catalog {
   List<String> datacenters();
 
   /// Returns a catalog of the exported instances of each other region: the nearest first, and the
-  /// unreachable ones last. Its name is the datacenter of its [#localNode], and it has its own indexes.
+  /// silent ones last. Its name is the datacenter of its [#localNode], and it has its own indexes.
   List<Catalog> regions();
+
+  Coverage coverage();
 
   /// Replaces the other regions, after their order or their contents have changed.
   ///

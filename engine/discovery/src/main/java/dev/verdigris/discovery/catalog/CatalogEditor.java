@@ -72,6 +72,15 @@ public final class CatalogEditor {
     return this;
   }
 
+  /// Removes the verdicts on a node that has been added, so that only its stored checks count.
+  public CatalogEditor setExternal(String node) {
+    NodeEntry entry = entries.get(node);
+    if (entry != null && entry.liveness != NodeLiveness.EXTERNAL) {
+      setOwnerStatus(node, OwnerStatus.UP).setLiveness(node, NodeLiveness.EXTERNAL);
+    }
+    return this;
+  }
+
   /// Sets the verdicts on a node that has been added, and the liveness that follows from them.
   public CatalogEditor setOwnerStatus(String node, OwnerStatus status) {
     NodeEntry entry = entries.get(node);
@@ -232,7 +241,8 @@ public final class CatalogEditor {
     }
   }
 
-  private void store(String node, String id, @Nullable Service service, List<Check> checks) {
+  /// Does the same as [#replaceInstance], whatever the memory limit.
+  public void store(String node, String id, @Nullable Service service, List<Check> checks) {
     var _ = service == null ? removeService(node, id) : putService(node, service);
     for (Check old : checksOf(node, id)) {
       if (checks.stream().noneMatch(each -> each.id().equals(old.id()))) {

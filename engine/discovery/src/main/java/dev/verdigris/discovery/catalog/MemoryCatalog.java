@@ -67,6 +67,7 @@ public final class MemoryCatalog implements Catalog {
   private volatile Map<String, Long> roundTrips = Map.of();
   private volatile Datacenters datacenters;
   private volatile List<Catalog> regions = List.of();
+  private volatile Coverage coverage = Coverage.COMPLETE;
   private volatile int instanceCount;
   private boolean areDatacentersOutdated; // guarded by `this`
 
@@ -173,8 +174,16 @@ public final class MemoryCatalog implements Catalog {
   @Override
   public synchronized void setRegions(List<Catalog> nearestFirst, Collection<String> failingOver) {
     regions = List.copyOf(nearestFirst);
+    touch(failingOver, Topic.Listing.REGIONS);
+    if (failingOver.stream().anyMatch(name -> service(name).isEmpty())) {
+      touch(List.of(), Topic.Listing.SERVICES); // It includes the services that fail over.
+    }
+  }
+
+  /// Gives services and listings a new index, so that caches and watchers read them again.
+  public synchronized void touch(Collection<String> names, Topic.Listing... listings) {
     long index = nextIndex();
-    for (String name : failingOver) {
+    for (String name : names) {
       ServiceView old = service(name);
       if (old.isEmpty()) {
         unknownServiceIndex = index;
@@ -183,8 +192,25 @@ public final class MemoryCatalog implements Catalog {
       }
       watchers.notify(new Topic.OfService(name));
     }
-    listingIndexes.put(Topic.Listing.REGIONS, index);
-    watchers.notify(Topic.Listing.REGIONS);
+    for (Topic.Listing each : listings) {
+      listingIndexes.put(each, index);
+      watchers.notify(each);
+    }
+  }
+
+  /// Does the same as [#touch] for every topic.
+  public synchronized void touchAll() {
+    renewIndexes(0);
+    watchers.topics().forEach(watchers::notify);
+  }
+
+  public void setCoverage(Coverage ofRegion) {
+    coverage = ofRegion;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return coverage;
   }
 
   public int instanceCount() {

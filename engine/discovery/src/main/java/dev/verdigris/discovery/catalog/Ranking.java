@@ -19,7 +19,7 @@ public record Ranking(Rank rank, List<Instance> instances) {
     OTHER_REGION,
     /// The service fails open, and the instance is not in maintenance.
     FAIL_OPEN,
-    /// The instance passed when this node became isolated.
+    /// The instance passed when this node became isolated, or when its region fell silent.
     LAST_KNOWN;
 
     public String label() {
@@ -50,14 +50,16 @@ public record Ranking(Rank rank, List<Instance> instances) {
       return new Ranking(Rank.CURRENT, current);
     }
     List<Instance> remote = otherRegion.get();
-    if (!remote.isEmpty()) {
+    if (!remote.isEmpty() && remote.getFirst().scope() != Instance.Scope.LAST_KNOWN) {
       return new Ranking(Rank.OTHER_REGION, remote);
     }
     if (service.isFailOpen()) {
       List<Instance> all = service.select(service.instances(), datacenter, selector);
-      return new Ranking(
-          Rank.FAIL_OPEN, all.stream().filter(each -> !each.isInMaintenance()).toList());
+      List<Instance> usable = all.stream().filter(each -> !each.isInMaintenance()).toList();
+      if (!usable.isEmpty() || remote.isEmpty()) {
+        return new Ranking(Rank.FAIL_OPEN, usable);
+      }
     }
-    return new Ranking(Rank.LAST_KNOWN, healthy);
+    return new Ranking(Rank.LAST_KNOWN, healthy.isEmpty() ? remote : healthy);
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.catalog;
 
+import dev.verdigris.discovery.model.FailoverPolicy;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
@@ -40,25 +41,29 @@ public final class ServiceView {
       List<Instance> healthy,
       List<Instance> passing,
       boolean isFailOpen,
-      boolean failsOver,
+      FailoverPolicy failover,
       @Nullable String onlyDatacenter)
       implements State {
     static Lists of(List<Instance> all) {
       Status worst = Status.PASSING;
       boolean failsOpen = false;
-      boolean failsOver = false;
+      Set<String> policies = Set.of();
       String common = all.isEmpty() ? null : all.getFirst().node().datacenter();
       for (Instance each : all) {
         worst = worst.worst(each.status());
         failsOpen |= "true".equals(each.service().meta().get(Service.FAIL_OPEN_KEY));
-        failsOver |= "true".equals(each.service().meta().get(Service.FAILOVER_KEY));
+        String policy = each.service().meta().get(Service.FAILOVER_KEY);
+        if (policy != null) {
+          policies = policies.isEmpty() ? new TreeSet<>() : policies;
+          policies.add(policy);
+        }
         common = each.node().datacenter().equals(common) ? common : null;
       }
       List<Instance> healthy =
           worst == Status.CRITICAL ? filter(all, each -> each.status() != Status.CRITICAL) : all;
       List<Instance> passing =
           worst == Status.PASSING ? all : filter(healthy, each -> each.status() == Status.PASSING);
-      return new Lists(all, healthy, passing, failsOpen, failsOver, common);
+      return new Lists(all, healthy, passing, failsOpen, FailoverPolicy.of(policies), common);
     }
   }
 
@@ -165,9 +170,8 @@ public final class ServiceView {
     return lists().isFailOpen;
   }
 
-  /// Returns whether an instance asks for failover to other regions.
-  public boolean failsOver() {
-    return lists().failsOver;
+  public FailoverPolicy failover() {
+    return lists().failover;
   }
 
   /// Returns the instances that should receive traffic, by their [Ranking] without other regions.

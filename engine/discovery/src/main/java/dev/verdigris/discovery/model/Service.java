@@ -24,7 +24,7 @@ public record Service(
   public static final String FAIL_OPEN_KEY = "fail_open";
 
   /// The metadata key that makes a service fail over to other regions if any instance sets it to
-  /// `true`.
+  /// `true`, or to a list of regions.
   public static final String FAILOVER_KEY = "failover";
 
   /// The metadata key with which an instance asks to be probed from other hosts at all times.

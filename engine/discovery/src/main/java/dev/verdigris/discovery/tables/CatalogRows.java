@@ -301,7 +301,7 @@ public final class CatalogRows {
     return query(sql, row -> RowDecoder.text(row, 0), parameters);
   }
 
-  private <T> List<T> query(String sql, Function<Statement, T> reader, Object... parameters) {
+  public <T> List<T> query(String sql, Function<Statement, T> reader, Object... parameters) {
     try (Statement statement = prepare.apply(sql)) {
       bind(statement, parameters);
       var rows = new ArrayList<T>();

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.admin;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.definition.CheckDefinition;
@@ -13,7 +14,6 @@ import dev.verdigris.discovery.health.Explanation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;
-import dev.verdigris.discovery.regions.Failover;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.registry.RegistryException.Reason;
 import dev.verdigris.discovery.runtime.RegistryService;
@@ -119,9 +119,11 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
   /// Returns an [Explanation] for each instance of a service, as JSON.
   public List<Map<String, Object>> explain(String service) throws RegistryException {
     requireComplete(service);
+    List<List<Instance>> others =
+        new Lookup(catalog, true).standby(catalog.service(service), false, null);
     return registry
         .health()
-        .explain(service, Failover.nearest(catalog, service, false, _ -> true))
+        .explain(service, others.isEmpty() ? List.of() : others.getFirst())
         .stream()
         .map(Explanation::toJson)
         .toList();

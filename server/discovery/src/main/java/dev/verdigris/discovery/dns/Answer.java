@@ -1,5 +1,8 @@
 package dev.verdigris.discovery.dns;
 
+import dev.verdigris.discovery.catalog.Lookup;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Rcode;
 
@@ -17,6 +20,29 @@ sealed interface Answer {
   static Answer of(RecordSet records) {
     return records.isEmpty() ? NO_DATA : new Records(records);
   }
+
+  /// Returns what may be said about a name, given how far the lookup can be trusted.
+  static Answer of(Answer found, Lookup lookup) {
+    if (lookup.isCertain()) {
+      return found;
+    }
+    String reason =
+        lookup.ageMillis() > 0
+            ? "the region is silent"
+            : "only a summary of the region is available";
+    return new Timed(
+        found instanceof NoSuchName || (found instanceof NoData && lookup.arrival() != null)
+            ? new Failure(Rcode.SERVFAIL, ExtendedErrorCodeOption.NO_REACHABLE_AUTHORITY, reason)
+            : found,
+        0,
+        lookup.arrival());
+  }
+
+  /// An answer with a TTL of its own.
+  ///
+  /// @param arrival if not null, the name should be looked up again when it completes
+  record Timed(Answer answer, int ttlSeconds, @Nullable CompletableFuture<Void> arrival)
+      implements Answer {}
 
   /// Records of the requested type.
   record Records(RecordSet records) implements Answer {}

@@ -1,6 +1,8 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Coverage;
+import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.ReverseMap;
@@ -188,11 +191,17 @@ final class CatalogZone implements Zone {
     String datacenter = requested == null ? catalog.localNode().datacenter() : requested;
     NodeView view = catalog.node(name);
     if (view == null || !view.node().datacenter().equalsIgnoreCase(datacenter)) {
-      return nodeParents().contains(name) ? Answer.NO_DATA : Answer.NO_SUCH_NAME;
+      return ofAllNodes(() -> nodeParents().contains(name) ? Answer.NO_DATA : Answer.NO_SUCH_NAME);
     }
     return type == Type.TXT
-        ? CatalogRecords.metadataOf(view.node())
+        ? ofAllNodes(() -> CatalogRecords.metadataOf(view.node()))
         : CatalogRecords.ofHost(CatalogRecords.ip(view, type), view.node().address(), type);
+  }
+
+  /// For what the summaries of another region do not say about its nodes.
+  private Answer ofAllNodes(Supplier<Answer> reader) {
+    var lookup = new Lookup(catalog, false);
+    return Answer.of(lookup.read(catalog, Coverage.EVERYTHING, reader), lookup);
   }
 
   private Set<String> nodeParents() {

@@ -199,7 +199,8 @@ final class DnsServer implements AutoCloseable {
         return;
       }
       CompletableFuture<byte[]> response =
-          responder.respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP);
+          responder.respond(
+              ByteBufUtil.getBytes(packet.content()), Transport.UDP, context.executor());
       InetSocketAddress client = packet.sender();
       if (response != null && response.isDone()) {
         write(context, client, response.join());
@@ -252,7 +253,7 @@ final class DnsServer implements AutoCloseable {
         return;
       }
       CompletableFuture<byte[]> response =
-          responder.respond(ByteBufUtil.getBytes(frame), Transport.TCP);
+          responder.respond(ByteBufUtil.getBytes(frame), Transport.TCP, context.executor());
       if (response == null) {
         disconnect(context.channel());
         return;

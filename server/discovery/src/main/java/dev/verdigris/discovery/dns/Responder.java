@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -46,6 +47,9 @@ final class Responder {
   /// The most host names in SRV records whose addresses are looked up for one response.
   private static final int HOSTS_MAX = 32;
 
+  /// The most queries that wait for another region. Further ones are answered from its summary.
+  private static final int WAITING_MAX = 1024;
+
   private static final Answer.Failure NOT_READY =
       new Answer.Failure(
           Rcode.SERVFAIL,
@@ -75,6 +79,7 @@ final class Responder {
   private final DnsStats stats;
   private final RandomGenerator random = new SplittableRandom();
   private boolean hasFailed;
+  private int waiting;
 
   /// @param otherZones the zones besides that of the catalog
   Responder(Catalog catalog, List<? extends Zone> otherZones, DnsConfig config, DnsStats stats) {
@@ -91,8 +96,12 @@ final class Responder {
   }
 
   /// Returns the response to a message, or null if it must not be answered. The future is already
-  /// complete unless a recursor must be asked, and then completes on another thread.
-  @Nullable CompletableFuture<byte[]> respond(byte[] message, Transport transport) {
+  /// complete unless it waits for a recursor or another region, and then may complete on another
+  /// thread.
+  ///
+  /// @param thread runs tasks on the thread that uses this responder
+  @Nullable CompletableFuture<byte[]> respond(
+      byte[] message, Transport transport, Executor thread) {
     Header header = header(message);
     // Answering a response could start an endless exchange with another server.
     if (header == null || header.getFlag(Flags.QR)) {
@@ -105,7 +114,7 @@ final class Responder {
           new ResponseWriter(header, null, null, PLAIN_UDP_BYTES_MAX),
           header.getOpcode() == Opcode.QUERY ? Rcode.FORMERR : Rcode.NOTIMP);
     }
-    var exchange = new Exchange(header, query, transport);
+    var exchange = new Exchange(header, query, transport, thread);
     try {
       return exchange.respond();
     } catch (RuntimeException bug) {
@@ -200,7 +209,11 @@ final class Responder {
     private final int bytesMax;
     private final boolean isPlainUdp;
 
-    private Exchange(Header header, Query query, Transport transport) {
+    /// Null once the query has waited for another region, which it does only once.
+    private @Nullable Executor thread;
+
+    private Exchange(Header header, Query query, Transport transport, Executor thread) {
+      this.thread = thread;
       this.header = header;
       this.question = query.question();
       this.edns = query.edns();
@@ -253,8 +266,19 @@ final class Responder {
       Zone zone = first;
       while (true) {
         Name owner = name;
-        int ttl = zone.ttlSeconds();
-        switch (lookup(zone, owner, question.getType())) {
+        Answer found = lookup(zone, owner, question.getType());
+        int ttl = found instanceof Answer.Timed timed ? timed.ttlSeconds() : zone.ttlSeconds();
+        if (found instanceof Answer.Timed(var answer, _, var arrival)) {
+          Executor resumer = thread;
+          if (arrival != null && resumer != null && waiting < WAITING_MAX) {
+            thread = null;
+            waiting++;
+            return arrival.thenComposeAsync(_ -> resume(first), resumer);
+          }
+          found = answer;
+        }
+        switch (found) {
+          case Answer.Timed _ -> throw new IllegalStateException("an answer has two TTLs");
           case Answer.Records(var records) -> {
             return finishWith(response, owner, ttl, records);
           }
@@ -277,7 +301,7 @@ final class Responder {
             } else if (next == null && recursors != null && asksForAddresses()) {
               return recursors
                   .addresses(target, question.getType())
-                  .thenCompose(found -> finishWithAddresses(response, target, ttl, found));
+                  .thenCompose(all -> finishWithAddresses(response, target, ttl, all));
             } else if (next == null
                 || question.getType() == Type.CNAME
                 || question.getType() == Type.ANY
@@ -290,6 +314,11 @@ final class Responder {
           }
         }
       }
+    }
+
+    private CompletableFuture<byte[]> resume(Zone zone) {
+      waiting--;
+      return respondFrom(zone);
     }
 
     private boolean asksForAddresses() {

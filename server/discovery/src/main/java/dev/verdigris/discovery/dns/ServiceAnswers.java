@@ -1,11 +1,11 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.regions.Failover;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Rcode;
@@ -72,14 +73,17 @@ final class ServiceAnswers {
         };
     var topic = new Topic.OfService(name);
     boolean wasComplete = catalog.isComplete(topic);
-    Answer answer = select(name, new Selection(datacenter, tag, isServed ? type : Type.ANY));
+    var lookup = new Lookup(catalog, true);
+    var selection = new Selection(datacenter, tag, isServed ? type : Type.ANY);
+    Answer answer = lookup.read(catalog, name, () -> select(lookup, name, selection));
     if (!wasComplete || !catalog.isComplete(topic)) {
       return new Answer.Failure(Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, Catalog.INCOMPLETE);
     }
-    return isServed || answer instanceof Answer.NoSuchName ? answer : Answer.NO_DATA;
+    return Answer.of(
+        isServed || answer instanceof Answer.NoSuchName ? answer : Answer.NO_DATA, lookup);
   }
 
-  private Answer select(String name, Selection selection) {
+  private Answer select(Lookup lookup, String name, Selection selection) {
     ServiceView service = catalog.service(name);
     Cached cached = cache.get(name);
     if (cached != null && cached.index != service.index()) {
@@ -90,7 +94,7 @@ final class ServiceAnswers {
     int uncachedMax =
         selection.type() == Type.SRV ? UNCACHED_SRV_INSTANCES_MAX : UNCACHED_INSTANCES_MAX;
     if (service.instances().size() <= uncachedMax) {
-      return answer(service, selection, instances(service, selection));
+      return answer(service, selection, instances(lookup, service, selection));
     }
     if (cached == null) {
       cached = new Cached(service.index());
@@ -103,31 +107,26 @@ final class ServiceAnswers {
     }
     // Clients choose the tag, so an unknown one must cost neither a scan nor a cache entry.
     if (selection.tag() != null && !tagSuffixes(cached, service).contains(selection.tag())) {
-      return records.ofInstances(otherRegion(service, selection), selection.type());
+      return selection.datacenter() != null || service.failover().isNone()
+          ? Answer.NO_SUCH_NAME
+          : records.ofInstances(instances(lookup, service, selection), selection.type());
     }
-    List<Instance> instances = instances(service, selection);
+    List<Instance> instances = instances(lookup, service, selection);
     answer = answer(service, selection, instances);
-    cached.answers.put(selection, answer);
-    charge(cached, 1 + instances.size());
+    if (lookup.isCertain()) {
+      cached.answers.put(selection, answer);
+      charge(cached, 1 + instances.size());
+    }
     return answer;
   }
 
-  private List<Instance> instances(ServiceView service, Selection selection) {
-    String datacenter =
-        selection.datacenter() == null ? catalog.localNode().datacenter() : selection.datacenter();
-    return Ranking.of(
-            service,
-            datacenter,
-            onlyPassing,
-            selection.tag() == null ? null : selection::matches,
-            () -> otherRegion(service, selection))
-        .instances();
-  }
-
-  private List<Instance> otherRegion(ServiceView service, Selection selection) {
-    return selection.datacenter() == null
-        ? Failover.nearest(catalog, service.name(), onlyPassing, selection::matches)
-        : List.of();
+  private List<Instance> instances(Lookup lookup, ServiceView service, Selection selection) {
+    Predicate<Instance> selector = selection.tag() == null ? null : selection::matches;
+    Ranking best =
+        selection.datacenter() == null
+            ? lookup.rank(service, onlyPassing, selector)
+            : Ranking.of(service, selection.datacenter(), onlyPassing, selector, List::of);
+    return best.instances();
   }
 
   private Answer answer(ServiceView service, Selection selection, List<Instance> instances) {

@@ -7,6 +7,10 @@ import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.environment.TaskQueue;
+import dev.verdigris.discovery.federation.ExportSelection;
+import dev.verdigris.discovery.federation.Exporter;
+import dev.verdigris.discovery.federation.Importer;
+import dev.verdigris.discovery.federation.RegionStore;
 import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.Worker;
 import dev.verdigris.discovery.tables.CatalogReader;
@@ -19,7 +23,9 @@ import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
+import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,6 +34,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +47,13 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
-  /// The service of the row that tells the bridge that an export is complete.
-  private static final String MARKER = "";
+  /// How long the first lookups of a service wait for its full export.
+  private static final Duration DEMAND_WAIT = Duration.ofMillis(1500);
 
+  /// How often the importer applies the passage of time.
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private final long importedBytesMax;
   private final NodeContext node;
   private final Catalog catalog;
   private final String actor;
@@ -52,6 +64,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private final Runnable wake = worker.coalescing(this::refresh);
   private final Map<String, EventStream> updates = new HashMap<>();
   private RegionsConfig config;
+  private boolean hasDemandChanged;
   private @Nullable CatalogReader reader;
   private @Nullable Exporter exporter;
   private Catalog.@Nullable Watch watch;
@@ -62,7 +75,31 @@ final class RegionsComponent implements Component<RegionsConfig> {
     this.catalog = catalog;
     this.config = config;
     this.actor = node.actor().toString();
-    this.importer = new Importer(catalog, importedBytesMax, bugs);
+    this.importedBytesMax = importedBytesMax;
+    this.importer = new Importer(catalog, settings(), new ImporterHost(), System.nanoTime());
+  }
+
+  private final class ImporterHost implements Importer.Host {
+    @Override
+    public long unixMillis() {
+      return System.currentTimeMillis();
+    }
+
+    @Override
+    public CompletableFuture<Void> onNewDemand() {
+      wake.run();
+      return new CompletableFuture<Void>()
+          .completeOnTimeout(null, DEMAND_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void onBug(Throwable bug) {
+      bugs.accept(bug);
+    }
+  }
+
+  private Importer.Settings settings() {
+    return new Importer.Settings(importedBytesMax, config.lastKnownMax(), config.translatesWan());
   }
 
   /// Imports before the other front ends start, so that they never deny a stored region.
@@ -76,6 +113,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
     worker.run(
         () -> {
           config = next;
+          importer.reconfigure(settings());
           reset();
           refresh();
         });
@@ -99,22 +137,30 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private void refresh() {
     try {
       boolean isFirst = updates.isEmpty();
-      Map<String, Set<String>> remote = take(RegionTables.REMOTE_SERVICES);
-      Map<String, Set<String>> exported = take(RegionTables.EXPORTS);
-      boolean hasRegions = !take(RegionTables.REGIONS).isEmpty();
+      Map<String, Set<String>> remote =
+          take(RegionTables.REMOTE_SERVICES, RegionTables.REMOTE_DETAILS);
+      Map<String, Set<String>> exported = take(RegionTables.EXPORTS, RegionTables.DETAIL_EXPORTS);
       boolean hasGateways = !take(RegionTables.GATEWAYS).isEmpty() || isFirst;
-      if (hasGateways || hasRegions || !remote.isEmpty()) {
-        report(read(rows -> importer.load(rows, isFirst ? null : remote)));
+      boolean hasRegions =
+          !take(RegionTables.REGIONS, RegionTables.INTERESTS).isEmpty() || hasGateways;
+      if (hasRegions || !remote.isEmpty()) {
+        read(rows -> load(rows, hasRegions, isFirst, remote));
+        report(importer.incomplete());
         memory.set(importer.bytes());
       }
       if (hasGateways) {
-        setGateway(read(rows -> rows.isGateway(actor)));
+        setGateway(read(RegionRows::isGateway));
       }
+      String want = RegionStore.WANT + catalog.localNode().datacenter();
+      hasDemandChanged |=
+          hasRegions || remote.values().stream().anyMatch(each -> each.contains(want));
       if (watch != null && catalog.isReady() && catalog.isComplete(Topic.Listing.ALL)) {
         export(exported.getOrDefault(actor, Set.of()), hasGateways);
       } else if (catalog.regions().isEmpty()) {
         closeReader(); // Most clusters have no regions, and should not pay for a connection.
       }
+      renewInterests();
+      wakeAfter(catalog.regions().isEmpty() && watch == null ? null : TICK);
       if (updates.values().stream().anyMatch(EventStream::isEnded)) { // keys have been lost
         reset();
         wake.run();
@@ -133,18 +179,47 @@ final class RegionsComponent implements Component<RegionsConfig> {
     return bugs.problems();
   }
 
-  /// Returns the keys of a table that were touched since the last call, by their first column.
-  private Map<String, Set<String>> take(String table) {
-    EventStream events =
-        updates.computeIfAbsent(table, _ -> node.liveQueries().updates(table).events());
+  private boolean load(
+      RegionRows rows, boolean hasRegions, boolean isFirst, Map<String, Set<String>> touched) {
+    if (hasRegions) {
+      importer.loadRegions(rows, isFirst);
+    }
+    importer.loadServices(rows, touched);
+    return true;
+  }
+
+  /// A node that cannot write still imports, and serves what other hosts have asked for.
+  private void renewInterests() {
+    long now = System.currentTimeMillis();
+    try {
+      boolean isNewPeriod =
+          importer.renewInterests(
+              System.nanoTime(),
+              (region, services) ->
+                  write(rows -> services.forEach(each -> rows.storeInterest(region, each, now))));
+      if (isNewPeriod && watch != null) {
+        write(rows -> rows.deleteExpiredInterests(now));
+      }
+    } catch (StoreException | SqliteException failure) {
+      LOG.log(Level.DEBUG, "cannot store interests reason={0}", failure.getMessage());
+    }
+  }
+
+  /// Returns the keys of tables that were touched since the last call: their second columns by
+  /// their first.
+  private Map<String, Set<String>> take(String... tables) {
     var keys = new HashMap<String, Set<String>>();
-    for (byte[] lines = events.next(wake); lines != null; lines = events.next(wake)) {
-      for (String line : new String(lines, StandardCharsets.UTF_8).lines().toList()) {
-        if (JsonTree.parse(line.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> event
-            && event.get("notify") instanceof List<?> notification
-            && notification.getLast() instanceof List<?> key) {
-          keys.computeIfAbsent(String.valueOf(key.getFirst()), _ -> new HashSet<>())
-              .add(String.valueOf(key.getLast()));
+    for (String table : tables) {
+      EventStream events =
+          updates.computeIfAbsent(table, _ -> node.liveQueries().updates(table).events());
+      for (byte[] lines = events.next(wake); lines != null; lines = events.next(wake)) {
+        for (String line : new String(lines, StandardCharsets.UTF_8).lines().toList()) {
+          if (JsonTree.parse(line.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> event
+              && event.get("notify") instanceof List<?> notification
+              && notification.getLast() instanceof List<?> key) {
+            keys.computeIfAbsent(String.valueOf(key.getFirst()), _ -> new HashSet<>())
+                .add(String.valueOf(key.get(Math.min(1, key.size() - 1))));
+          }
         }
       }
     }
@@ -184,24 +259,16 @@ final class RegionsComponent implements Component<RegionsConfig> {
   ///
   /// @param touched the services whose rows were written since the last call
   private void export(Set<String> touched, boolean haveGatewaysChanged) {
-    var services = new HashSet<>(touched);
     boolean isFirst = exporter == null;
-    if (exporter == null) {
-      exporter = new Exporter(catalog, config, System.nanoTime());
-      services.addAll(read(rows -> rows.exportedServices(actor)));
-      services.add(MARKER);
-    }
-    services.addAll(exporter.update(System.nanoTime()));
-    wakeAfter(exporter.batchDelay(System.nanoTime()));
-    var changes = new HashMap<String, String>();
-    for (String each : services) {
-      String instances = each.equals(MARKER) ? "[]" : exporter.instances(each);
-      if (!instances.equals(read(rows -> rows.exported(actor, each)))) {
-        changes.put(each, instances);
-      }
-    }
+    Exporter current =
+        exporter == null
+            ? new Exporter(catalog, new ExportSelection(config.services(), config.exportedMax()))
+            : exporter;
+    exporter = current;
+    Exporter.Changes changes = read(rows -> current.update(rows, touched, hasDemandChanged));
+    hasDemandChanged = false;
     if (!changes.isEmpty()) {
-      write(rows -> changes.forEach((service, text) -> rows.export(actor, service, text)));
+      write(rows -> rows.export(changes));
     }
     if ((isFirst || haveGatewaysChanged) && read(RegionRows::hasExportsOfFormerGateways)) {
       write(RegionRows::deleteExportsOfFormerGateways);
@@ -212,7 +279,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
     if (reader == null) {
       reader = new CatalogReader(node.store().openReader());
     }
-    return reader.read(rows -> work.apply(new RegionRows(rows)));
+    return reader.read(rows -> work.apply(new RegionRows(rows, actor)));
   }
 
   private void write(Consumer<RegionRows> work) {
@@ -220,7 +287,7 @@ final class RegionsComponent implements Component<RegionsConfig> {
         .transact(
             Deadline.after(WRITE_TIMEOUT),
             session -> {
-              work.accept(new RegionRows(new CatalogRows(session::prepare)));
+              work.accept(new RegionRows(new CatalogRows(session::prepare), actor));
               return true;
             });
   }

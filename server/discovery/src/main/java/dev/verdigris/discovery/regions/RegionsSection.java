@@ -6,10 +6,13 @@ import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.federation.Summary;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -20,9 +23,27 @@ public final class RegionsSection implements FrontEndType<RegionsConfig> {
           .orElse(List.of("*"))
           .reloadable();
   private static final Key<Long> EXPORTED_MAX =
-      Key.of("discovery.export_instances", Types.number(1, ExportedInstance.PER_SERVICE_MAX))
+      Key.of("discovery.export_instances", Types.number(1, Summary.INSTANCES_MAX))
           .orElse(5L)
           .reloadable();
+
+  private static final Key<Duration> LAST_KNOWN_MAX =
+      Key.of("discovery.keep_silent_region_for", Types.seconds(0, Duration.ofDays(365).toSeconds()))
+          .orElse(RegionsConfig.LAST_KNOWN_DEFAULT)
+          .reloadable();
+  private static final Key<String> WAN_ADDRESS =
+      Key.of("discovery.advertise_addr_wan", RegionsSection::host).reloadable();
+  private static final Key<Boolean> TRANSLATES_WAN =
+      Key.of("discovery.translate_wan_addrs", Types.FLAG).orElse(false).reloadable();
+
+  private static String host(Setting setting) throws InvalidValueException {
+    String text = Types.TEXT.read(setting);
+    if (!Names.isHost(text)) {
+      throw new InvalidValueException(
+          setting, "an IP address or host name that other regions can connect to, without a port");
+    }
+    return text;
+  }
 
   private static String pattern(Setting setting) throws InvalidValueException {
     String text = Types.TEXT.read(setting);
@@ -39,12 +60,17 @@ public final class RegionsSection implements FrontEndType<RegionsConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(SERVICES, EXPORTED_MAX);
+    return List.of(SERVICES, EXPORTED_MAX, LAST_KNOWN_MAX, WAN_ADDRESS, TRANSLATES_WAN);
   }
 
   @Override
   public RegionsConfig read(Values values) {
-    return new RegionsConfig(values.get(SERVICES), values.get(EXPORTED_MAX).intValue());
+    return new RegionsConfig(
+        values.get(SERVICES),
+        values.get(EXPORTED_MAX).intValue(),
+        values.get(LAST_KNOWN_MAX),
+        values.find(WAN_ADDRESS).orElse(null),
+        values.get(TRANSLATES_WAN));
   }
 
   @Override

@@ -1,9 +1,6 @@
-/// Service discovery across regions. A gateway exports a few healthy instances of each service as
-/// rows, the bridge carries them to the other regions, and every host loads them into one catalog
-/// per region.
+/// Runs `dev.verdigris.discovery.federation` on a node's tables.
 ///
-/// Start with `RegionsComponent`, whose thread `discovery-regions` owns all state. The front ends
-/// call [Failover], which is thread-safe.
+/// Start with `RegionsComponent`, whose thread `discovery-regions` owns all state.
 @NullMarked
 package dev.verdigris.discovery.regions;
 

@@ -2,6 +2,7 @@ package dev.verdigris.discovery.xds;
 
 import com.google.protobuf.ByteString;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,12 +41,13 @@ final class ResourceCache {
     private final ServiceSelector selector;
     private final Set<AdsStream> subscribers = new HashSet<>();
     private final List<Catalog.Watch> watches;
+    private final Runnable onChange;
     private ByteString encoded = ByteString.EMPTY;
 
     private Endpoints(String name) {
       this.name = name;
       this.selector = ServiceSelector.parse(name);
-      Runnable onChange =
+      this.onChange =
           () -> {
             outdated.add(name);
             scheduleRefresh();
@@ -56,12 +59,16 @@ final class ResourceCache {
     private void rebuild() {
       var topic = new Topic.OfService(selector.service());
       boolean wasComplete = catalog.isComplete(topic);
+      var lookup = new Lookup(catalog, true);
       List<EndpointGroup> groups =
           EndpointGroup.of(
-              selector.select(catalog, config.onlyPassing()),
+              selector.select(catalog, lookup, config.onlyPassing()),
               node -> config.nearestFirst() ? tiers.of(node) : 0);
       ByteString next = XdsMessages.endpoints(name, groups);
-      if (wasComplete && catalog.isComplete(topic) && !next.equals(encoded)) {
+      CompletableFuture<Void> arrival = lookup.arrival();
+      if (arrival != null && groups.isEmpty()) { // another region may have what its summary lacks
+        var _ = arrival.thenRun(onChange);
+      } else if (wasComplete && catalog.isComplete(topic) && !next.equals(encoded)) {
         encoded = next;
         subscribers.forEach(stream -> stream.onEndpointsChanged(name));
       }

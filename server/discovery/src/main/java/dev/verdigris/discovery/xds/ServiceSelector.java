@@ -1,10 +1,10 @@
 package dev.verdigris.discovery.xds;
 
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.catalog.Ranking;
+import dev.verdigris.discovery.catalog.Lookup;
+import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Instance;
-import dev.verdigris.discovery.regions.Failover;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -34,26 +34,25 @@ record ServiceSelector(String service, @Nullable String tag, @Nullable String da
 
   /// Returns the instances that should receive traffic: those of this cluster, and then those of
   /// each other region, nearest first.
-  List<List<Instance>> select(Catalog catalog, boolean onlyPassing) {
+  List<List<Instance>> select(Catalog catalog, Lookup lookup, boolean onlyPassing) {
     Catalog region = datacenter == null ? null : catalog.region(datacenter);
+    ServiceView local = catalog.service(service);
     if (region != null) {
       return List.of(
-          List.of(), region.service(service).available(null, onlyPassing, this::matches));
+          List.of(),
+          lookup.read(
+              region,
+              service,
+              () -> region.service(service).available(null, onlyPassing, this::matches)));
+    } else if (datacenter != null) {
+      return List.of(local.available(datacenter, onlyPassing, this::matches));
     }
-    String name = datacenter == null ? catalog.localNode().datacenter() : datacenter;
-
-    var all = new ArrayList<List<Instance>>();
-    if (datacenter == null) {
-      all.addAll(Failover.byRegion(catalog, service, onlyPassing, this::matches));
-    }
-    Ranking best =
-        Ranking.of(
-            catalog.service(service),
-            name,
-            onlyPassing,
-            this::matches,
-            () -> all.isEmpty() ? List.of() : all.getFirst());
-    all.addFirst(best.rank() == Ranking.Rank.OTHER_REGION ? List.of() : best.instances());
+    List<Instance> best = lookup.rank(local, onlyPassing, this::matches).instances();
+    var all = new ArrayList<>(lookup.standby(local, onlyPassing, this::matches));
+    all.removeIf(each -> !Lookup.isConfirmed(each) && !each.equals(best));
+    String own = catalog.localNode().datacenter();
+    all.addFirst(
+        best.stream().filter(each -> each.node().datacenter().equalsIgnoreCase(own)).toList());
     return all;
   }
 

@@ -84,7 +84,8 @@ final class DnsFixture {
   }
 
   Message send(Message query, Transport transport) {
-    return parse(Objects.requireNonNull(responder.respond(query.toWire(), transport)).join());
+    return parse(
+        Objects.requireNonNull(responder.respond(query.toWire(), transport, Runnable::run)).join());
   }
 
   Message send(String name, String type) {

@@ -5,11 +5,15 @@ import static dev.verdigris.discovery.regions.TestRegions.withFailover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.regions.TestCoverage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,5 +104,28 @@ class RegionZoneTest {
 
     dns.catalog.setRegions(List.of(), Set.of("web"));
     assertThat(dns.lookup("web.service.consul", "A")).isEqualTo("A 10.0.0.1");
+  }
+
+  @Test
+  void queryWaitsForTheWholeServiceAndDeniesNothingWithoutIt() {
+    var arrival = new CompletableFuture<Void>();
+    var coverage = new TestCoverage(eu);
+    coverage.missing = arrival;
+    byte[] query = DnsFixture.query("red.web.service.eu.consul", "A").toWire();
+    var response =
+        Objects.requireNonNull(dns.responder.respond(query, Transport.UDP, Runnable::run));
+    assertThat(response).isNotDone();
+
+    ((MemoryCatalog) eu)
+        .edit(edit -> edit.putService("host", Service.of("2", "web", "", 80, "red")));
+    arrival.complete(null);
+
+    assertThat(DnsFixture.summary(DnsFixture.parse(response.join()))).isEqualTo("A 10.5.0.1");
+    assertThat(dns.lookup("green.web.service.eu.consul", "A")).isEqualTo("SERVFAIL");
+    assertThat(dns.lookup("other.node.eu.consul", "A")).isEqualTo("SERVFAIL");
+    coverage.missing = null;
+    assertThat(dns.lookup("green.web.service.eu.consul", "A")).isEqualTo("NXDOMAIN");
+    coverage.ageMillis = 1;
+    assertThat(dns.lookup("green.web.service.eu.consul", "A")).isEqualTo("SERVFAIL");
   }
 }

@@ -58,9 +58,7 @@ class RegionsComponentTest {
     node = supervisor.current();
     execute("INSERT INTO bridge_regions VALUES ('eu', 'current', 0, 80), ('dc1', 'current', 0, 0)");
     put("eu", "web", "10.5.0.1");
-    component =
-        new RegionsComponent(
-            node, catalog, new RegionsConfig(List.of("*"), 5), 5 * RemoteRegion.INSTANCE_BYTES);
+    component = new RegionsComponent(node, catalog, new RegionsConfig(List.of("*"), 5), 7_500);
     component.start();
   }
 
@@ -141,7 +139,7 @@ class RegionsComponentTest {
           ('cut', 'unreachable', 0, 1), ('old', 'stale', 0, 2), ('a.b', 'current', 0, 1)
         """);
 
-    expect(this::regions, List.of("near", "eu", "new", "cut", "old"));
+    expect(this::regions, List.of("near", "eu", "cut", "old", "new"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.Reply;
@@ -12,10 +13,13 @@ import dev.verdigris.discovery.consulapi.json.ObjectType;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /// The reads of `/v1/catalog`.
@@ -68,14 +72,17 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         Topic.Listing.NODES,
         ConsulJson.NODE,
         node -> node,
-        filter ->
+        (_, filter) ->
             catalog.nodes().stream()
                 .filter(each -> nodes.test(each.node()) && Visibility.ofNode(request, each.name()))
                 .filter(filter));
   }
 
   private Reply services(Request request) {
-    Predicate<Node> nodes = reader.nodes(request);
+    boolean mayFailOver = request.peek("dc").isEmpty();
+    Predicate<Node> anywhere = CatalogReader.nodesAnywhere(request);
+    reader.requireReady();
+    String datacenter = reader.datacenter(request);
     Selector<Instance> selector = Selector.parse(request, ConsulJson.CATALOG_ENTRY);
     // A filter could otherwise probe the fields of hidden nodes.
     Predicate<Instance> visible =
@@ -90,18 +97,36 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
         () ->
             Response.json(
                 JsonType.mapOf(ConsulJson.STRINGS),
-                tagsByService(nodes, visible.and(selector.start()))));
+                tagsByService(
+                    datacenter,
+                    mayFailOver,
+                    visible.and(each -> anywhere.test(each.node())).and(selector.start()))));
   }
 
+  /// Includes the services that have no local instance and fail over, so that a proxy keeps them.
   private Map<String, List<String>> tagsByService(
-      Predicate<Node> nodes, Predicate<Instance> filter) {
-    var tags = new LinkedHashMap<String, List<String>>();
-    for (ServiceView service : catalog.services()) {
-      List<Instance> selected =
-          service.instances().stream()
-              .filter(each -> nodes.test(each.node()))
-              .filter(filter)
+      String datacenter, boolean mayFailOver, Predicate<Instance> filter) {
+    Collection<ServiceView> services = catalog.services();
+    if (mayFailOver && !catalog.regions().isEmpty()) {
+      services =
+          Stream.concat(Stream.of(catalog), catalog.regions().stream())
+              .flatMap(each -> each.services().stream())
+              .map(each -> each.name().toLowerCase(Locale.ROOT))
+              .distinct()
+              .sorted()
+              .map(catalog::service)
               .toList();
+    }
+    var tags = new LinkedHashMap<String, List<String>>();
+    for (ServiceView service : services) {
+      List<Instance> selected =
+          service.instances().isEmpty()
+              ? new Lookup(catalog, true)
+                  .standby(service, false, filter).stream().findFirst().orElse(List.of())
+              : service.instances().stream()
+                  .filter(each -> each.node().datacenter().equalsIgnoreCase(datacenter))
+                  .filter(filter)
+                  .toList();
       if (!selected.isEmpty()) {
         tags.put(
             selected.getFirst().service().name(),
@@ -116,14 +141,7 @@ record CatalogEndpoints(Catalog catalog, CatalogReader reader) {
   }
 
   private Reply service(Request request) {
-    String name = request.argument("a service name");
-    Predicate<Instance> instances = reader.instances(request);
-    return reader.list(
-        request,
-        new Topic.OfService(name),
-        ConsulJson.CATALOG_ENTRY,
-        Instance::host,
-        filter -> catalog.service(name).instances().stream().filter(instances.and(filter)));
+    return reader.service(request, ConsulJson.CATALOG_ENTRY, false);
   }
 
   private Reply node(Request request, JsonType<NodeServices> type, Response ifUnknown) {

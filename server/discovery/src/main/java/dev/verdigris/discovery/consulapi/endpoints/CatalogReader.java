@@ -1,6 +1,8 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.Lookup;
+import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.ApiException;
 import dev.verdigris.discovery.consulapi.http.Reply;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -86,10 +89,13 @@ final class CatalogReader {
   Predicate<Node> nodes(Request request) {
     requireReady();
     String datacenter = datacenter(request);
+    return nodesAnywhere(request).and(node -> node.datacenter().equalsIgnoreCase(datacenter));
+  }
+
+  /// Reads `node-meta`.
+  static Predicate<Node> nodesAnywhere(Request request) {
     List<String> meta = request.values("node-meta");
-    return node ->
-        node.datacenter().equalsIgnoreCase(datacenter)
-            && (meta.isEmpty() || meta.stream().allMatch(pair -> hasMeta(node, pair)));
+    return node -> meta.isEmpty() || meta.stream().allMatch(pair -> hasMeta(node, pair));
   }
 
   private static boolean hasMeta(Node node, String pair) {
@@ -120,6 +126,40 @@ final class CatalogReader {
                 || tags.stream().allMatch(tag -> tag.isEmpty() || each.service().hasTag(tag)));
   }
 
+  /// Replies with the instances of the service in the path, and reads `dc` and the parameters of
+  /// [#instancesAnywhere] and [#list]. During a failover, those of the other region replace the
+  /// local ones if `onlyPassing`, and otherwise follow them, so that monitoring sees the outage.
+  Reply service(Request request, JsonType<Instance> type, boolean onlyPassing) {
+    String name = request.argument("a service name");
+    boolean mayFailOver = request.peek("dc").isEmpty();
+    Predicate<Instance> anywhere = instancesAnywhere(request);
+    Predicate<Instance> instances = inDatacenter(request, anywhere);
+    return list(
+        request,
+        new Topic.OfService(name),
+        type,
+        Instance::host,
+        (lookup, filter) -> {
+          ServiceView service = catalog.service(name);
+          Predicate<Instance> selector = instances.and(filter);
+          if (!mayFailOver || (catalog.regions().isEmpty() && service.failover().isNone())) {
+            return select(service, onlyPassing, selector);
+          }
+          List<Instance> best = lookup.rank(service, onlyPassing, anywhere.and(filter)).instances();
+          return onlyPassing
+              ? best.stream()
+              : Stream.concat(
+                  select(service, false, selector), best.stream().filter(instances.negate()));
+        });
+  }
+
+  static Stream<Instance> select(
+      ServiceView service, boolean onlyPassing, Predicate<Instance> selector) {
+    return onlyPassing
+        ? service.available(null, true, selector).stream()
+        : service.instances().stream().filter(selector);
+  }
+
   /// Replies with a list, and reads `filter`, `near` and the parameters of [#read].
   ///
   /// @param elements returns the elements that match the given filter
@@ -128,7 +168,7 @@ final class CatalogReader {
       Topic topic,
       JsonType<T> type,
       Function<T, NodeView> nodeOf,
-      Function<Predicate<T>, Stream<T>> elements) {
+      BiFunction<Lookup, Predicate<T>, Stream<T>> elements) {
     Selector<T> selector = Selector.parse(request, type);
     boolean isNearestFirst = isNearestFirst(request);
     return read(
@@ -138,8 +178,8 @@ final class CatalogReader {
         listener -> catalog.watch(topic, listener),
         !isNearestFirst,
         () -> selector.filter() == null && isSmall(topic),
-        () -> {
-          Stream<T> selected = elements.apply(selector.start());
+        lookup -> {
+          Stream<T> selected = elements.apply(lookup, selector.start());
           if (isNearestFirst) {
             // Each time is read once, because it may change during the sort.
             var nanos = new HashMap<String, Long>();
@@ -159,8 +199,13 @@ final class CatalogReader {
     if (!(topic instanceof Topic.OfService(String name))) {
       return false;
     }
+    ServiceView service = catalog.service(name);
+    if (!catalog.regions().isEmpty()
+        && (service.instances().isEmpty() || !service.failover().isNone())) {
+      return false; // The instances of another region may be added.
+    }
     int values = 0;
-    for (Instance each : catalog.service(name).instances()) {
+    for (Instance each : service.instances()) {
       // The instance and each of its checks list the tags.
       int copies = 1 + each.checks().size();
       values += copies * (1 + each.service().tags().size()) + each.host().checks().size();
@@ -191,7 +236,7 @@ final class CatalogReader {
         listener -> catalog.watch(topic, listener),
         isCacheable,
         () -> false,
-        render);
+        _ -> render.get());
   }
 
   Reply read(
@@ -200,7 +245,7 @@ final class CatalogReader {
       Function<Runnable, Catalog.Watch> watch,
       boolean isCacheable,
       Supplier<Response> render) {
-    return read(request, null, index, watch, isCacheable, () -> false, render);
+    return read(request, null, index, watch, isCacheable, () -> false, _ -> render.get());
   }
 
   /// @param topic null if the data is not in the catalog
@@ -211,15 +256,9 @@ final class CatalogReader {
       Function<Runnable, Catalog.Watch> watch,
       boolean isCacheable,
       BooleanSupplier isSmall,
-      Supplier<Response> render) {
+      Function<Lookup, Response> render) {
     requireReady();
-    boolean isConsistent = request.flag("consistent");
-    boolean isStale = request.flag("stale");
-    boolean isCached = request.flag("cached");
-    if (isConsistent && (isStale || isCached)) {
-      throw ApiException.badRequest(
-          "the parameter consistent cannot be combined with stale or cached");
-    }
+    Consistency consistency = Consistency.parse(request);
     long known = request.index();
     Duration timeout = request.timeout();
     BooleanSupplier isComplete = () -> topic == null || catalog.isComplete(topic);
@@ -228,7 +267,7 @@ final class CatalogReader {
             () -> ifComplete(index.getAsLong(), isComplete),
             isCacheable,
             isSmall,
-            () -> ifComplete(isCached ? asCacheHit(render.get()) : render.get(), isComplete));
+            () -> ifComplete(consistency.render(catalog, topic, render), isComplete));
     // An index that this node has not issued comes from Consul, another node or a clock that was
     // wrong. Waiting for it would hide changes, so the client gets a valid index at once.
     Reply reply =
@@ -239,12 +278,11 @@ final class CatalogReader {
                 () -> index.getAsLong() > known || !isComplete.getAsBoolean(),
                 timeout,
                 read);
-    return isConsistent ? new Reply.Delayed(sync::request, reply) : reply;
+    return afterSync(consistency, reply);
   }
 
-  /// Every response comes from this node's copy, as one from Consul's agent cache does.
-  private static Response asCacheHit(Response response) {
-    return response.withHeader("X-Cache", "HIT").withHeader("Age", "0");
+  Reply afterSync(Consistency consistency, Reply reply) {
+    return consistency.isConsistent() ? new Reply.Delayed(sync::request, reply) : reply;
   }
 
   private static <T> T ifComplete(T result, BooleanSupplier isComplete) {

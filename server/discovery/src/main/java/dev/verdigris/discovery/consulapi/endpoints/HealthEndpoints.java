@@ -1,8 +1,6 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.catalog.Ranking;
-import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.consulapi.http.Reply;
 import dev.verdigris.discovery.consulapi.http.Request;
@@ -10,7 +8,6 @@ import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.consulapi.json.JsonType;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
-import dev.verdigris.discovery.regions.Failover;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,40 +28,7 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader, JsonType<Instance>
   }
 
   private Reply service(Request request) {
-    String name = request.argument("a service name");
-    boolean mayFailOver = request.peek("dc").isEmpty();
-    Predicate<Instance> anywhere = CatalogReader.instancesAnywhere(request);
-    Predicate<Instance> instances = reader.inDatacenter(request, anywhere);
-    boolean onlyPassing = Boolean.TRUE.equals(request.bool("passing"));
-    return reader.list(
-        request,
-        new Topic.OfService(name),
-        entry,
-        Instance::host,
-        filter -> {
-          ServiceView service = catalog.service(name);
-          Predicate<Instance> selector = instances.and(filter);
-          if (!mayFailOver || catalog.regions().isEmpty()) {
-            return select(service, onlyPassing, selector);
-          }
-          Ranking best =
-              Ranking.of(
-                  service,
-                  null,
-                  onlyPassing,
-                  selector,
-                  () -> Failover.nearest(catalog, name, onlyPassing, anywhere.and(filter)));
-          return onlyPassing || best.rank() == Ranking.Rank.OTHER_REGION
-              ? best.instances().stream()
-              : select(service, false, selector);
-        });
-  }
-
-  static Stream<Instance> select(
-      ServiceView service, boolean onlyPassing, Predicate<Instance> selector) {
-    return onlyPassing
-        ? service.available(null, true, selector).stream()
-        : service.instances().stream().filter(selector);
+    return reader.service(request, entry, Boolean.TRUE.equals(request.bool("passing")));
   }
 
   private Reply serviceChecks(Request request) {
@@ -104,7 +68,7 @@ record HealthEndpoints(Catalog catalog, CatalogReader reader, JsonType<Instance>
         topic,
         ConsulJson.CHECK,
         CheckEntry::node,
-        filter ->
+        (_, filter) ->
             checks
                 .get()
                 .filter(each -> nodes.test(each.node().node()) && Visibility.ofCheck(request, each))

@@ -51,7 +51,7 @@ record PrometheusEndpoint(Catalog catalog, CatalogReader reader) {
                   .filter(
                       each ->
                           names.isEmpty() || names.stream().anyMatch(each.name()::equalsIgnoreCase))
-                  .flatMap(each -> HealthEndpoints.select(each, onlyPassing, selected))
+                  .flatMap(each -> CatalogReader.select(each, onlyPassing, selected))
                   .toList());
         });
   }

@@ -27,6 +27,7 @@ final class Exchange {
   private int reservedBytes;
   private @Nullable Watcher watcher;
   private boolean isClosed;
+  private boolean hasWaitedForRegion;
 
   /// @throws ApiException if the head alone rejects the request
   Exchange(Listener.Shared shared, InetAddress address, HttpRequest head) {
@@ -113,11 +114,13 @@ final class Exchange {
         case Response response -> respond.accept(isPretty ? response.pretty() : response);
         case Reply.Write write -> deliver(shared.runner().write(write), respond);
         case Reply.AsyncWrite write -> deliver(shared.runner().write(write), respond);
-        case Reply.Read read -> read(read, respond);
+        case Reply.Read read -> read(read, eventLoop, respond);
         case Reply.Blocking query when query.isOutdated().getAsBoolean() ->
-            read(query.read(), respond);
+            read(query.read(), eventLoop, respond);
         case Reply.Blocking query -> {
-          watcher = new Watcher(query, eventLoop, shared.stats(), () -> resume(query, respond));
+          watcher =
+              new Watcher(
+                  query, eventLoop, shared.stats(), () -> resume(query.read(), eventLoop, respond));
           watcher.start(shared.limits().watchers());
         }
       }
@@ -126,18 +129,35 @@ final class Exchange {
     }
   }
 
-  private void resume(Reply.Blocking query, Consumer<Response> respond) {
+  private void resume(Reply.Read read, EventLoop eventLoop, Consumer<Response> respond) {
     try {
       // The token may have been revoked while the query waited.
       request.setCaller(shared.access().authorize(client, route));
-      read(query.read(), respond);
+      read(read, eventLoop, respond);
     } catch (RuntimeException failure) {
       respond.accept(ReplyRunner.errorResponse(failure));
     }
   }
 
-  private void read(Reply.Read read, Consumer<Response> respond) {
-    deliver(shared.runner().read(read, request.cacheKey(), isPretty), respond);
+  private void read(Reply.Read read, EventLoop eventLoop, Consumer<Response> respond) {
+    boolean mayWait = !hasWaitedForRegion;
+    deliver(
+        shared.runner().read(read, request.cacheKey(), isPretty),
+        response -> {
+          CompletableFuture<Void> improvement = response.improvement();
+          if (improvement == null || !mayWait) {
+            respond.accept(response);
+            return;
+          }
+          Runnable again =
+              () -> {
+                hasWaitedForRegion = true;
+                if (!isClosed) {
+                  resume(read, eventLoop, respond);
+                }
+              };
+          var _ = improvement.thenRunAsync(again, eventLoop);
+        });
   }
 
   private static void deliver(CompletableFuture<Response> response, Consumer<Response> respond) {

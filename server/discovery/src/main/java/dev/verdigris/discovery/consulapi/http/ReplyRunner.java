@@ -54,12 +54,7 @@ final class ReplyRunner implements AutoCloseable {
     // The index is read before the data, so a client can only see a change early, never miss it.
     long index = source.getAsLong();
     Supplier<Response> indexed =
-        () ->
-            render
-                .get()
-                .withHeader("X-Consul-Index", Long.toString(index))
-                .withHeader("X-Consul-KnownLeader", "true")
-                .withHeader("X-Consul-LastContact", "0");
+        () -> render.get().withHeader("X-Consul-Index", Long.toString(index)).withContact(0);
     // A small response is rendered on this thread, but only after the cache's lock is released.
     var deferred = new ArrayList<Runnable>();
     Supplier<CompletableFuture<Response>> start =

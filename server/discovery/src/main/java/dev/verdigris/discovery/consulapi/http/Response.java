@@ -1,10 +1,13 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.consulapi.json.JsonType;
 import dev.verdigris.json.JsonBytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -17,6 +20,8 @@ import tools.jackson.core.util.DefaultPrettyPrinter;
 public final class Response implements Reply {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final String JSON = "Content-Type: application/json\r\n";
+
+  private static final String NO_STORE = "Cache-Control: no-store\r\n";
 
   /// The other headers keep a browser from running a stored value or an echoed name as a page.
   private static final String TEXT =
@@ -36,7 +41,16 @@ public final class Response implements Reply {
   private final String headerLines;
   private final byte[] body;
 
+  /// If not null, the read is repeated once when this completes, and this response is not sent.
+  private final @Nullable CompletableFuture<Void> improvement;
+
   private Response(int status, String headerLines, byte[] body) {
+    this(status, headerLines, body, null);
+  }
+
+  private Response(
+      int status, String headerLines, byte[] body, @Nullable CompletableFuture<Void> improvement) {
+    this.improvement = improvement;
     this.status = status;
     this.headerLines = headerLines;
     this.body = body;
@@ -77,12 +91,39 @@ public final class Response implements Reply {
   }
 
   public Response withStatus(int newStatus) {
-    return new Response(newStatus, headerLines, body);
+    return new Response(newStatus, headerLines, body, improvement);
   }
 
   /// @param value must not come from a client, because it is not escaped
   public Response withHeader(String name, String value) {
-    return new Response(status, headerLines + name + ": " + value + "\r\n", body);
+    return new Response(status, headerLines + name + ": " + value + "\r\n", body, improvement);
+  }
+
+  /// Returns this response with the headers that say how far a lookup in another region can be
+  /// trusted. A certain lookup adds none.
+  public Response describing(Lookup lookup) {
+    if (lookup.isCertain()) {
+      return this;
+    }
+    String lines =
+        headerLines + NO_STORE + (lookup.isPartial() ? "X-Verdigris-Partial: true\r\n" : "");
+    return new Response(status, lines, body, lookup.arrival()).withContact(lookup.ageMillis());
+  }
+
+  /// Adds Consul's headers for the age of the data, unless [#describing] has.
+  public Response withContact(long ageMillis) {
+    return headerLines.contains("X-Consul-LastContact")
+        ? this
+        : withHeader("X-Consul-KnownLeader", Boolean.toString(ageMillis == 0))
+            .withHeader("X-Consul-LastContact", Long.toString(ageMillis));
+  }
+
+  boolean isStorable() {
+    return !headerLines.contains(NO_STORE);
+  }
+
+  @Nullable CompletableFuture<Void> improvement() {
+    return improvement;
   }
 
   /// Returns this response with its JSON indented.
@@ -106,7 +147,7 @@ public final class Response implements Reply {
                 out.copyCurrentStructure(in);
                 out.writeRaw('\n');
               });
-      return new Response(status, headerLines, indented);
+      return new Response(status, headerLines, indented, improvement);
     }
   }
 

@@ -63,6 +63,7 @@ final class ResponseCache {
     long size = ENTRY_BYTES + key.length() + (long) response.body().length;
     boolean isError = response.status() != 200 && response.status() != 404;
     if (isError
+        || !response.isStorable()
         || size > bytesMax / 2
         || (isNewKey
             && bytes + size > Math.min(bytesMax, UNPROVEN_BYTES_MAX)

@@ -17,10 +17,12 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.regions.TestCoverage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,5 +116,69 @@ class RegionReadsTest {
     catalog.setRegions(List.of(asia, eu), Set.of("web"));
 
     assertThat(client.receive().body()).contains("web-asia").doesNotContain("web-eu");
+  }
+
+  @Test
+  void listWithFailingInstancesKeepsTheLocalOnesDuringFailover() throws IOException {
+    catalog.markReady();
+    catalog.edit(edit -> edit.putCheck("a", Check.of("c", "web-a", Status.CRITICAL)));
+
+    for (String path : List.of("health/service/web", "catalog/service/web")) {
+      assertThat(client.get(path).body())
+          .containsSubsequence(
+              "\"Datacenter\":\"dc1\"", "web-a", "\"Datacenter\":\"eu\"", "web-eu");
+    }
+  }
+
+  @Test
+  void listsAServiceThatOnlyFailoverResolves() throws IOException {
+    catalog.markReady();
+    assertThat(client.get("catalog/services").body()).isEqualTo("{\"web\":[]}");
+
+    Catalog other =
+        region(
+            "eu",
+            "10.5.0.1",
+            withFailover(Service.of("1", "api", "", 80, "t")),
+            Service.of("2", "db", "", 80));
+    catalog.setRegions(List.of(other), Set.of("api"));
+
+    assertThat(client.get("catalog/services").body()).isEqualTo("{\"api\":[\"t\"],\"web\":[]}");
+    assertThat(client.get("catalog/services?dc=dc1").body()).isEqualTo("{\"web\":[]}");
+  }
+
+  @Test
+  void partialResponseWaitsOnceAndIsMarkedAndNotCached() throws Exception {
+    catalog.markReady();
+    var arrival = new CompletableFuture<Void>();
+    var coverage = new TestCoverage(eu);
+    coverage.missing = arrival;
+    client.send("GET", "health/service/web?dc=eu");
+    coverage.asked.get();
+    ((MemoryCatalog) eu).edit(edit -> edit.putService("host", Service.of("late", "web", "", 80)));
+    arrival.complete(null);
+
+    assertThat(client.receive().headers()).containsEntry("X-Verdigris-Partial", "true");
+    assertThat(client.get("health/service/web?dc=eu&consistent").status()).isEqualTo(503);
+    coverage.missing = null;
+    assertThat(client.get("health/service/web?dc=eu").headers())
+        .doesNotContainKey("X-Verdigris-Partial");
+  }
+
+  @Test
+  void responseFromASilentRegionHasItsAge() throws IOException {
+    catalog.markReady();
+    var coverage = new TestCoverage(eu);
+    String path = "health/service/web?dc=eu";
+    for (long age : List.of(20_000L, 30_000L)) {
+      coverage.ageMillis = age;
+      assertThat(client.get(path).headers())
+          .containsEntry("X-Consul-LastContact", Long.toString(age))
+          .containsEntry("X-Consul-KnownLeader", "false");
+    }
+
+    assertThat(client.get(path + "&max_stale=1m").status()).isEqualTo(200);
+    assertThat(client.get(path + "&max_stale=10s").status()).isEqualTo(500);
+    assertThat(client.get(path + "&consistent").status()).isEqualTo(500);
   }
 }

@@ -1,4 +1,4 @@
-package dev.verdigris.discovery.regions;
+package dev.verdigris.discovery.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.verdigris.discovery.regions;
+package dev.verdigris.discovery.federation;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,20 +17,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ExporterTest {
-  private static final RegionsConfig CONFIG = new RegionsConfig(List.of("web", "db*"), 5);
   private static final List<String> IDS = IntStream.range(0, 100).mapToObj(i -> "w" + i).toList();
 
   private final MemoryCatalog catalog =
       new MemoryCatalog(
           Node.of("a", "10.0.0.1"), System::currentTimeMillis, Throwable::printStackTrace);
-  private final Exporter exporter = new Exporter(catalog, CONFIG, 0);
-  private long nowNanos;
+  private final MemoryStore store = new MemoryStore();
+  private final Exporter exporter =
+      new Exporter(catalog, new ExportSelection(List.of("web", "db*"), 5));
 
   @BeforeEach
   void register() {
     catalog.edit(edit -> edit.putNode(catalog.localNode()));
     IDS.forEach(id -> register(Service.of(id, "web", "", 80)));
-    assertThat(update()).containsExactly("web");
+    assertThat(update()).containsExactly("", "web");
   }
 
   private void register(Service service) {
@@ -46,11 +46,12 @@ class ExporterTest {
   }
 
   private Set<String> update() {
-    return exporter.update(nowNanos);
+    return store.apply(exporter.update(store, Set.of(), true));
   }
 
   private List<ExportedInstance> exported(String service) {
-    return requireNonNull(ExportedInstance.decode(service, exporter.instances(service)));
+    return requireNonNull(
+        ExportedInstance.decode(service, store.exportedSummary(service).instances()));
   }
 
   private List<String> ids() {
@@ -69,22 +70,23 @@ class ExporterTest {
       setStatus(ids().getFirst(), status);
       update();
     }
-    var later = new Exporter(catalog, CONFIG, 0);
-    later.update(0);
+    var later = new MemoryStore();
+    later.apply(
+        new Exporter(catalog, new ExportSelection(List.of("web"), 5))
+            .update(later, Set.of(), true));
 
-    assertThat(later.instances("web")).isEqualTo(exporter.instances("web"));
+    assertThat(later.exportedSummary("web")).isEqualTo(store.exportedSummary("web"));
   }
 
   @Test
   void instanceThatIsNotExportedChangesNoRow() {
-    for (String id : IDS.stream().filter(each -> !ids().contains(each)).toList()) {
+    for (String id : IDS.stream().filter(each -> !ids().contains(each)).limit(90).toList()) {
       for (Status status : List.of(Status.CRITICAL, Status.WARNING, Status.PASSING)) {
         setStatus(id, status);
         assertThat(update()).isEmpty();
       }
       deregister(id);
       assertThat(update()).isEmpty();
-      assertThat(exporter.batchDelay(nowNanos)).isNull();
     }
   }
 
@@ -102,7 +104,7 @@ class ExporterTest {
     catalog.edit(edit -> edit.setLiveness("a", NodeLiveness.FAILED));
 
     assertThat(update()).containsExactly("web");
-    assertThat(exporter.instances("web")).isEqualTo("[]");
+    assertThat(store.exportedSummary("web").instances()).isEqualTo("[]");
   }
 
   @Test
@@ -127,40 +129,11 @@ class ExporterTest {
   }
 
   @Test
-  void deregistrationsOneByOneBecomeOneDeletion() {
-    for (String id : IDS) {
-      deregister(id);
-      nowNanos += 10_000_000;
-      assertThat(update()).isEmpty();
-    }
-    assertThat(exporter.batchDelay(nowNanos)).isEqualTo(Exporter.QUIET_TIME);
-
-    nowNanos += Exporter.QUIET_TIME.toNanos();
-    assertThat(update()).containsExactly("web");
-    assertThat(exporter.instances("web")).isEmpty();
-  }
-
-  @Test
-  void failureDoesNotWaitForABatchOfDeregistrations() {
-    List<String> before = ids();
-    deregister(before.get(0));
-    assertThat(update()).isEmpty();
-
-    setStatus(before.get(1), Status.CRITICAL);
+  void lastDeregistrationDeletesTheRow() {
+    IDS.forEach(this::deregister);
 
     assertThat(update()).containsExactly("web");
-    assertThat(ids()).doesNotContain(before.get(0), before.get(1));
-  }
-
-  @Test
-  void continuousDeregistrationsEndTheBatchAtItsLimit() {
-    deregister(ids().getFirst());
-    for (int i = 0; update().isEmpty(); i++) {
-      deregister(IDS.get(i));
-      nowNanos += 100_000_000;
-    }
-
-    assertThat(nowNanos).isEqualTo(Exporter.BATCH_TIME_MAX.toNanos());
+    assertThat(store.exportedSummary("web")).isEqualTo(Summary.ABSENT);
   }
 
   @Test
@@ -177,6 +150,7 @@ class ExporterTest {
     assertThat(exported("db"))
         .map(ExportedInstance::service)
         .containsExactlyInAnyOrder(
-            small, TestRegions.withFailover(Service.of("2", "db", "", 1, "blue")));
+            small,
+            Service.of("2", "db", "", 1, "blue").withMeta(Map.of(Service.FAILOVER_KEY, "true")));
   }
 }

@@ -1,10 +1,12 @@
-package dev.verdigris.discovery.regions;
+package dev.verdigris.discovery.federation;
 
 import dev.verdigris.discovery.definition.DefinitionLimits;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import java.util.ArrayList;
@@ -14,10 +16,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What other regions learn about an instance: one JSON object in the column `instances`. Defaults
-/// are omitted and unknown fields are ignored, so a later release may add fields.
-record ExportedInstance(String node, String nodeAddress, Service service, Status status) {
-  static final int PER_SERVICE_MAX = 32;
+/// What other regions learn about an instance. In a summary it is one JSON object in the column
+/// `instances`. Defaults are omitted and unknown fields are ignored, so a later release may add fields.
+///
+/// @param node without its datacenter
+/// @param checks those of the node, and those of the instance
+record ExportedInstance(Node node, Service service, List<Check> checks) {
+  /// The tagged address that other regions may use.
+  private static final String WAN = "wan";
 
   /// The length of one object, with its separator.
   static final int CHARS_MAX = 2048;
@@ -29,18 +35,22 @@ record ExportedInstance(String node, String nodeAddress, Service service, Status
 
   private static final int KEPT_TAG_CHARS_MAX = 63;
 
-  /// Returns the object for a healthy instance, or null if other regions would reject it.
-  static @Nullable String encode(Instance instance, boolean failsOver) {
-    Map<String, String> flag = failsOver ? Map.of(Service.FAILOVER_KEY, "true") : Map.of();
+  /// Returns the object with all tags and metadata, or null if other regions would reject it.
+  static @Nullable String encodeWhole(Instance instance, boolean failsOver) {
     var meta = new TreeMap<>(instance.service().meta());
-    meta.putAll(flag);
+    meta.putAll(flag(failsOver));
+    return encode(instance, instance.service().tags(), meta);
+  }
+
+  private static Map<String, String> flag(boolean failsOver) {
+    return failsOver ? Map.of(Service.FAILOVER_KEY, "true") : Map.of();
+  }
+
+  /// Does the same as [#encodeWhole], without metadata and with only a few tags.
+  static @Nullable String encodeTrimmed(Instance instance, boolean failsOver) {
     List<String> tags = instance.service().tags();
-    String whole = encode(instance, tags, meta);
-    if (whole != null) {
-      return whole;
-    }
     var kept = tags.stream().filter(tag -> tag.length() <= KEPT_TAG_CHARS_MAX).limit(KEPT_TAGS_MAX);
-    return encode(instance, kept.toList(), flag);
+    return encode(instance, kept.toList(), flag(failsOver));
   }
 
   private static @Nullable String encode(
@@ -54,6 +64,13 @@ record ExportedInstance(String node, String nodeAddress, Service service, Status
     fields.put("port", service.port());
     fields.put("tags", tags);
     fields.put("meta", meta);
+    String nodeWan = instance.node().taggedAddresses().getOrDefault(WAN, "");
+    fields.put("node_wan", nodeWan.equals(instance.node().address()) ? "" : nodeWan);
+    Service.TaggedAddress wan = service.extras().taggedAddresses().get(WAN);
+    if (wan != null) {
+      fields.put("wan", wan.address());
+      fields.put("wan_port", wan.port());
+    }
     fields.values().removeAll(List.of("", List.of(), Map.of()));
     if (instance.weight() != 1) {
       fields.put("weight", instance.weight());
@@ -71,7 +88,7 @@ record ExportedInstance(String node, String nodeAddress, Service service, Status
   static @Nullable List<ExportedInstance> decode(String service, String json) {
     try {
       if (!(Json.parse(json) instanceof List<?> list)
-          || list.size() > PER_SERVICE_MAX
+          || list.size() > Summary.INSTANCES_MAX
           || json.length() > CHARS_MAX * Math.max(1, list.size())) {
         return null;
       }
@@ -97,6 +114,9 @@ record ExportedInstance(String node, String nodeAddress, Service service, Status
         || !(address.isEmpty() || Names.isHost(address))
         || !(get(fields, "port", 0L) instanceof Long port && isUnsignedShort(port))
         || !(get(fields, "weight", 1L) instanceof Long weight && isUnsignedShort(weight))
+        || !(get(fields, "node_wan", host) instanceof String nodeWan && Names.isHost(nodeWan))
+        || !(get(fields, "wan", "") instanceof String wan && (wan.isEmpty() || Names.isHost(wan)))
+        || !(get(fields, "wan_port", 0L) instanceof Long wanPort && isUnsignedShort(wanPort))
         || !(get(fields, "tags", List.of()) instanceof List<?> tags && tags.size() <= TAGS_MAX)
         || !(get(fields, "meta", Map.of()) instanceof Map<?, ?> pairs)
         || pairs.size() > DefinitionLimits.META_ENTRIES_MAX) {
@@ -113,9 +133,51 @@ record ExportedInstance(String node, String nodeAddress, Service service, Status
             port.intValue(),
             meta,
             new Service.Weights(Math.max(1, weight.intValue()), weight.intValue()),
-            Service.Extras.NONE);
-    boolean isWarning = Boolean.TRUE.equals(fields.get("warning"));
-    return new ExportedInstance(node, host, service, isWarning ? Status.WARNING : Status.PASSING);
+            fields.containsKey("wan_port")
+                ? new Service.Extras(
+                    Map.of(WAN, new Service.TaggedAddress(wan, wanPort.intValue())),
+                    List.of(),
+                    "",
+                    "",
+                    "",
+                    false)
+                : Service.Extras.NONE);
+    Status status = Boolean.TRUE.equals(fields.get("warning")) ? Status.WARNING : Status.PASSING;
+    return new ExportedInstance(
+        new Node(node, Node.idOf(node), host, "", Map.of(WAN, nodeWan), Map.of()),
+        service,
+        List.of(Check.of("service:" + id, id, status)));
+  }
+
+  /// Returns the instance in a datacenter, with its WAN addresses in place of the others if `isWan`.
+  ExportedInstance in(String datacenter, boolean isWan) {
+    String nodeWan = isWan ? node.taggedAddresses().getOrDefault(WAN, "") : "";
+    Service.TaggedAddress wan = isWan ? service.extras().taggedAddresses().get(WAN) : null;
+    return new ExportedInstance(
+        new Node(
+            node.name(),
+            node.id(),
+            nodeWan.isEmpty() ? node.address() : nodeWan,
+            datacenter,
+            node.taggedAddresses(),
+            node.meta()),
+        wan == null
+            ? service
+            : new Service(
+                service.id(),
+                service.name(),
+                service.tags(),
+                wan.address().isEmpty() ? service.address() : wan.address(),
+                wan.port() == 0 ? service.port() : wan.port(),
+                service.meta(),
+                service.weights(),
+                service.extras()),
+        checks);
+  }
+
+  /// Returns what identifies the instance within its region.
+  String key() {
+    return Detail.key(node.name(), service.id());
   }
 
   private static Object get(Map<?, ?> fields, String name, Object ifAbsent) {
