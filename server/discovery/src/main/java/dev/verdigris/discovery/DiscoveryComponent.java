@@ -18,6 +18,7 @@ import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.regions.RegionsConfig;
 import dev.verdigris.discovery.registry.RegistryCounters;
 import dev.verdigris.discovery.registry.RegistrySettings;
@@ -63,6 +64,9 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private final ShutdownStack created = new ShutdownStack();
   private final ShutdownStack started = new ShutdownStack();
 
+  /// Null without front ends.
+  private @Nullable QueryStore queries;
+
   /// A front end and the configuration that it has applied.
   private static final class FrontEnd<C> {
     private final FrontEndType<C> type;
@@ -86,7 +90,9 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   DiscoveryComponent(ComponentContext context, DiscoveryConfig config) {
     this(context.node(), config, Long.MAX_VALUE, context::requestShutdown);
-    var shared = new DiscoveryContext(context, catalog, registry, files);
+    var store = new QueryStore(node, catalog);
+    queries = store;
+    var shared = new DiscoveryContext(context, catalog, registry, files, store);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
       created.add("discovery front end", frontEnd.component);
@@ -195,6 +201,9 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
           .add("service definition files", files)
           .configure(initial.services(), initial.servicePaths());
       registry.startPublishing();
+      if (queries != null) {
+        started.add("prepared queries", queries).start();
+      }
       for (FrontEnd<?> each : frontEnds) {
         each.component.start();
         started.add("discovery front end", each.component::stop);

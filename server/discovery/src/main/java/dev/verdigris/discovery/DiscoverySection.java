@@ -12,6 +12,7 @@ import dev.verdigris.component.config.Values;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.schema.SchemaText;
 import java.nio.file.Path;
@@ -150,7 +151,10 @@ public final class DiscoverySection implements ComponentType<DiscoveryConfig> {
   @Override
   public List<SchemaText> tables(DiscoveryConfig config) {
     return config.isEnabled()
-        ? List.of(new SchemaText("[discovery]", CatalogTables.SCHEMA), RegionTables.SCHEMA)
+        ? List.of(
+            new SchemaText("[discovery]", CatalogTables.SCHEMA),
+            RegionTables.SCHEMA,
+            QueryStore.SCHEMA)
         : List.of();
   }
 

@@ -66,7 +66,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
       var listener =
           new Listener(
               bindings,
-              Endpoints.routes(context.catalog(), context.registry(), kv, agent),
+              Endpoints.routes(context.catalog(), context.registry(), kv, context.queries(), agent),
               access,
               Listener.Limits.forWatchers(config.watchersMax()),
               stats);

@@ -35,13 +35,19 @@ sealed interface Answer {
             ? new Failure(Rcode.SERVFAIL, ExtendedErrorCodeOption.NO_REACHABLE_AUTHORITY, reason)
             : found,
         0,
+        false,
         lookup.arrival());
   }
 
   /// An answer with a TTL of its own.
   ///
+  /// @param isNearestFirst whether to sort by distance, whatever the configuration says
   /// @param arrival if not null, the name should be looked up again when it completes
-  record Timed(Answer answer, int ttlSeconds, @Nullable CompletableFuture<Void> arrival)
+  record Timed(
+      Answer answer,
+      int ttlSeconds,
+      boolean isNearestFirst,
+      @Nullable CompletableFuture<Void> arrival)
       implements Answer {}
 
   /// Records of the requested type.

@@ -4,10 +4,15 @@ import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.Coverage;
 import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.Topic;
+import dev.verdigris.discovery.definition.GoDuration;
+import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeView;
+import dev.verdigris.discovery.queries.PreparedQuery;
+import dev.verdigris.discovery.queries.QueryIndex;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -17,7 +22,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Type;
 
@@ -25,6 +32,7 @@ import org.xbill.DNS.Type;
 final class CatalogZone implements Zone {
 
   private final Catalog catalog;
+  private final Supplier<QueryIndex> queries;
   private final DnsConfig config;
   private final Name origin;
   private final int ttlSeconds;
@@ -37,7 +45,8 @@ final class CatalogZone implements Zone {
 
   private long nodeParentsIndex;
 
-  CatalogZone(Catalog catalog, DnsConfig config) {
+  CatalogZone(Catalog catalog, Supplier<QueryIndex> queries, DnsConfig config) {
+    this.queries = queries;
     this.catalog = catalog;
     this.config = config;
     this.origin = Names.child(config.domain(), Name.root);
@@ -91,7 +100,7 @@ final class CatalogZone implements Zone {
     if (!regionZones.containsKey(region)) {
       regionZones.keySet().retainAll(catalog.regions());
     }
-    return regionZones.computeIfAbsent(region, _ -> new CatalogZone(region, config));
+    return regionZones.computeIfAbsent(region, _ -> new CatalogZone(region, queries, config));
   }
 
   /// Returns the NS record of this node.
@@ -142,7 +151,7 @@ final class CatalogZone implements Zone {
   /// Returns whether a label says what the labels in front of it are.
   private static boolean isKind(String label) {
     return switch (label) {
-      case "service", "node", "addr" -> true;
+      case "service", "node", "addr", "query" -> true;
       default -> label.startsWith("_");
     };
   }
@@ -165,6 +174,7 @@ final class CatalogZone implements Zone {
     }
     return switch (labels.getLast()) {
       case "service" -> ofService(subject, datacenter, type);
+      case "query" -> ofQuery(subject, datacenter, type);
       case "node" -> ofNode(String.join(".", subject), datacenter, type);
       case "addr" ->
           subject.size() == 1 ? ofAddress(subject.getFirst(), type) : Answer.NO_SUCH_NAME;
@@ -185,6 +195,44 @@ final class CatalogZone implements Zone {
     }
     Answer answer = services.lookup(last, null, datacenter, type);
     return answer instanceof Answer.NoSuchName && last.startsWith("_") ? Answer.NO_DATA : answer;
+  }
+
+  /// @param labels a query's name or ID, or `_NAME._PROTOCOL` as in RFC 2782
+  private Answer ofQuery(List<String> labels, @Nullable String datacenter, int type) {
+    if (datacenter != null
+        && !(catalog.coverage().equals(Coverage.COMPLETE)
+            && datacenter.equalsIgnoreCase(catalog.localNode().datacenter()))) {
+      return new Answer.Failure(
+          Rcode.SERVFAIL,
+          ExtendedErrorCodeOption.NOT_SUPPORTED,
+          "a prepared query starts in the local datacenter");
+    }
+    boolean isSrvName =
+        labels.size() == 2 && labels.stream().allMatch(each -> each.startsWith("_"));
+    PreparedQuery query =
+        queries
+            .get()
+            .resolve(isSrvName ? labels.getFirst().substring(1) : String.join(".", labels));
+    if (query == null) {
+      return Answer.NO_SUCH_NAME;
+    }
+    QueryDefinition definition = query.definition();
+    var lookup = new Lookup(catalog, definition.service().nodeMeta().isEmpty());
+    Answer found =
+        services.lookup(
+            definition.service().service(),
+            type,
+            lookup,
+            served -> records.ofInstances(query.execute(catalog, lookup, _ -> true), served));
+    if (!lookup.isCertain()) {
+      return found;
+    }
+    Duration ttl = definition.ttl().isEmpty() ? null : GoDuration.parse(definition.ttl());
+    return new Answer.Timed(
+        found,
+        ttl == null ? ttlSeconds : Math.clamp(ttl.toSeconds(), 0, Integer.MAX_VALUE),
+        PreparedQuery.isThisNode(definition.service().near(), catalog),
+        null);
   }
 
   private Answer ofNode(String name, @Nullable String requested, int type) {

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.dns;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.health.NodeProblem;
 import java.io.IOException;
@@ -16,13 +17,19 @@ import org.jspecify.annotations.Nullable;
 /// Serves DNS. Without an address, it loads neither the server nor the DNS library.
 final class DnsFrontEnd implements Component<DnsConfig> {
   private final Catalog catalog;
+  private final Supplier<QueryIndex> queries;
   private final Supplier<LiveQueries> liveQueries;
   private final DnsConfig config;
   private final DnsStats stats = new DnsStats();
   private volatile @Nullable DnsService service;
 
-  DnsFrontEnd(Catalog catalog, Supplier<LiveQueries> liveQueries, DnsConfig config) {
+  DnsFrontEnd(
+      Catalog catalog,
+      Supplier<QueryIndex> queries,
+      Supplier<LiveQueries> liveQueries,
+      DnsConfig config) {
     this.catalog = catalog;
+    this.queries = queries;
     this.liveQueries = liveQueries;
     this.config = config;
   }
@@ -30,7 +37,7 @@ final class DnsFrontEnd implements Component<DnsConfig> {
   @Override
   public void start() throws IOException {
     if (!config.addresses().isEmpty()) {
-      service = new DnsService(catalog, liveQueries, config, stats);
+      service = new DnsService(catalog, queries, liveQueries, config, stats);
     }
   }
 

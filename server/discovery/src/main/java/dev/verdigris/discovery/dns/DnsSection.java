@@ -86,7 +86,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   @Override
   public Component<DnsConfig> create(DiscoveryContext context, DnsConfig config) {
     NodeContext node = context.server().node();
-    var frontEnd = new DnsFrontEnd(context.catalog(), node::liveQueries, config);
+    var frontEnd =
+        new DnsFrontEnd(context.catalog(), context.queries()::current, node::liveQueries, config);
     node.problems().addSource(frontEnd::problems);
     return frontEnd;
   }

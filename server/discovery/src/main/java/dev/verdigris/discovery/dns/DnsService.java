@@ -2,6 +2,7 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.health.NodeProblem;
 import java.io.IOException;
@@ -16,14 +17,21 @@ final class DnsService implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(DnsService.class);
 
   private final Catalog catalog;
+  private final Supplier<QueryIndex> queries;
   private final Supplier<LiveQueries> liveQueries;
   private final DnsStats stats;
   private final DnsServer server;
   private volatile List<SqlZone> zones = List.of();
 
-  DnsService(Catalog catalog, Supplier<LiveQueries> liveQueries, DnsConfig config, DnsStats stats)
+  DnsService(
+      Catalog catalog,
+      Supplier<QueryIndex> queries,
+      Supplier<LiveQueries> liveQueries,
+      DnsConfig config,
+      DnsStats stats)
       throws IOException {
     this.catalog = catalog;
+    this.queries = queries;
     this.liveQueries = liveQueries;
     this.stats = stats;
     this.zones = zonesFor(config);
@@ -31,7 +39,7 @@ final class DnsService implements AutoCloseable {
       this.server =
           new DnsServer(
               config.addresses(),
-              new Responder(catalog, zones, config, stats),
+              new Responder(catalog, queries, zones, config, stats),
               DnsServer.TcpLimits.DEFAULT,
               stats);
     } catch (IOException failure) {
@@ -46,7 +54,7 @@ final class DnsService implements AutoCloseable {
   void reconfigure(DnsConfig config) {
     List<SqlZone> previous = zones;
     List<SqlZone> next = zonesFor(config);
-    server.setResponder(new Responder(catalog, next, config, stats));
+    server.setResponder(new Responder(catalog, queries, next, config, stats));
     zones = next;
     previous.stream().filter(zone -> !next.contains(zone)).forEach(SqlZone::close);
   }

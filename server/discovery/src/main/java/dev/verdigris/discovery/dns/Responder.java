@@ -3,6 +3,7 @@ package dev.verdigris.discovery.dns;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.frontend.LatencyTiers;
+import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +84,14 @@ final class Responder {
   private int waiting;
 
   /// @param otherZones the zones besides that of the catalog
-  Responder(Catalog catalog, List<? extends Zone> otherZones, DnsConfig config, DnsStats stats) {
+  Responder(
+      Catalog catalog,
+      Supplier<QueryIndex> queries,
+      List<? extends Zone> otherZones,
+      DnsConfig config,
+      DnsStats stats) {
     this.catalog = catalog;
-    this.catalogZone = new CatalogZone(catalog, config);
+    this.catalogZone = new CatalogZone(catalog, queries, config);
     this.mostSpecificFirst =
         Stream.<Zone>concat(Stream.of(catalogZone), otherZones.stream())
             .sorted(Comparator.comparingInt(zone -> -zone.origin().labels()))
@@ -179,11 +186,6 @@ final class Responder {
     return false;
   }
 
-  private int tierOf(Rdata record) {
-    String node = record.node();
-    return nearestFirst && node != null ? LatencyTiers.of(catalog, node) : LatencyTiers.UNMEASURED;
-  }
-
   /// Returns the SOA record with Consul's values. Its minimum of 0 turns negative caching off.
   private static Rdata startOfAuthority(Zone zone) {
     Name origin = zone.origin();
@@ -208,6 +210,7 @@ final class Responder {
     private final @Nullable OPTRecord edns;
     private final int bytesMax;
     private final boolean isPlainUdp;
+    private boolean isNearestFirst = nearestFirst;
 
     /// Null once the query has waited for another region, which it does only once.
     private @Nullable Executor thread;
@@ -268,7 +271,8 @@ final class Responder {
         Name owner = name;
         Answer found = lookup(zone, owner, question.getType());
         int ttl = found instanceof Answer.Timed timed ? timed.ttlSeconds() : zone.ttlSeconds();
-        if (found instanceof Answer.Timed(var answer, _, var arrival)) {
+        if (found instanceof Answer.Timed(var answer, _, boolean isNear, var arrival)) {
+          isNearestFirst |= isNear;
           Executor resumer = thread;
           if (arrival != null && resumer != null && waiting < WAITING_MAX) {
             thread = null;
@@ -376,8 +380,15 @@ final class Responder {
       return first.getFirst();
     }
 
+    private int tierOf(Rdata record) {
+      String node = record.node();
+      return isNearestFirst && node != null
+          ? LatencyTiers.of(catalog, node)
+          : LatencyTiers.UNMEASURED;
+    }
+
     private void offer(RecordSet records, Predicate<Rdata> sink) {
-      records.offer(sink, Responder.this::tierOf, random, System.nanoTime());
+      records.offer(sink, this::tierOf, random, System.nanoTime());
     }
 
     private CompletableFuture<byte[]> finishNegative(

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedErrorCodeOption;
@@ -66,6 +67,13 @@ final class ServiceAnswers {
   /// @param tag in lowercase; null for all instances
   /// @param datacenter null for the local one, with failover to other regions
   Answer lookup(String name, @Nullable String tag, @Nullable String datacenter, int type) {
+    var lookup = new Lookup(catalog, true);
+    return lookup(
+        name, type, lookup, served -> select(lookup, name, new Selection(datacenter, tag, served)));
+  }
+
+  /// @param select returns what the service has of a type that [CatalogRecords#ofInstances] accepts
+  Answer lookup(String name, int type, Lookup lookup, IntFunction<Answer> select) {
     boolean isServed =
         switch (type) {
           case Type.A, Type.AAAA, Type.SRV, Type.ANY, Type.CNAME -> true;
@@ -73,9 +81,7 @@ final class ServiceAnswers {
         };
     var topic = new Topic.OfService(name);
     boolean wasComplete = catalog.isComplete(topic);
-    var lookup = new Lookup(catalog, true);
-    var selection = new Selection(datacenter, tag, isServed ? type : Type.ANY);
-    Answer answer = lookup.read(catalog, name, () -> select(lookup, name, selection));
+    Answer answer = lookup.read(catalog, name, () -> select.apply(isServed ? type : Type.ANY));
     if (!wasComplete || !catalog.isComplete(topic)) {
       return new Answer.Failure(Rcode.SERVFAIL, ExtendedErrorCodeOption.OTHER, Catalog.INCOMPLETE);
     }

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.queries.QueryIndex;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -226,7 +227,7 @@ class CatalogZoneTest {
   @Test
   void queriesForALargeServiceShareOneRecordSet() {
     dns.registerMany("big", 1_000);
-    var zone = new CatalogZone(dns.catalog, DnsFixture.CONFIG);
+    var zone = new CatalogZone(dns.catalog, () -> QueryIndex.EMPTY, DnsFixture.CONFIG);
     Record question = DnsFixture.query("big.service.consul", "SRV").getQuestion();
 
     assertThat(zone.lookup(question.getName(), question.getType()))
@@ -235,7 +236,8 @@ class CatalogZoneTest {
   }
 
   private void configure(DnsConfig config) {
-    dns.responder = new Responder(dns.catalog, List.of(), config, dns.stats);
+    dns.responder =
+        new Responder(dns.catalog, () -> QueryIndex.EMPTY, List.of(), config, dns.stats);
   }
 
   @Test

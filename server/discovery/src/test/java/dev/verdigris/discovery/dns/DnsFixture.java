@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ final class DnsFixture {
 
   final MemoryCatalog catalog = LimitedCatalogs.create(Node.of("a", "10.0.0.1"));
   final DnsStats stats = new DnsStats();
-  Responder responder = new Responder(catalog, List.of(), CONFIG, stats);
+  Responder responder = new Responder(catalog, () -> QueryIndex.EMPTY, List.of(), CONFIG, stats);
 
   static DnsFixture ready() {
     var fixture = new DnsFixture();

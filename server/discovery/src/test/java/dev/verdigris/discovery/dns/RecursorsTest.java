@@ -4,6 +4,7 @@ import static dev.verdigris.discovery.dns.DnsFixture.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -25,7 +26,12 @@ class RecursorsTest {
     recursor =
         new DnsServer(
             List.of(DnsFixture.ANY_PORT),
-            new Responder(remote.catalog, List.of(), config("test", List.of()), remote.stats),
+            new Responder(
+                remote.catalog,
+                () -> QueryIndex.EMPTY,
+                List.of(),
+                config("test", List.of()),
+                remote.stats),
             DnsServer.TcpLimits.DEFAULT,
             remote.stats);
     use(recursor.addresses());
@@ -33,7 +39,9 @@ class RecursorsTest {
   }
 
   private void use(List<InetSocketAddress> recursors) {
-    dns.responder = new Responder(dns.catalog, List.of(), config("consul", recursors), dns.stats);
+    dns.responder =
+        new Responder(
+            dns.catalog, () -> QueryIndex.EMPTY, List.of(), config("consul", recursors), dns.stats);
   }
 
   private static DnsConfig config(String domain, List<InetSocketAddress> recursors) {

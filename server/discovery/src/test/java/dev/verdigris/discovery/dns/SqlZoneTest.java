@@ -4,6 +4,7 @@ import static dev.verdigris.discovery.dns.DnsFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
@@ -167,7 +168,9 @@ class SqlZoneTest {
   void loadsWhenTheNodeHasCaughtUp() {
     var starting = new DnsFixture();
     zones.add(SqlZone.start(new DnsConfig.SqlZone("internal", ALL, 0), starting.catalog, live, 9));
-    starting.responder = new Responder(starting.catalog, zones, DnsFixture.CONFIG, starting.stats);
+    starting.responder =
+        new Responder(
+            starting.catalog, () -> QueryIndex.EMPTY, zones, DnsFixture.CONFIG, starting.stats);
     insert("('app', NULL, '10.2.0.1')");
     assertThat(starting.lookup("app.internal", "A")).isEqualTo("SERVFAIL");
     assertThat(live.list()).isEmpty();
@@ -214,7 +217,8 @@ class SqlZoneTest {
   @Test
   void reloadAddsAndRemovesZones() throws IOException {
     insert("('app', NULL, '10.2.0.1')");
-    var frontEnd = new DnsFrontEnd(dns.catalog, () -> live, withZone("one"));
+    var frontEnd =
+        new DnsFrontEnd(dns.catalog, () -> QueryIndex.EMPTY, () -> live, withZone("one"));
     frontEnd.start();
     try {
       var resolver = new SimpleResolver(frontEnd.addresses().getFirst());
@@ -242,7 +246,8 @@ class SqlZoneTest {
 
   private SqlZone serve(String name, String query, int rowsMax) {
     zones.add(SqlZone.start(new DnsConfig.SqlZone(name, query, 7), dns.catalog, live, rowsMax));
-    dns.responder = new Responder(dns.catalog, zones, DnsFixture.CONFIG, dns.stats);
+    dns.responder =
+        new Responder(dns.catalog, () -> QueryIndex.EMPTY, zones, DnsFixture.CONFIG, dns.stats);
     return zones.getLast();
   }
 

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.consulapi.http.Request;
 import dev.verdigris.discovery.consulapi.http.Response;
 import dev.verdigris.discovery.consulapi.http.Route;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
+import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.registry.Registry;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -47,13 +48,15 @@ public final class Endpoints {
 
   private Endpoints() {}
 
-  public static List<Route> routes(Catalog catalog, Registry registry, KvStore kv, Agent agent) {
+  public static List<Route> routes(
+      Catalog catalog, Registry registry, KvStore kv, QueryStore queries, Agent agent) {
     var sync = new SharedSync(agent::sync);
     var reader = new CatalogReader(catalog, sync);
     var routes = new ArrayList<>(catalogReads(catalog, sync));
     routes.addAll(new AgentEndpoints(catalog, reader, agent).routes());
     routes.addAll(new RegistrationEndpoints(catalog, registry, reader, agent).routes());
     routes.addAll(new KvEndpoints(kv, reader).routes());
+    routes.addAll(new QueryEndpoints(catalog, reader, queries).routes());
     routes.addAll(emptyLists(reader));
     routes.addAll(rejectedRoutes());
     return routes;
@@ -101,8 +104,7 @@ public final class Endpoints {
             "session/info/",
             "coordinate/nodes",
             "coordinate/datacenters",
-            "event/list",
-            "query/")
+            "event/list")
         .map(path -> Route.get(path, empty))
         .toList();
   }
@@ -130,7 +132,6 @@ public final class Endpoints {
             401, "ACL support disabled: manage tokens and policies with verdigris user");
     routes.add(rejected("acl/", noAcls));
     routes.add(rejected("agent/token/", noAcls));
-    reject(routes, "there are no prepared queries; define a DNS zone with SQL", "query/");
     reject(routes, "there are no events; write a row and subscribe to a live query", "event/");
     reject(routes, "there are no network coordinates; sort with near=_agent", "coordinate/");
     reject(

@@ -1,0 +1,222 @@
+package dev.verdigris.discovery.definition;
+
+import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.discovery.model.Service;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A prepared query, as Consul's API defines it.
+///
+/// @param name may be empty; of a template, the prefix that it matches
+/// @param template null unless the query is one
+/// @param ttl of its DNS records, as the client wrote it; empty for the default
+public record QueryDefinition(
+    String name, @Nullable Template template, Selection service, String ttl) {
+  /// The length of a definition as JSON.
+  public static final int CHARS_MAX = 4096;
+
+  private static final String PREFIX_MATCH = "name_prefix_match";
+  private static final int ELEMENTS_MAX = 128;
+  private static final Pattern UUID =
+      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)(}|$)");
+  private static final Pattern MATCH = Pattern.compile("match\\(\\s*(\\d{1,4})\\s*\\)");
+
+  /// @param regexp in RE2's syntax; may be empty
+  public record Template(String regexp, boolean removesEmptyTags) {}
+
+  /// The instances that a query returns.
+  ///
+  /// @param tags those that an instance must have or, after a `!`, must not have
+  /// @param nearest how many of the nearest datacenters it fails over to, before `datacenters`
+  public record Selection(
+      String service,
+      boolean onlyPassing,
+      String near,
+      List<String> tags,
+      Map<String, String> nodeMeta,
+      Map<String, String> serviceMeta,
+      int nearest,
+      List<String> datacenters) {
+    public boolean matches(Instance instance) {
+      Service found = instance.service();
+      return instance.node().meta().entrySet().containsAll(nodeMeta.entrySet())
+          && found.meta().entrySet().containsAll(serviceMeta.entrySet())
+          && tags.stream()
+              .allMatch(
+                  tag -> tag.startsWith("!") ? !found.hasTag(tag.substring(1)) : found.hasTag(tag));
+    }
+  }
+
+  /// Parses the body of a request, or the result of [#toJson].
+  public static QueryDefinition parse(@Nullable Object body) throws InvalidDefinitionException {
+    var json = new Fields(body, "");
+    json.rejectIfSet("sessions need consensus", "Session");
+    json.rejectIfSet("a query runs with the permissions of its caller", "Token");
+    String name = json.name("Name");
+    if (UUID.matcher(name).matches()) {
+      throw json.invalid("Name", "different from an ID", name);
+    }
+    Fields template = json.object("Template");
+    String type = template.name("Type");
+    if (!type.isEmpty() && !type.equals(PREFIX_MATCH)) {
+      throw template.invalid("Type", PREFIX_MATCH, type);
+    }
+    Fields dns = json.object("DNS");
+    String ttl = dns.name("TTL");
+    Duration time = ttl.isEmpty() ? Duration.ZERO : GoDuration.parse(ttl);
+    if (time == null || time.isNegative()) {
+      throw dns.invalid("TTL", "a duration with a unit, such as \"10s\"", ttl);
+    }
+    var query =
+        new QueryDefinition(
+            name,
+            type.isEmpty()
+                ? null
+                : new Template(template.name("Regexp"), template.flag("RemoveEmptyTags")),
+            selection(json.object("Service")),
+            ttl);
+    if (Json.write(query.toJson()).length() > CHARS_MAX) {
+      throw new InvalidDefinitionException("the query is longer than " + CHARS_MAX + " characters");
+    }
+    try {
+      query.render(name, List.of());
+    } catch (IllegalArgumentException unknown) {
+      throw new InvalidDefinitionException(String.valueOf(unknown.getMessage()));
+    }
+    return query;
+  }
+
+  private static Selection selection(Fields json) throws InvalidDefinitionException {
+    json.requireDefaultScope();
+    json.rejectIfSet(
+        "there is no service mesh or cluster peering", "Connect", "Peer", "SamenessGroup");
+    json.rejectIfSet("every check counts; remove those that should not", "IgnoreCheckIDs");
+    Fields failover = json.object("Failover");
+    failover.rejectIfSet("list the regions in Datacenters", "Targets");
+    String service = json.name("Service");
+    if (service.isEmpty()) {
+      throw new InvalidDefinitionException(json.pathOf("Service") + " is required");
+    }
+    return new Selection(
+        service,
+        json.flag("OnlyPassing"),
+        json.name("Near"),
+        json.texts("Tags", ELEMENTS_MAX, CHARS_MAX),
+        pairs(json, "NodeMeta"),
+        pairs(json, "ServiceMeta"),
+        failover.integer("NearestN", 0, Integer.MAX_VALUE, 0),
+        failover.texts("Datacenters", ELEMENTS_MAX, DefinitionLimits.NAME_CHARS_MAX));
+  }
+
+  private static Map<String, String> pairs(Fields json, String key)
+      throws InvalidDefinitionException {
+    var pairs = new TreeMap<String, String>();
+    for (var each : json.map(key, ELEMENTS_MAX).entrySet()) {
+      pairs.put(each.getKey(), Fields.text(json.pathOf(key), each.getValue(), CHARS_MAX));
+    }
+    return pairs;
+  }
+
+  /// Returns the query that a template stands for, or this one if it is not a template.
+  ///
+  /// @param requested a name that starts with this query's
+  /// @param groups those of the template's regular expression in that name
+  public QueryDefinition render(String requested, List<String> groups) {
+    if (template == null) {
+      return this;
+    }
+    UnaryOperator<String> expand =
+        text ->
+            VARIABLE
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(valueOf(found, requested, groups)));
+    UnaryOperator<Map<String, String>> expandValues =
+        pairs -> {
+          var copy = new TreeMap<>(pairs);
+          copy.replaceAll((_, value) -> expand.apply(value));
+          return copy;
+        };
+    boolean keepsEmptyTags = !template.removesEmptyTags;
+    var rendered =
+        new Selection(
+            expand.apply(service.service),
+            service.onlyPassing,
+            expand.apply(service.near),
+            service.tags.stream()
+                .map(expand)
+                .filter(tag -> keepsEmptyTags || !tag.isEmpty())
+                .toList(),
+            expandValues.apply(service.nodeMeta),
+            expandValues.apply(service.serviceMeta),
+            service.nearest,
+            service.datacenters.stream().map(expand).toList());
+    return new QueryDefinition(name, template, rendered, ttl);
+  }
+
+  private String valueOf(MatchResult found, String requested, List<String> groups) {
+    String variable = found.group(2).isEmpty() ? "" : found.group(1).strip();
+    Matcher match = MATCH.matcher(variable);
+    if (match.matches()) {
+      int group = Integer.parseInt(match.group(1));
+      return group < groups.size() ? groups.get(group) : "";
+    }
+    return switch (variable) {
+      case "name.full" -> requested;
+      case "name.prefix" -> name;
+      case "name.suffix" -> requested.substring(Math.min(name.length(), requested.length()));
+      case "agent.segment" -> "";
+      default ->
+          throw new IllegalArgumentException(
+              "the template has "
+                  + found.group()
+                  + "; use ${name.full}, ${name.prefix}, ${name.suffix} or ${match(N)}");
+    };
+  }
+
+  /// Returns the fields as Consul writes them.
+  public Map<String, Object> toJson() {
+    var selection = new TreeMap<String, Object>();
+    selection.put("Service", service.service);
+    selection.put(
+        "Failover",
+        sorted(Map.of("NearestN", service.nearest, "Datacenters", service.datacenters)));
+    selection.put("OnlyPassing", service.onlyPassing);
+    selection.put("IgnoreCheckIDs", List.of());
+    selection.put("Near", service.near);
+    selection.put("Tags", service.tags);
+    selection.put("NodeMeta", service.nodeMeta);
+    selection.put("ServiceMeta", service.serviceMeta);
+    selection.put("Connect", false);
+    Map<String, Object> ofTemplate =
+        Map.of(
+            "Type", template == null ? "" : PREFIX_MATCH,
+            "Regexp", template == null ? "" : template.regexp,
+            "RemoveEmptyTags", template != null && template.removesEmptyTags);
+    return sorted(
+        Map.of(
+            "Name",
+            name,
+            "Session",
+            "",
+            "Token",
+            "",
+            "Template",
+            sorted(ofTemplate),
+            "Service",
+            selection,
+            "DNS",
+            Map.of("TTL", ttl)));
+  }
+
+  private static Map<String, Object> sorted(Map<String, Object> fields) {
+    return new TreeMap<>(fields);
+  }
+}

@@ -1,0 +1,8 @@
+/// Consul's prepared queries (ADR 108), which the Consul API and DNS execute.
+///
+/// Start with [QueryStore], whose thread `discovery-queries` follows the table and publishes an
+/// immutable [QueryIndex].
+@NullMarked
+package dev.verdigris.discovery.queries;
+
+import org.jspecify.annotations.NullMarked;
