@@ -31,12 +31,20 @@ record NodeRemoval(ComponentSet components) {
       replies.log("this actor has no node name, so no certificate or catalog rows were removed");
       return;
     }
+    IllegalStateException failure = null;
     for (Component<?> component : components.inStartOrder()) {
-      Optional<String> done = removeFrom(component, name);
-      if (done.isPresent()) {
-        replies.log(done.get());
-        isKnown = true;
+      try {
+        Optional<String> done = removeFrom(component, name);
+        if (done.isPresent()) {
+          replies.log(done.get());
+          isKnown = true;
+        }
+      } catch (IllegalStateException incomplete) { // a lost signer must not keep a lost region
+        failure = failure == null ? incomplete : failure;
       }
+    }
+    if (failure != null) {
+      throw failure;
     }
     if (!isKnown) {
       throw new IllegalArgumentException(
