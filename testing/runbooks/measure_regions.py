@@ -1,13 +1,16 @@
 """Measures three regions and one flat cluster of the same twelve hosts, under the same load."""
 
 import io
+import json
 import random
 import statistics
 import time
 from collections import deque
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import redirect_stdout
 from functools import partial
+from itertools import product
 
 from harness.host import Host
 from harness.regions import REGIONS, Fleet, register, set_health, temporary_fleet
@@ -61,6 +64,17 @@ def flap(instances: list[tuple[Host, str]]) -> None:
             set_health(*failing[-1], False)
 
 
+def watch_everything(hosts: list[Host]) -> None:
+    """Makes each region import all instances of the others."""
+
+    def count(host: Host, region: str, service: int) -> int:
+        path = f"/v1/health/service/app{service}?dc={region}"
+        return len(json.loads(host.consul("GET", path).ok()))
+
+    for host, region, service in product(hosts, REGIONS, range(SERVICES)):
+        await_equal(partial(count, host, region, service), INSTANCES)
+
+
 def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
     names = [f"{region}-{i + 1}" for region in REGIONS for i in range(HOSTS_PER_REGION)]
     ordinary = [fleet.add_host(name) for name in names][HOSTS_PER_REGION - 1 :: HOSTS_PER_REGION]
@@ -76,15 +90,19 @@ def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
             await_equal(partial(host.lookup, "web", region), [owner.ip])
 
     results: dict[str, object] = {}
-    for name, work in (
-        (f"{CHANGES_PER_SECOND} status changes/s", partial(flap, instances)),
-        ("idle", partial(time.sleep, IDLE_SECONDS)),
-    ):
+
+    def measure_traffic(name: str, work: Callable[[], None]) -> None:
         time.sleep(1)  # Earlier traffic drains.
         before, start = fleet.wan.bytes_between_regions, time.monotonic()
         work()
         rate = (fleet.wan.bytes_between_regions - before) / (time.monotonic() - start)
         results[f"traffic between regions, {name}"] = f"{rate / 1000:.1f} kB/s"
+
+    measure_traffic(f"{CHANGES_PER_SECOND} status changes/s", partial(flap, instances))
+    measure_traffic("idle", partial(time.sleep, IDLE_SECONDS))
+    if not is_flat:
+        watch_everything(ordinary)
+        measure_traffic("the same changes with every service watched", partial(flap, instances))
 
     groups = {"ordinary host": ordinary, "gateway process": list(fleet.gateways.values())}
     groups = {name: hosts for name, hosts in groups.items() if hosts}

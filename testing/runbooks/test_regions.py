@@ -19,7 +19,7 @@ WEB = {"eu": ["127.0.1.1"], "us": ["127.0.2.1"], "asia": ["127.0.3.1"]}
 
 # Each region also has these services, with 20 instances each on an external node.
 APPS = [f"app{i}" for i in range(12)]
-EXPORTED_MAX = 5
+INSTANCES_PER_APP = 20
 REGISTER_APPS = (
     "INSERT INTO discovery_nodes (name, address, datacenter) VALUES ('db', '127.0.0.1', '{}')",
     """INSERT INTO discovery_services (node, id, name, address)
@@ -76,7 +76,7 @@ def apps(host: Host, region: str) -> list[list[str]]:
 
 def exported_apps(host: Host, region: str) -> list[list[str]]:
     """Waits until a host has the complete export of another region, and returns it."""
-    await_equal(lambda: {len(each) for each in apps(host, region)}, {EXPORTED_MAX})
+    await_equal(lambda: {len(each) for each in apps(host, region)}, {INSTANCES_PER_APP})
     return apps(host, region)
 
 
@@ -98,6 +98,7 @@ def test_ordinary_host_resolves_other_regions(fleet: Fleet) -> None:
 def test_previous_release_keeps_working_and_has_the_regions_after_its_upgrade(fleet: Fleet) -> None:
     old = fleet.hosts["us-old"]
     await_equal(partial(old.lookup, "web"), WEB["us"])
+    await_equal(partial(old.lookup, "web", "eu"), WEB["eu"])
     register(old, "legacy", "legacy", "127.0.5.1")
     await_equal(partial(fleet.hosts["eu-3"].lookup, "legacy", "us"), ["127.0.5.1"])
     await_equal(partial(problems, old), set())
@@ -125,32 +126,23 @@ def test_failure_of_the_last_instance_fails_over_and_reaches_all_regions(fleet: 
 def test_mistakes_in_one_region_leave_the_others_unchanged(fleet: Fleet) -> None:
     eu, us, asia = owners(fleet)
     gateway = fleet.gateways["asia-1"]
-    before = exported_apps(eu, "asia")
-    assert exported_apps(us, "asia") == before
+    exported_apps(eu, "asia")
 
     for _ in range(100):
         asia.execute("INSERT INTO items (name) SELECT value FROM generate_series(1, 200)")
     asia.execute("DROP TABLE machines")
     asia.execute("DELETE FROM discovery_services WHERE node = 'db'")
-    await_equal(partial(apps, asia, "asia"), [[]] * len(APPS))
-    await_equal(partial(problems, gateway), {"bridge_paused", "bridge_failing"})
+    await_equal(partial(problems, gateway), {"bridge_failing"})
 
-    # A failure passes the paused breaker, so whatever was sent before it has arrived too.
-    set_health(asia, "web", False)
     for host in eu, us:
-        await_equal(partial(host.lookup, "web", "asia"), [])
+        await_equal(partial(apps, host, "asia"), [[]] * len(APPS))  # No breaker holds these.
         await_equal(partial(statuses, host), {"eu": "current", "us": "current", "asia": "held"})
-        assert apps(host, "asia") == before
         assert machines(host, "asia") == [1]
         assert host.column("SELECT count(*) FROM items") == [0]
         assert host.column("SELECT count(*) > 0 FROM machines") == [1]
-    assert len(gateway.run("bridge", "held", "discovery-export").splitlines()) == len(APPS)
 
-    set_health(asia, "web", True)
     asia.execute(CREATE_MACHINES, ADD_MACHINE)
-    gateway.run("bridge", "release", "discovery-export")
     for host in eu, us:
-        await_equal(partial(apps, host, "asia"), [[]] * len(APPS))
         await_equal(partial(statuses, host), dict.fromkeys(REGIONS, "current"))
 
 
