@@ -90,6 +90,13 @@ class HealthMonitorTest {
         Scheduler.Task _ = monitor(node.current())) {
       var entered = new CompletableFuture<Boolean>();
       node.current().catchUp().awaitReady();
+      // The node's own writes may be waiting just after its start.
+      var store = node.current().store();
+      await()
+          .until(
+              () ->
+                  store.transactUngrouped(Deadline.NONE, _ -> store.blockingWriterJob()).value()
+                      == 0);
       Thread.ofVirtual()
           .start(
               () ->
@@ -98,10 +105,9 @@ class HealthMonitorTest {
                       .transactUngrouped(
                           Deadline.NONE, _ -> entered.complete(true) && released.join()));
       entered.join();
-      long jobWithoutWaiters = node.current().store().blockingWriterJob();
+
       Thread.ofVirtual().start(() -> execute(node.current(), "SELECT 1 WHERE 0"));
       assertReportedUntilReleased(ProblemCode.WRITER_STALLED);
-      assertThat(jobWithoutWaiters).isZero();
     }
   }
 

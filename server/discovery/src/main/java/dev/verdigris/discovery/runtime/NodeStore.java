@@ -1,11 +1,9 @@
 package dev.verdigris.discovery.runtime;
 
-import dev.verdigris.agent.users.UserRequest.Changes;
 import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.postgres.transaction.Transaction;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.Deadline;
