@@ -285,9 +285,12 @@ final class DiscoveryOracle {
     if (!instance.kind.outlivesOwner()) {
       return isGraceOver ? "its owner is silent and peers cannot check it" : null;
     }
+    // A hang that begins during the outage waits for the next complete connection.
+    Duration connection =
+        timeline.of(host).silent.covers(unheard) ? Duration.ZERO : Duration.ofMinutes(1);
     if (instance.kind == Kind.TCP
         && host.state == DiscoveryHost.State.HUNG
-        && timeline.of(host).silent.lasts(down.plus(SPREAD))) {
+        && timeline.of(host).silent.lasts(down.plus(SPREAD).plus(connection))) {
       return "its host hangs";
     }
     // Peers run the check at once, so its interval matters only for a later failure.

@@ -11,8 +11,8 @@ final class CheckRun {
   /// up to its interval. A lost packet thus does not cost a whole interval.
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
-  /// The same limit for complete connections, which a server may count as errors of this host.
-  private static final Duration THOROUGH_RETRY_MAX = Duration.ofMinutes(1);
+  /// The interval of complete connections, which a server may count as errors of this host.
+  private static final Duration THOROUGH_INTERVAL = Duration.ofMinutes(1);
 
   /// A check that has passed fails after this many missed runs, because packet loss causes some.
   /// They follow each other at once.
@@ -23,7 +23,7 @@ final class CheckRun {
   private Duration retry = FIRST_RETRY;
   private int misses;
   private boolean hasPassed;
-  private boolean hasPassedThoroughly;
+  private Moment thoroughDueAt;
 
   /// The run in progress.
   private HealthEffect.@Nullable RunCheck running;
@@ -34,6 +34,7 @@ final class CheckRun {
   CheckRun(ProbePlan.Check check, Moment now) {
     this.check = check;
     dueAt = now;
+    thoroughDueAt = now;
   }
 
   @Nullable Outcome outcome() {
@@ -42,20 +43,21 @@ final class CheckRun {
 
   /// Returns whether the next run must prove that the application accepts the connection, which the
   /// kernel of a hung host does not.
-  boolean needsThoroughRun(boolean mayOwnerHang) {
-    return mayOwnerHang && check.isPortTest() && !hasPassedThoroughly;
+  boolean needsThoroughRun(boolean mayOwnerHang, Moment now) {
+    return mayOwnerHang && check.isPortTest() && !thoroughDueAt.isAfter(now);
   }
 
   boolean isDue(boolean mayOwnerHang, Moment now) {
     return running == null
-        && (!dueAt.isAfter(now) || (outcome == Outcome.PASSED && needsThoroughRun(mayOwnerHang)));
+        && (!dueAt.isAfter(now)
+            || (outcome == Outcome.PASSED && needsThoroughRun(mayOwnerHang, now)));
   }
 
   /// Voids the last outcome and the run in progress, and makes the check due.
   void discard(Moment now) {
     outcome = null;
     running = null;
-    hasPassedThoroughly = false;
+    thoroughDueAt = now;
     dueAt = now;
   }
 
@@ -81,11 +83,11 @@ final class CheckRun {
     outcome = result == Outcome.INCONCLUSIVE && hasPassed ? Outcome.FAILED : result;
     if (result == Outcome.PASSED) {
       hasPassed = true;
-      hasPassedThoroughly |= run.isThorough();
+      thoroughDueAt = run.isThorough() ? now.plus(THOROUGH_INTERVAL) : thoroughDueAt;
       retry = FIRST_RETRY;
       dueAt = now.plus(check.interval());
     } else {
-      Duration limit = run.isThorough() ? THOROUGH_RETRY_MAX : check.interval();
+      Duration limit = run.isThorough() ? THOROUGH_INTERVAL : check.interval();
       retry = retry.compareTo(limit) < 0 ? retry : limit;
       dueAt = now.plus(retry);
       retry = retry.multipliedBy(2);

@@ -277,7 +277,7 @@ final class PeerProber {
                 target.duty.owner,
                 target.instance,
                 i,
-                check.needsThoroughRun(mayHang),
+                check.needsThoroughRun(mayHang, now),
                 assignment.isOwnerOnLoopback());
         check.start(run);
         checksRunning++;
