@@ -64,7 +64,9 @@ public final class PeerChecks {
   }
 
   private void checkMembership(AdminResponse members) {
-    if (members.number("other_cluster") > 0) {
+    // A new host announces itself before it adopts the ID of a recovered cluster. A node that stays
+    // in another cluster keeps trying.
+    if (members.number("other_cluster") > 2 * members.number("alive")) {
       findings.add(
           Finding.fault(
               Finding.count(members.number("other_cluster"), "packet", "packets")

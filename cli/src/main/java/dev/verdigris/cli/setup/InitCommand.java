@@ -69,13 +69,17 @@ public final class InitCommand implements Callable<Integer> {
     setup.report(
         "Once the node runs, `verdigris console` opens the web console. Sign in with that token.");
     setup.report(
-        "Created a cluster with the node "
+        (lost == null ? "Created a" : "Recovered the")
+            + " cluster with the node "
             + first.name()
             + " at "
             + first.endpoint()
             + ". Back up "
             + setup.layout().pki().authorityKey()
             + ", the CA's key.\n"
+            + (lost == null
+                ? ""
+                : "The services of the lost hosts were removed; register them again.\n")
             + token.describe()
             + " To add a host, run this command on it:");
     PrintWriter out = spec.commandLine().getOut();

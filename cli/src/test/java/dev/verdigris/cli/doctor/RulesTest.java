@@ -131,6 +131,14 @@ class RulesTest {
     assertFound(peers(with(send("\"Stats\""), 7L, group, counter)), problem);
   }
 
+  @Test
+  void firstPacketOfAHostThatThenJoinedIsNoFault() {
+    var stats =
+        with(with(send("\"Stats\""), 1L, "membership", "other_cluster"), 1L, "membership", "alive");
+
+    assertThat(peers(stats).toString()).doesNotContain("different cluster ID");
+  }
+
   @ParameterizedTest
   @CsvSource({"ours_wrong, differs from the clocks of most other nodes", "ours_unset, never set"})
   void reportsWrongLocalClock(String key, String problem) {

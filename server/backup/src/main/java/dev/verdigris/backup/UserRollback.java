@@ -105,9 +105,9 @@ final class UserRollback {
           "the node's database cannot tell whether these users of the backup, or their credentials,"
               + " were removed later: "
               + String.join(", ", unverified)
-              + ". Add --unverified-users keep to accept them; the node then learns of removals"
-              + " from peers that were not rolled back. Or add --unverified-users remove, which"
-              + " removes them from the whole cluster");
+              + ". Add --unverified-users keep to accept them, and repeat any later removal unless"
+              + " a peer that was not rolled back still runs. Or add --unverified-users remove,"
+              + " which removes them from the whole cluster");
     }
     if (decision == UnverifiedUsers.REMOVE) {
       affectedUsers.addAll(unverified);
