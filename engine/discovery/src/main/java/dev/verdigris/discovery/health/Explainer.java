@@ -160,12 +160,12 @@ record Explainer(
     if (hasFinding(owner, id, Finding.FAILING)) {
       return plan.checks().stream().allMatch(ProbePlan.Check::isPortTest)
           ? "it fails the TCP check that peers run, which needs it to respond to or close a"
-                + " connection"
+              + " connection"
           : "it fails the checks that peers run";
     } else if (hasFinding(owner, id, Finding.EXPIRED)) {
       return plan.isComplete()
           ? "its check refuses peers or answers them with 3xx or 4xx, and its open port no longer"
-                + " counts"
+              + " counts"
           : "it has a check that peers cannot run, and its open port no longer counts";
     } else if (hasFinding(owner, id, Finding.LOST) || hasFinding(owner, id, Finding.UNREACHABLE)) {
       return "no peer can connect to its port";
@@ -186,8 +186,8 @@ record Explainer(
           + (service.port() == 0
               ? ", and it has no port for peers to test"
               : ", and it has no address and port that peers may probe (a cluster on loopback"
-                    + " probes only localhost and this machine's IP addresses; others probe no"
-                    + " loopback or link-local address)");
+                  + " probes only localhost and this machine's IP addresses; others probe no"
+                  + " loopback or link-local address)");
     } else if (protocol.hasOutageExpired(owner, now)) {
       return "its agent has been down for longer than discovery.keep_unsupervised_for";
     }
