@@ -155,7 +155,7 @@ def test_replace_the_signer_of_the_previous_release(cluster: Cluster) -> None:
     a.launcher = launchers.current()
     cluster.start(a)
     b.run("node", "renew")
-    assert "upgrade them" in a.run_rejected("ca", "rotate")
+    assert "version 0.2.0" in a.run_rejected("ca", "rotate")
     for_signers = token_file(cluster, "signers", a.run("join-token", "create", "--signer"))
     c = join(cluster, "c", for_signers)
     cluster.await_healthy()
