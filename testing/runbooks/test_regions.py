@@ -47,7 +47,7 @@ def fleet() -> Iterator[Fleet]:
     with temporary_fleet() as created:
         for name in "eu-1", "eu-2", "eu-3", "us-1", "us-2", "asia-1":
             created.add_host(name)
-        created.add_host("us-old", launchers.release("0.2.0"))
+        created.add_host("us-old", launchers.previous())
         created.start_regions()
         for region, name in OWNERS.items():
             host = created.hosts[name]
