@@ -165,8 +165,13 @@ class QuicTransportTest {
       try (var transport = QuicTransport.start(config, Nodes.MUTUAL_TLS, new Recorder())) {
         keepBusy(transport.eventLoop(), 20);
       }
-      assertThatCode(() -> new DatagramSocket(source).close()).doesNotThrowAnyException();
+      // Tests run in parallel, so another socket or a starting process may hold the port briefly.
+      await().untilAsserted(() -> assertPortIsFree(source));
     }
+  }
+
+  private static void assertPortIsFree(InetSocketAddress address) {
+    assertThatCode(() -> new DatagramSocket(address).close()).doesNotThrowAnyException();
   }
 
   private static void keepBusy(Executor eventLoop, int milliseconds) {
