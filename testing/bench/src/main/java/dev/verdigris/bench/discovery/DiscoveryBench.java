@@ -74,7 +74,7 @@ public final class DiscoveryBench {
 
   private String baseline(Workload workload) {
     return switch (workload) {
-      case DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS, IDLE -> consulVersion;
+      case COLD, DNS, HEALTH_3, HEALTH_100, PROPAGATION, FAILOVER, CHECKS, IDLE -> consulVersion;
       case CGROUP -> "none";
       case POLICY -> "without a policy";
       case WATCHERS -> "without watchers";
@@ -86,6 +86,11 @@ public final class DiscoveryBench {
 
   private List<Row> measure(Workload workload) throws IOException, InterruptedException {
     return switch (workload) {
+      case COLD ->
+          ColdLatency.compare(
+              settings,
+              round -> Cluster.startVerdigris(sandbox, "cold" + round + "-", 3),
+              _ -> startConsul(3));
       case DNS -> dns();
       case HEALTH_3 -> health(3);
       case HEALTH_100 -> health(100);

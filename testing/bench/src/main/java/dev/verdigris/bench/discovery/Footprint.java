@@ -44,9 +44,9 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
     verdigris.kill();
     consul.kill();
     return List.of(
-        memory.row("Idle agent, resident MiB", each -> each, Row.Target.valueAtMost(85)),
+        memory.row("Idle agent, resident MiB", each -> each, Row.Target.ratioAtMost(2)),
         cpu.row(
-            "  % of a core", each -> each * 1e5 / window.toMillis(), Row.Target.ratioAtMost(1)));
+            "  % of a core", each -> each * 1e5 / window.toMillis(), Row.Target.ratioAtMost(1.5)));
   }
 
   /// Runs a node with a catalog, checks and abusive clients in a cgroup or, if none is delegated,

@@ -2,6 +2,7 @@ package dev.verdigris.bench.discovery;
 
 /// The workloads, in the order in which they run.
 public enum Workload {
+  COLD("cold"),
   DNS("dns"),
   HEALTH_3("health-3"),
   HEALTH_100("health-100"),
