@@ -277,12 +277,13 @@ public final class VersionLog {
   }
 
   // A database that is only read, such as a backup of an older release, may lack the last column.
+  // With a bare parameter that is 0 and an ORDER BY, SQLite would compile the query for each run.
   private static final String FROM_START =
-      "SELECT * FROM __vg_log WHERE site = ?1 AND version = ?2 ORDER BY first_seq";
+      "SELECT * FROM __vg_log WHERE site = +?1 AND version = +?2 ORDER BY first_seq";
   private static final String FROM_SEQ =
-      "SELECT * FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq >= "
-          + "ifnull((SELECT max(first_seq) FROM __vg_log WHERE site = ?1 AND version = ?2 "
-          + "AND first_seq <= ?3), 0) ORDER BY first_seq";
+      "SELECT * FROM __vg_log WHERE site = +?1 AND version = +?2 AND first_seq >= "
+          + "ifnull((SELECT max(first_seq) FROM __vg_log WHERE site = +?1 AND version = +?2 "
+          + "AND first_seq <= +?3), 0) ORDER BY first_seq";
 
   /// An open cursor over a version's log.
   static final class LogCursor implements AutoCloseable {

@@ -1,0 +1,45 @@
+package dev.verdigris.crr.versions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.model.Seq;
+import dev.verdigris.sqlite.Authorizer;
+import dev.verdigris.sqlite.Connection;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class VersionLogTest {
+  /// Each local update reads the log. Compiling that query again would cost a fifth of the update.
+  @Test
+  void readingTheLocalSiteDoesNotCompileTheQueriesAgain() {
+    try (var connection = Connection.openMemory();
+        var sql = new EngineSql(connection)) {
+      connection.exec(
+          """
+          CREATE TABLE __vg_log(site INTEGER NOT NULL, version INTEGER NOT NULL,
+            first_seq INTEGER NOT NULL, last_seq, ts, entries, context,
+            PRIMARY KEY (site, version, first_seq)) WITHOUT ROWID\
+          """);
+      var compiledColumns = new AtomicInteger();
+      connection.authorizer(
+          (_, _, _, _, _) -> {
+            compiledColumns.incrementAndGet();
+            return Authorizer.Verdict.ALLOW;
+          });
+      var log = new VersionLog(sql);
+      read(log, 1);
+      assertThat(compiledColumns.getAndSet(0)).isPositive();
+
+      read(log, 2);
+
+      assertThat(compiledColumns).hasValue(0);
+    }
+  }
+
+  private static void read(VersionLog log, long version) {
+    assertThat(log.header(Sites.OWN, version)).isNull();
+    log.visit(Sites.OWN, version, new Seq(1), _ -> true);
+  }
+}
