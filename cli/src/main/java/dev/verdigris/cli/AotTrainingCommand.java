@@ -6,6 +6,7 @@ import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
 import dev.verdigris.cli.agent.SqlitePreloader;
 import dev.verdigris.cli.nodes.Polling;
+import dev.verdigris.cli.nodes.Ports;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.support.AdminOutput;
@@ -28,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,7 +39,8 @@ import picocli.CommandLine.Option;
 /// load faster in later runs.
 ///
 /// It renders every help text, starts two nodes on ephemeral ports in a temporary directory, writes
-/// rows to them alternately so that the JVM profiles the hot methods, and runs some commands. A
+/// rows to them alternately and changes the status of checks so that the JVM profiles the hot methods,
+/// and runs some commands. A
 /// failure only makes later startups slower. See
 /// `docs/adr/0005-distribution-directory-and-aot-cache.md` and `0031-tune-jit-warm-up-and-gc.md`.
 @Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
@@ -94,16 +97,30 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
     Path directory = Files.createTempDirectory("verdigris-train");
     try {
       prepare(directory);
-      Config config = config(directory, "1", "[]");
+      List<Ports> ports = Ports.free(2);
+      Config config = config(directory, "1", ports.get(0), "[]");
       try (Agent agent = NodeLauncher.start(config, ServiceManager.fromEnvironment(Map.of()));
           Agent second =
               Agent.start(
                   config(
-                      directory, "2", "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
-        runWorkload(
-            Target.client(agent.apiAddresses().getFirst(), null),
-            Target.client(second.apiAddresses().getFirst(), null),
-            out);
+                      directory,
+                      "2",
+                      ports.get(1),
+                      "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+          for (List<Ports> pair : List.of(ports, ports.reversed())) {
+            var _ =
+                threads.submit(
+                    () -> {
+                      DiscoveryTraining.run(pair.get(0), pair.get(1), rows / 2);
+                      return true;
+                    });
+          }
+          runWorkload(
+              Target.client(agent.apiAddresses().getFirst(), null),
+              Target.client(second.apiAddresses().getFirst(), null),
+              out);
+        }
         try (AdminClient admin = AdminClient.connect(config.admin().udsPath())) {
           admin.ask(BasicCommand.STATS.encode(), new AdminOutput(out, out, false));
         }
@@ -127,7 +144,8 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
     DevNode.config(directory, Map.of(), List.of());
   }
 
-  private static Config config(Path directory, String name, String peers) throws IOException {
+  private static Config config(Path directory, String name, Ports ports, String peers)
+      throws IOException {
     Path schema =
         Files.writeString(
             directory.resolve(name + ".sql"),
@@ -141,8 +159,11 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
         gossip.plaintext = true
         gossip.bootstrap = %4$s
         admin.uds_path = "%1$s/%2$s"
+        discovery.node_name = "n%2$s"
+        discovery.consul_api_addr = "127.0.0.1:%5$d"
+        discovery.dns_addr = "127.0.0.1:%6$d"
         """
-            .formatted(directory, name, schema, peers),
+            .formatted(directory, name, schema, peers, ports.consulApi(), ports.dns()),
         "training",
         Map.of());
   }

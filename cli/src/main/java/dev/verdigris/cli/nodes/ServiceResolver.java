@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.xbill.DNS.DClass;
@@ -18,16 +19,16 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/// Looks up the SRV records of a service at one local node. Not thread-safe.
+/// Looks up a service in DNS at one local node. Not thread-safe.
 public final class ServiceResolver implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int PAYLOAD_BYTES = 512;
 
   private final DatagramSocket socket;
-  private final Record question;
+  private final Name name;
 
   public ServiceResolver(InetSocketAddress server, String service) throws IOException {
-    question = Record.newRecord(Name.fromString(service + ".service.consul."), Type.SRV, DClass.IN);
+    name = Name.fromString(service + ".service.consul.");
     socket = new DatagramSocket(0, server.getAddress());
     socket.connect(server);
     socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -35,7 +36,18 @@ public final class ServiceResolver implements AutoCloseable {
 
   /// Returns the ports of the healthy instances, or none if the node is not serving DNS.
   public Set<Integer> ports() {
-    Message query = Message.newQuery(question);
+    return lookUp(Type.SRV).stream()
+        .map(record -> ((SRVRecord) record).getPort())
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the number of A records of the service.
+  public int addressCount() {
+    return lookUp(Type.A).size();
+  }
+
+  private List<Record> lookUp(int type) {
+    Message query = Message.newQuery(Record.newRecord(name, type, DClass.IN));
     byte[] bytes = query.toWire();
     try {
       socket.send(new DatagramPacket(bytes, bytes.length));
@@ -43,11 +55,9 @@ public final class ServiceResolver implements AutoCloseable {
       while (response.getHeader().getID() != query.getHeader().getID()) {
         response = receive(); // The previous one answered a query that had timed out.
       }
-      return response.getSection(Section.ANSWER).stream()
-          .map(record -> ((SRVRecord) record).getPort())
-          .collect(Collectors.toSet());
+      return response.getSection(Section.ANSWER);
     } catch (PortUnreachableException | SocketTimeoutException _) {
-      return Set.of();
+      return List.of();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
