@@ -13,6 +13,7 @@ import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.catalog.SampleCatalog;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
@@ -201,6 +202,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
           .add("service definition files", files)
           .configure(initial.services(), initial.servicePaths());
       registry.startPublishing();
+      var _ = SampleCatalog.create();
       if (queries != null) {
         started.add("prepared queries", queries).start();
       }

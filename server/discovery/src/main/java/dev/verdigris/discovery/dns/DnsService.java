@@ -2,6 +2,7 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.SampleCatalog;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.health.NodeProblem;
@@ -11,6 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /// The running DNS server with its zones.
 final class DnsService implements AutoCloseable {
@@ -34,6 +40,7 @@ final class DnsService implements AutoCloseable {
     this.queries = queries;
     this.liveQueries = liveQueries;
     this.stats = stats;
+    warmUp(config);
     this.zones = zonesFor(config);
     try {
       this.server =
@@ -48,6 +55,18 @@ final class DnsService implements AutoCloseable {
     }
     LOG.log(
         Level.INFO, "serving DNS addresses={0} domain={1}", server.addresses(), config.domain());
+  }
+
+  /// Answers queries from a [SampleCatalog], so that the first real query is as fast as later ones.
+  private static void warmUp(DnsConfig config) throws IOException {
+    var responder =
+        new Responder(
+            SampleCatalog.create(), () -> QueryIndex.EMPTY, List.of(), config, new DnsStats());
+    Name name = Name.fromString(SampleCatalog.SERVICE + ".service." + config.domain(), Name.root);
+    for (int type : List.of(Type.A, Type.SRV)) {
+      byte[] query = Message.newQuery(Record.newRecord(name, type, DClass.IN)).toWire();
+      var _ = responder.respond(query, Transport.UDP, Runnable::run);
+    }
   }
 
   /// Applies everything but the addresses. A zone whose definition is unchanged keeps its records.
