@@ -37,6 +37,7 @@ final class HealthMonitor {
   private final Sampler<ProtocolSample> protocol;
   private final Sampler<Long> parked;
   private final Sampler<Boolean> limits = new Sampler<>(this::checkLimits, false);
+  private volatile boolean hasParked;
   private long polls;
   private final Instant started = Instant.now();
   private final StallDetector loopStall = new StallDetector();
@@ -140,7 +141,7 @@ final class HealthMonitor {
           ProblemCode.NO_QUORUM.code());
     }
     // A schema change applies parked versions without notifying the event loop.
-    if (sample.mayHaveParked() || problems.has(ProblemCode.PARKED_VERSIONS)) {
+    if (sample.mayHaveParked() || hasParked) {
       var _ = parked.refresh();
     }
     return sample;
@@ -156,6 +157,7 @@ final class HealthMonitor {
 
   private long countParked() {
     long count = store.parkedVersionCount();
+    hasParked = count > 0;
     report(
         ProblemCode.CHANGES_REJECTED,
         count >= Store.PARKED_VERSIONS_MAX,

@@ -23,6 +23,10 @@ public record Failures(
     boolean isIsolated) {
   static final Failures NONE = new Failures(Map.of(), Map.of(), 0, false);
 
+  boolean isEmpty() {
+    return downRows.isEmpty() && unsupervisedInstances == 0 && !isIsolated;
+  }
+
   /// @param nodes the nodes that may have failed or have an unreachable instance
   /// @param now the Unix time in milliseconds
   /// @param earlierRows supplies the times of the failures that continue

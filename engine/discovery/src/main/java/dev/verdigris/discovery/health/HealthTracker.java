@@ -252,7 +252,7 @@ public final class HealthTracker implements AutoCloseable {
     boolean mayDiffer =
         protocol().isIsolated() != failures.isIsolated()
             || (catalog.lastIndex() != summarizedIndex
-                && !(degraded.isEmpty() && failures.equals(Failures.NONE)));
+                && !(degraded.isEmpty() && failures.isEmpty()));
     if (mayDiffer && settings.isServing() && !isSummaryScheduled) {
       isSummaryScheduled = true;
       var _ = thread.schedule(SUMMARY_DELAY, () -> summarize(failures.downRows()));
