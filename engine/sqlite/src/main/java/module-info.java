@@ -2,6 +2,7 @@
 /// and the memory plan of the process.
 module dev.verdigris.sqlite {
   requires java.sql;
+  requires jdk.management;
   requires org.xerial.sqlitejdbc;
   requires static org.jspecify;
 

@@ -26,6 +26,7 @@ class LauncherTest {
           case $argument in
               -XX:AOTCacheOutput=*)
                   echo recorded >>"$RECORDINGS"
+                  printf '%s\\n' "$@" >"$RECORDINGS.arguments"
                   echo noise; echo noise >&2
                   [ -n "${BROKEN-}" ] || echo cache >"${argument#*=}"
                   exit 0 ;;
@@ -149,22 +150,25 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0::/, sys/fs/cgroup/memory.max, 201326592, true",
-    "0::/a b/c, sys/fs/cgroup/a b/c/memory.max, 201326592, true",
-    "0::/a/b, sys/fs/cgroup/a/memory.max, 201326592, true",
-    "0::/a, sys/fs/cgroup/a/memory.max, 268435456, false",
-    "0::/a, sys/fs/cgroup/a/memory.max, max, false",
-    "0::/a, sys/fs/cgroup/b/memory.max, 201326592, false",
-    "4:memory:/docker/a, sys/fs/cgroup/memory/memory.limit_in_bytes, 201326592, true",
-    "4:memory:/, sys/fs/cgroup/memory/memory.limit_in_bytes, 9223372036854771712, false",
-    "0::/, proc/meminfo, MemTotal:  220000 kB, true",
-    ", proc/meminfo, MemTotal:  8000000 kB, false"
+    "0::/, sys/fs/cgroup/memory.max, 201326592, 192",
+    "0::/a b/c, sys/fs/cgroup/a b/c/memory.max, 201326592, 192",
+    "0::/a/b, sys/fs/cgroup/a/memory.max, 201326592, 192",
+    "0::/a, sys/fs/cgroup/a/memory.max, 268435456, 256",
+    "0::/a, sys/fs/cgroup/a/memory.max, max, 4096",
+    "0::/a, sys/fs/cgroup/b/memory.max, 201326592, 4096",
+    "4:memory:/docker/a, sys/fs/cgroup/memory/memory.limit_in_bytes, 201326592, 192",
+    "4:memory:/, sys/fs/cgroup/memory/memory.limit_in_bytes, 9223372036854771712, 4096",
+    "0::/, proc/meminfo, MemTotal:  220000 kB, 214",
+    ", proc/meminfo, MemTotal:  8000000 kB, 7812"
   })
-  void detectsASmallCgroupOrHost(
-      @Nullable String cgroup, String file, String content, boolean isSmall) throws Exception {
+  void detectsASmallCgroupOrHost(@Nullable String cgroup, String file, String content, int mib)
+      throws Exception {
     Path launcher = app.resolve("bin/verdigris");
     Shell.install(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", "\\$ROOT$0"));
     environment.put("ROOT", directory.toString());
+    Files.writeString(
+        Files.createDirectories(directory.resolve("proc")).resolve("meminfo"),
+        "MemTotal: 4194304 kB\n");
     if (cgroup != null) {
       Path self = Files.createDirectories(directory.resolve("proc/self"));
       Files.writeString(self.resolve("cgroup"), "7:cpu:/other\n" + cgroup + "\n");
@@ -177,7 +181,8 @@ class LauncherTest {
 
     assertThat(result.exitCode()).isEqualTo(7);
     assertThat(result.err()).isEmpty();
-    assertThat(result.out().contains("TieredStopAtLevel=1")).isEqualTo(isSmall);
+    assertThat(result.out().contains("TieredStopAtLevel=1")).isEqualTo(mib < 256);
+    assertThat(result.out()).contains("-Dverdigris.host-memory-mib=" + mib + "\n");
   }
 
   @Test
@@ -196,6 +201,35 @@ class LauncherTest {
     assertThat(run("agent", "-c", "x").out()).doesNotContain("TieredStopAtLevel=1");
     assertThat(run("join").out()).doesNotContain("TieredStopAtLevel=1");
     assertThat(run("join", "--no-start").out()).contains("TieredStopAtLevel=1");
+  }
+
+  /// The launcher lets the JVM ignore unknown options, so a misspelled one would go unnoticed.
+  @ParameterizedTest
+  @CsvSource({"agent, 1024", "agent, 192", "query, 1024", "sim, 1024"})
+  void jvmKnowsEveryOption(String command, String limitMib) throws Exception {
+    environment.put("BROKEN", "yes"); // A real JVM could not read the fake AOT cache.
+    environment.put("VERDIGRIS_MEMORY_LIMIT_MIB", limitMib);
+
+    assertThat(runStrictJvm(run(command).out())).isZero();
+  }
+
+  @Test
+  void jvmKnowsEveryOptionOfTheRecording() throws Exception {
+    run("--version");
+    String arguments = Files.readString(Path.of(recordings + ".arguments"));
+
+    assertThat(runStrictJvm(arguments)).isZero();
+    assertThat(runStrictJvm("-XX:+Misspelled\n" + arguments)).isNotZero();
+  }
+
+  /// Returns the exit code of a real JVM with the options of a command line.
+  private static int runStrictJvm(String arguments) throws Exception {
+    var options =
+        new ArrayList<>(arguments.lines().takeWhile(word -> !word.equals("-cp")).toList());
+    options.removeIf(each -> each.contains("IgnoreUnrecognized") || each.contains("AOTCache"));
+    options.add("-version");
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    return Shell.run(java, Map.of(), options.toArray(String[]::new)).exitCode();
   }
 
   /// The serial collector, which Java would otherwise select, never returns memory.

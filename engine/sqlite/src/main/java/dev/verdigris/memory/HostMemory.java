@@ -1,34 +1,26 @@
 package dev.verdigris.memory;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads memory sizes from Linux. The JDK's management API would add its classes and native
-/// libraries to every node. Sources: `proc(5)` and `cgroups(7)`.
+/// Reads the memory sizes of the host and of this process. Source: `proc(5)`.
 final class HostMemory {
+  /// The system property with which the launcher passes the limit that it has detected.
+  private static final String PROPERTY = "verdigris.host-memory-mib";
+
   private HostMemory() {}
 
-  /// Returns the host's memory or the lowest limit of this process's cgroups, whichever is less, or
-  /// 0 on another system.
-  static long limitBytes(Path root) {
-    long limit = kibField(root.resolve("proc/meminfo"), "MemTotal:");
-    for (String line : lines(root.resolve("proc/self/cgroup"))) {
-      String[] fields = line.split(":", 3);
-      if (fields.length == 3 && (fields[1].isEmpty() || fields[1].equals("memory"))) {
-        String file = fields[1].isEmpty() ? "memory.max" : "memory.limit_in_bytes";
-        Path mount = root.resolve("sys/fs/cgroup").resolve(fields[1]);
-        // A container may see only its own cgroup, at the mount point.
-        Path group = Path.of(mount + fields[2]).normalize();
-        for (; group != null && group.startsWith(mount); group = group.getParent()) {
-          for (String value : lines(group.resolve(file))) {
-            limit = value.equals("max") ? limit : Math.min(limit, Long.parseLong(value));
-          }
-        }
-      }
-    }
-    return limit;
+  /// Returns the memory of the host or container, or 0 if it is unknown. Only a process without the
+  /// launcher asks the JDK, because its management classes would slow a node's start.
+  static long limitBytes() {
+    Long mib = Long.getLong(PROPERTY);
+    return mib != null
+        ? mib << 20
+        : ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
   /// Returns the resident memory of this process, or 0 on another system.

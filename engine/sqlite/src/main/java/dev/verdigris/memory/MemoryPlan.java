@@ -1,6 +1,5 @@
 package dev.verdigris.memory;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -15,6 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Of the heap, the catalog and the Consul API own half, and the health logs a sixteenth. The other
 /// [uses][MemoryUse] share what those three leave of three quarters. The last quarter is for replication queues, small objects
 /// and garbage collection.
+///
+/// A small limit changes these rules, and no others:
+///
+/// | Limit below | Rule |
+/// |---|---|
+/// | 384 MiB | [half the SQLite connections][#scaleConnections], and [smaller rows][#holdsLargestRows] |
+/// | 256 MiB | also a [budget for values][#valueBudgetBytes]; the launcher disables C2 and limits `malloc` |
 public final class MemoryPlan {
   /// The environment variable that sets the limit. The launcher derives the heap size from it.
   public static final String SETTING = "VERDIGRIS_MEMORY_LIMIT_MIB";
@@ -22,9 +28,7 @@ public final class MemoryPlan {
   /// The plan that all nodes in this process share.
   public static final MemoryPlan PROCESS =
       new MemoryPlan(
-          Runtime.getRuntime().maxMemory(),
-          HostMemory.limitBytes(Path.of("/")),
-          System.getenv(SETTING));
+          Runtime.getRuntime().maxMemory(), HostMemory.limitBytes(), System.getenv(SETTING));
 
   /// The JVM's compiled code, class data and threads, without what the kernel can reclaim.
   private static final long RUNTIME_BYTES = 80L << 20;
