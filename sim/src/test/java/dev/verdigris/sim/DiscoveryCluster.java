@@ -9,11 +9,14 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.DiscoveryHost.Exit;
 import dev.verdigris.sim.network.UniformLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.wire.HealthCodec;
+import dev.verdigris.wire.MessageCodec;
+import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +74,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   int cutChanges;
 
   long datagrams;
+
+  /// Null unless the traffic is counted.
+  @Nullable DiscoveryTraffic traffic;
 
   /// The longest time that an application takes to answer a check.
   Duration checkDurationMax = Duration.ofMillis(5);
@@ -319,6 +325,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
     world.trace.add(now(), from.index, Arrays.hashCode(encoded));
     DiscoveryHost to = hosts.get(SimHost.indexOf(address));
+    if (traffic != null) {
+      traffic.onMessage(from, to, encoded.length);
+    }
     DiscoveryAgent agent = to.agent;
     if (agent != null && !isLost(from, to)) {
       world.network.datagram(from.index, to.index, 0, () -> agent.onPacket(decode(encoded)));
@@ -333,9 +342,26 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
   }
 
+  @Override
+  public void sent(SimHost from, int to, Message message) {
+    if (traffic != null) {
+      traffic.onMessage(hosts.get(from.index), hosts.get(to), MessageCodec.encode(message).length);
+    }
+  }
+
+  @Override
+  public void sent(SimHost from, SyncMessage message) {
+    if (traffic != null) {
+      traffic.onStreamMessage(hosts.get(from.index), SyncCodec.encode(message).length);
+    }
+  }
+
   /// Applies the hosts' packet loss to the datagrams of the membership protocol.
   @Override
   public List<Effect> filterEffect(int host, Effect effect) {
+    if (traffic != null && effect instanceof Effect.OpenSync sync) {
+      traffic.onMessage(hosts.get(host), hosts.get(SimHost.indexOf(sync.to())), 0);
+    }
     return effect instanceof Effect.Send(var to, Message.SwimPacket _)
             && isLost(hosts.get(host), hosts.get(SimHost.indexOf(to)))
         ? List.of()

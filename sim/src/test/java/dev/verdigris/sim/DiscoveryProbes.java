@@ -87,7 +87,7 @@ final class DiscoveryProbes implements Probes {
   public void testPort(
       String address, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
     connections++;
-    if (isSynAnswered(address, port)) {
+    if (sendSyn(address, port, false)) {
       boolean isOpen = stateAt(address, port, null) != State.DEAD;
       after(ROUND_TRIP, () -> onResult.accept(isOpen));
     } else {
@@ -112,7 +112,7 @@ final class DiscoveryProbes implements Probes {
 
   private void connect(
       Target target, String address, Duration timeout, Consumer<ProbePlan.Outcome> onResult) {
-    if (!isSynAnswered(address, target.port)) {
+    if (!sendSyn(address, target.port, true)) {
       if (timeout.compareTo(RETRANSMISSION) > 0) {
         after(
             RETRANSMISSION,
@@ -136,13 +136,19 @@ final class DiscoveryProbes implements Probes {
     after(state == State.HUNG ? wait : cluster.checkDuration(), () -> onResult.accept(outcome));
   }
 
-  private boolean isSynAnswered(String address, int port) {
+  /// Returns whether the SYN is answered.
+  private boolean sendSyn(String address, int port, boolean isCheck) {
     DiscoveryInstance listener =
         cluster.listenerAt(address, port % DiscoveryInstance.PRIVATE_PORT_OFFSET);
-    return listener != null
-        && cluster.canConnect(host, listener)
-        && !cluster.isLost(host, listener.host)
-        && !cluster.isLost(listener.host, host);
+    boolean isAnswered =
+        listener != null
+            && cluster.canConnect(host, listener)
+            && !cluster.isLost(host, listener.host)
+            && !cluster.isLost(listener.host, host);
+    if (listener != null && cluster.traffic != null) {
+      cluster.traffic.onProbe(host, listener.host, isAnswered, isCheck);
+    }
+    return isAnswered;
   }
 
   private State stateAt(String address, int port, @Nullable String name) {

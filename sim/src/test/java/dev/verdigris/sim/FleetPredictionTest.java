@@ -1,0 +1,47 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.sim.FleetPrediction.Phase;
+import dev.verdigris.sim.FleetPrediction.Result;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class FleetPredictionTest {
+  @Test
+  @Tag("long")
+  void faultsCostAFewSecondsPerLostInstanceAndMoreTraffic() {
+    try (var prediction = new FleetPrediction(8, 2, List.of(4, 5), 1)) {
+      Result idle = prediction.run(Phase.parse("5:8[]"));
+      Result death = prediction.run(Phase.parse("10:6[]"));
+      Result partition = prediction.run(Phase.parse("15:6[3, 4, 6]"));
+      Result healed = prediction.run(Phase.parse("15:6[]"));
+
+      assertThat(idle.missing() + idle.dead()).isZero();
+      assertThat(death.dead() / 4).as("seconds per instance").isBetween(1.0, 5.0);
+      assertThat(partition.dead() / 6).as("seconds per instance").isBetween(1.0, 8.0);
+      assertThat(healed.missing()).isPositive();
+      assertThat(death.missing() + partition.missing() + healed.dead()).isZero();
+      assertThat(List.of(death, partition, healed)).allMatch(each -> each.wrongInLastSecond() == 0);
+      assertThat(death.meanBytes()).isGreaterThan(idle.meanBytes());
+    }
+  }
+
+  @Test
+  void messagesToAHostWithoutAnAgentCostOneDialWithItsRetransmissions() {
+    try (var cluster = new DiscoveryCluster(2, 1)) {
+      DiscoveryHost sender = cluster.hosts.getFirst();
+      var traffic = new DiscoveryTraffic(cluster);
+      cluster.start(sender);
+
+      traffic.onMessage(sender, cluster.hosts.getLast(), 100);
+      traffic.onMessage(sender, cluster.hosts.getLast(), 100);
+      cluster.world.run(Duration.ofSeconds(20));
+
+      assertThat(traffic.sentBytes(sender)).isEqualTo(4 * DiscoveryTraffic.INITIAL_BYTES);
+      assertThat(traffic.sentBytes(cluster.hosts.getLast())).isZero();
+    }
+  }
+}
