@@ -75,7 +75,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   long datagrams;
 
-  /// Null unless the traffic is counted.
+  /// Null unless connections are modelled and traffic is counted.
   @Nullable DiscoveryTraffic traffic;
 
   /// The longest time that an application takes to answer a check.
@@ -318,13 +318,25 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
+    if (traffic == null) {
+      transmit(from, address, packet);
+    } else {
+      traffic.whenConnected(from, hostAt(address), () -> transmit(from, address, packet));
+    }
+  }
+
+  private DiscoveryHost hostAt(NodeAddress address) {
+    return hosts.get(SimHost.indexOf(address));
+  }
+
+  private void transmit(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
     datagrams++;
     byte[] encoded = HealthCodec.encode(packet);
     if (encoded.length > WireFormat.DATAGRAM_BYTES_SAFE) {
       bugs.add(new AssertionError("a datagram has " + encoded.length + " bytes"));
     }
     world.trace.add(now(), from.index, Arrays.hashCode(encoded));
-    DiscoveryHost to = hosts.get(SimHost.indexOf(address));
+    DiscoveryHost to = hostAt(address);
     if (traffic != null) {
       traffic.onMessage(from, to, encoded.length);
     }
@@ -356,14 +368,18 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
   }
 
-  /// Applies the hosts' packet loss to the datagrams of the membership protocol.
+  /// Applies the hosts' packet loss to the datagrams of the membership protocol, or else the model of
+  /// connections to all messages.
   @Override
   public List<Effect> filterEffect(int host, Effect effect) {
+    DiscoveryHost from = hosts.get(host);
     if (traffic != null && effect instanceof Effect.OpenSync sync) {
-      traffic.onMessage(hosts.get(host), hosts.get(SimHost.indexOf(sync.to())), 0);
+      traffic.whenConnected(from, hostAt(sync.to()), () -> {});
+    } else if (traffic != null && effect instanceof Effect.Send(var to, var message)) {
+      traffic.whenConnected(from, hostAt(to), () -> world.send(from.machine, to, message, 0));
+      return List.of();
     }
-    return effect instanceof Effect.Send(var to, Message.SwimPacket _)
-            && isLost(hosts.get(host), hosts.get(SimHost.indexOf(to)))
+    return effect instanceof Effect.Send(var to, Message.SwimPacket _) && isLost(from, hostAt(to))
         ? List.of()
         : List.of(effect);
   }

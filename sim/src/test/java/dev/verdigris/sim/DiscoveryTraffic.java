@@ -1,13 +1,16 @@
 package dev.verdigris.sim;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Estimates the IP traffic that each host of a [DiscoveryCluster] sends. The messages have their
 /// encoded size. The packets that QUIC and TCP add follow the rules of `engine/net` with its default
-/// timeouts, and their sizes are from a packet capture. The model does not affect the simulation.
+/// timeouts, and their sizes are from a packet capture. Messages also wait for their connection,
+/// which after a partition may take until the next retransmission of a dial.
 final class DiscoveryTraffic {
   private static final long SECOND = 1_000_000_000;
 
@@ -59,24 +62,27 @@ final class DiscoveryTraffic {
     /// The time from `sinceNanos` to the next retransmission.
     long retryNanos;
 
-    /// The bytes that wait for the handshake.
-    long queued;
+    /// The messages that wait for the handshake.
+    final List<Runnable> queued = new ArrayList<>();
 
     Connection(DiscoveryHost from, DiscoveryHost to) {
       this.from = from;
       this.to = to;
     }
 
-    void send(int bytes) {
+    void whenConnected(Runnable send) {
       if (state == State.CLOSED) {
-        queued = 0;
         enter(State.DIALING, FIRST_DIAL_RETRY);
         dial();
       }
       if (state == State.DIALING) {
-        queued += bytes;
-        return;
+        queued.add(send);
+      } else {
+        send.run();
       }
+    }
+
+    void send(int bytes) {
       sent[from.index] += HEADER_BYTES + bytes;
       if (isReachable(from, to)) {
         sent[to.index] += ACK_BYTES;
@@ -88,9 +94,16 @@ final class DiscoveryTraffic {
 
     void dial() {
       if (isReachable(from, to)) {
-        sent[from.index] += CLIENT_HANDSHAKE_BYTES + queued;
+        sent[from.index] += CLIENT_HANDSHAKE_BYTES;
         sent[to.index] += SERVER_HANDSHAKE_BYTES;
         enter(State.UP, 0);
+        queued.forEach(Runnable::run);
+        queued.clear();
+        // The peer's first packet makes a node restart its own dial.
+        Connection reverse = connections.get(List.of(to, from));
+        if (reverse != null && reverse.state == State.DIALING) {
+          reverse.dial();
+        }
       } else {
         sent[from.index] += INITIAL_BYTES;
       }
@@ -111,6 +124,7 @@ final class DiscoveryTraffic {
         }
       } else if (age >= (isDialing ? CONNECT_TIMEOUT : ACK_TIMEOUT)) {
         state = State.CLOSED;
+        queued.clear();
       } else if (state != State.CLOSED && age >= retryNanos) {
         long first = isDialing ? FIRST_DIAL_RETRY : FIRST_PROBE_TIMEOUT;
         // From the second timeout on, QUIC sends two packets (RFC 9002, 6.2.4).
@@ -141,8 +155,17 @@ final class DiscoveryTraffic {
     return sent[host.index];
   }
 
+  /// Dials if necessary, and runs `send` once the connection is established, or never if the dial
+  /// times out.
+  void whenConnected(DiscoveryHost from, DiscoveryHost to, Runnable send) {
+    connections
+        .computeIfAbsent(List.of(from, to), _ -> new Connection(from, to))
+        .whenConnected(send);
+  }
+
+  /// Counts a message that is sent from [#whenConnected].
   void onMessage(DiscoveryHost from, DiscoveryHost to, int bytes) {
-    connections.computeIfAbsent(List.of(from, to), _ -> new Connection(from, to)).send(bytes);
+    Objects.requireNonNull(connections.get(List.of(from, to))).send(bytes);
   }
 
   /// Counts a message on an open stream. The sender's acknowledgment stands for the receiver's.

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 /// Predicts the answers and the traffic of `bench/run accuracy --hosts`, which compiles and starts
 /// this class. It must therefore not depend on a test library. Hosts are numbered from 1.
 final class FleetPrediction implements AutoCloseable {
-  private static final int SEEDS = 5;
   private static final int FIRST_PORT = 9000;
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
@@ -29,8 +28,8 @@ final class FleetPrediction implements AutoCloseable {
   /// The benchmark needs about this long to start each agent.
   private static final Duration START_INTERVAL = Duration.ofSeconds(2);
 
-  /// The benchmark waits for the first checks, and then for 5 s of right answers.
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(10);
+  /// The benchmark waits for the first checks, for 5 s of right answers, and for another 10 s.
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(20);
 
   /// After each phase, the benchmark waits for its last queries.
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -88,10 +87,11 @@ final class FleetPrediction implements AutoCloseable {
   ///     `[4, 5]`, and each phase as `SECONDS:ALIVE[SIDE]`
   public static void main(String[] args) throws IOException {
     var seeds = new ArrayList<double[]>();
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    int hosts = Integer.parseInt(args[1]);
+    int seedCount = hosts <= 20 ? 5 : 2; // a larger cluster takes longer, and varies less
+    for (int seed = 1; seed <= seedCount; seed++) {
       try (var prediction =
-          new FleetPrediction(
-              Integer.parseInt(args[1]), Integer.parseInt(args[2]), numbers(args[3]), seed)) {
+          new FleetPrediction(hosts, Integer.parseInt(args[2]), numbers(args[3]), seed)) {
         Stream<Result> results = Stream.of(args).skip(4).map(Phase::parse).map(prediction::run);
         seeds.add(results.flatMapToDouble(Result::columns).toArray());
       }

@@ -1,10 +1,12 @@
 package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.verdigris.sim.FleetPrediction.Phase;
 import dev.verdigris.sim.FleetPrediction.Result;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,14 +32,34 @@ class FleetPredictionTest {
   }
 
   @Test
+  void messageWaitsForTheNextRetransmissionOfADialAfterAPartition() {
+    try (var cluster = new DiscoveryCluster(2, 1)) {
+      var traffic = new DiscoveryTraffic(cluster);
+      cluster.hosts.forEach(cluster::start);
+      Runnable heal =
+          cluster.cut(cluster.hosts.subList(0, 1), cluster.hosts.subList(1, 2), true, true);
+      var sentAt = new ArrayList<Duration>();
+
+      traffic.whenConnected(
+          cluster.hosts.getFirst(),
+          cluster.hosts.getLast(),
+          () -> sentAt.add(cluster.world.schedule.elapsed()));
+      cluster.after(Duration.ofMillis(1_500), heal);
+      cluster.world.run(Duration.ofSeconds(10));
+
+      assertThat(sentAt).containsExactly(Duration.ofSeconds(3));
+    }
+  }
+
+  @Test
   void messagesToAHostWithoutAnAgentCostOneDialWithItsRetransmissions() {
     try (var cluster = new DiscoveryCluster(2, 1)) {
       DiscoveryHost sender = cluster.hosts.getFirst();
       var traffic = new DiscoveryTraffic(cluster);
       cluster.start(sender);
 
-      traffic.onMessage(sender, cluster.hosts.getLast(), 100);
-      traffic.onMessage(sender, cluster.hosts.getLast(), 100);
+      traffic.whenConnected(sender, cluster.hosts.getLast(), () -> fail("sent"));
+      traffic.whenConnected(sender, cluster.hosts.getLast(), () -> fail("sent"));
       cluster.world.run(Duration.ofSeconds(20));
 
       assertThat(traffic.sentBytes(sender)).isEqualTo(4 * DiscoveryTraffic.INITIAL_BYTES);
