@@ -2,6 +2,8 @@ package dev.verdigris.bench;
 
 import dev.verdigris.bench.accuracy.AccuracyBench;
 import dev.verdigris.bench.accuracy.Fault;
+import dev.verdigris.bench.accuracy.FleetBench;
+import dev.verdigris.bench.accuracy.FleetPlan;
 import dev.verdigris.bench.accuracy.Isolation;
 import dev.verdigris.bench.accuracy.Product;
 import dev.verdigris.bench.discovery.DiscoveryBench;
@@ -58,6 +60,12 @@ final class AccuracyCommand extends ReportCommand {
               + " (default: ${DEFAULT-VALUE}).")
   private int testbeds = 2;
 
+  @Option(
+      names = "--hosts",
+      paramLabel = "N",
+      description = "Instead of faults on testbeds, kill and partition one cluster of this size.")
+  private @Nullable Integer hosts;
+
   @Option(names = Isolation.OPTION, hidden = true)
   private @Nullable Path directory;
 
@@ -66,6 +74,9 @@ final class AccuracyCommand extends ReportCommand {
     require(
         testbeds >= 1 && testbeds <= AccuracyBench.TESTBEDS_MAX,
         "--testbeds must be from 1 to " + AccuracyBench.TESTBEDS_MAX + ", but is " + testbeds);
+    Integer size = hosts;
+    FleetPlan fleet = size == null ? null : validated(() -> new FleetPlan(size));
+    require(fleet == null || faults == null, "--hosts cannot be combined with --faults");
     Set<Product> selected = products == null ? EnumSet.allOf(Product.class) : products;
     if (directory == null) {
       List<String> arguments = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());
@@ -83,6 +94,9 @@ final class AccuracyCommand extends ReportCommand {
       programs.put(Product.CONSUL, consul);
     }
     programs.keySet().retainAll(selected);
+    if (fleet != null) {
+      return deliver(new FleetBench(directory, fleet, this::progress).run(programs));
+    }
     var bench = new AccuracyBench(directory, programs, this::progress);
     return deliver(bench.run(faults == null ? Set.of(Fault.values()) : faults, testbeds));
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.accuracy;
 
+import dev.verdigris.bench.discovery.DnsConnection;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ public final class AccuracyBench {
   /// Each testbed of each product needs a loop device, and Linux creates eight by default.
   public static final int TESTBEDS_MAX = 4;
 
-  private static final Path LOGS = Path.of("testing", "bench", "target", "accuracy-logs");
+  static final Path LOGS = Path.of("testing", "bench", "target", "accuracy-logs");
 
   private final Path directory;
   private final Map<Product, Path> programs;
@@ -72,8 +73,10 @@ public final class AccuracyBench {
     Testbed testbed = null;
     try {
       try {
-        testbed = new Testbed(directory, name, product, String.valueOf(programs.get(product)));
-        testbed.start();
+        testbed =
+            new Testbed(
+                directory, name, product, String.valueOf(programs.get(product)), Testbed.HOSTS);
+        testbed.start(testbed.hosts, id -> DnsConnection.query(id, Instance.SERVICE));
       } finally {
         started.countDown();
       }

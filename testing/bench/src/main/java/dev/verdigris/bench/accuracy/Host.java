@@ -4,13 +4,15 @@ import dev.verdigris.bench.discovery.HttpConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// A network namespace with one agent and one instance.
+/// A network namespace with one agent and one instance, or with [several][#defineServices].
 final class Host {
   private enum AgentState {
     STOPPED,
@@ -21,9 +23,10 @@ final class Host {
 
   private static final int CONSUL_API_PORT = 8500;
   private static final int STOP_TIMEOUT_SECONDS = 30;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final int LOG_LINES_SHOWN = 15;
 
-  /// From 1 to [Testbed#HOSTS]; also the last byte of the address.
+  /// Starts at 1; also the last byte of the address.
   final int number;
 
   final String address;
@@ -49,7 +52,7 @@ final class Host {
     namespace.execute("ip", "address", "add", address + "/24", "dev", "eth0");
     namespace.execute("ip", "link", "set", "eth0", "up");
     namespace.execute("ip", "link", "set", "lo", "up");
-    instance = new Instance(namespace);
+    instance = new Instance(namespace, Instance.PORT);
     instance.start();
     defineService(Check.HTTP, false);
     Thread.ofPlatform().daemon().start(this::renewTtl);
@@ -83,6 +86,22 @@ final class Host {
                 newCheck.definition(address)));
   }
 
+  /// Defines numbered services instead of the one of [#instance], and starts their instances.
+  void defineServices(int count) throws IOException, InterruptedException {
+    var services = new StringJoiner(",", "{\"services\": [", "]}");
+    for (int i = 0; i < count; i++) {
+      int port = Instance.PORT + 1 + i;
+      new Instance(namespace, port).start();
+      services.add(
+          """
+          {"name": "%1$s", "port": %3$d,
+           "check": {"http": "http://%2$s:%3$d/", "interval": "10s", "timeout": "2s"}}
+          """
+              .formatted(Instance.SERVICE + i, address, port));
+    }
+    Files.writeString(definition(), services.toString());
+  }
+
   /// Sends the heartbeats of an instance with a TTL check, for as long as it works.
   private void renewTtl() {
     try {
@@ -110,6 +129,36 @@ final class Host {
   void startAgent() throws IOException, InterruptedException {
     agent = spawn(command);
     state.set(AgentState.STARTING);
+  }
+
+  /// Waits until a started agent serves its API.
+  void awaitAgent() throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < START_TIMEOUT.toNanos()) {
+      try {
+        request("GET", "/v1/agent/checks", "");
+        return;
+      } catch (IOException _) {
+        Thread.sleep(Sampler.INTERVAL);
+      }
+    }
+    throw failed("the agent did not start within " + START_TIMEOUT.toSeconds() + " s");
+  }
+
+  /// Sends SIGKILL to the agent, if one has been started, without waiting for it to exit.
+  void killAgent() {
+    state.set(AgentState.STOPPED);
+    if (agent != null) {
+      agent.destroyForcibly();
+    }
+  }
+
+  /// @throws IOException if the agent has exited
+  Duration agentCpuTime() throws IOException {
+    if (!agent().isAlive()) {
+      throw failed("the agent has exited");
+    }
+    return agent().info().totalCpuDuration().orElseThrow();
   }
 
   /// Starts a program whose output is appended to the host's log.

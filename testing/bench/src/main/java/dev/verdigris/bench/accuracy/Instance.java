@@ -33,12 +33,14 @@ final class Instance {
   private static final int BACKLOG = 511;
 
   private final Namespace namespace;
+  private final int port;
   private volatile @Nullable ServerSocket listener;
   private volatile Status status = Status.OK;
   private boolean isHung;
 
-  Instance(Namespace namespace) {
+  Instance(Namespace namespace, int port) {
     this.namespace = namespace;
+    this.port = port;
   }
 
   /// Returns whether a request that reaches the host succeeds.
@@ -62,7 +64,7 @@ final class Instance {
   }
 
   void start() throws IOException, InterruptedException {
-    ServerSocket socket = namespace.call(() -> new ServerSocket(PORT, BACKLOG));
+    ServerSocket socket = namespace.call(() -> new ServerSocket(port, BACKLOG));
     listener = socket;
     Thread.ofPlatform().daemon().start(() -> accept(socket));
   }

@@ -1,10 +1,8 @@
 package dev.verdigris.bench.accuracy;
 
-import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,7 +15,6 @@ public enum Product {
 
   private static final int CONSUL_SERVERS = 3;
   private static final Pattern JOIN_TOKEN = Pattern.compile("verdigris_join_\\S+");
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   final String title;
   final int gossipPort;
@@ -27,7 +24,7 @@ public enum Product {
     this.gossipPort = gossipPort;
   }
 
-  /// Starts an agent on each host.
+  /// Starts an agent on each host, at most two at a time.
   void start(String program, List<Host> hosts) throws IOException, InterruptedException {
     switch (this) {
       case VERDIGRIS -> startVerdigris(program, hosts);
@@ -67,11 +64,17 @@ public enum Product {
     if (!token.find()) {
       throw new IOException("verdigris init printed no join token");
     }
-    if (!Polling.until(first::isExpectedToRespond, Sampler.INTERVAL, START_TIMEOUT)) {
-      throw first.failed("the first node did not start");
-    }
+    first.awaitAgent();
     for (Host host : hosts.subList(1, hosts.size())) {
+      awaitTurn(host, hosts);
       setUp(launcher, host, "join", token.group());
+    }
+  }
+
+  private static void awaitTurn(Host host, List<Host> hosts)
+      throws IOException, InterruptedException {
+    if (host.number > 2) {
+      hosts.get(host.number - 3).awaitAgent();
     }
   }
 
@@ -108,6 +111,7 @@ public enum Product {
             .map(host -> '"' + host.address + '"')
             .collect(Collectors.joining(", "));
     for (Host host : hosts) {
+      awaitTurn(host, hosts);
       boolean isServer = host.number <= CONSUL_SERVERS;
       Path config = host.home.resolve("consul.json");
       Files.writeString(

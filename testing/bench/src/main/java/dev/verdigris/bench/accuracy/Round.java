@@ -2,24 +2,24 @@ package dev.verdigris.bench.accuracy;
 
 import java.util.List;
 
-/// One DNS query at each host.
+/// One DNS query at each asking host.
 ///
 /// @param nanos the value of `System.nanoTime` when they were sent
 record Round(long nanos, List<Query> queries) {
   /// Sets of instances are bit sets.
   static final class Query {
-    private final int usable;
+    private final long usable;
     private final boolean expectsResponse;
-    private volatile int returned;
+    private volatile long returned;
     private volatile boolean hasResponse;
 
     /// @param expectsResponse false if a fault has stopped or paused the agent
-    Query(int usable, boolean expectsResponse) {
+    Query(long usable, boolean expectsResponse) {
       this.usable = usable;
       this.expectsResponse = expectsResponse;
     }
 
-    void respond(int instances) {
+    void respond(long instances) {
       returned = instances;
       hasResponse = true;
     }
@@ -33,11 +33,11 @@ record Round(long nanos, List<Query> queries) {
     }
 
     int missing() {
-      return Integer.bitCount(usable & ~returned);
+      return Long.bitCount(usable & ~returned);
     }
 
     int dead() {
-      return Integer.bitCount(returned & ~usable);
+      return Long.bitCount(returned & ~usable);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.accuracy;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
+import java.util.function.IntFunction;
 
 /// The hosts of one cluster, the bridge between them, and the means to break them. The bridge drops
 /// the packets, so that no sender gets an error.
@@ -25,11 +27,11 @@ final class Testbed {
 
   final Product product;
   final Disk victimDisk;
+  final List<Host> hosts = new ArrayList<>();
 
   private final String program;
   private final String bridge;
-  private final List<Host> hosts = new ArrayList<>();
-  private final Sampler sampler = new Sampler(hosts, this::usableFrom);
+  private final Sampler sampler = new Sampler(this::usableFrom);
 
   /// Whether the first host is cut off from the instance on the second.
   private volatile BiPredicate<Host, Host> isBlocked = (_, _) -> false;
@@ -37,7 +39,7 @@ final class Testbed {
   private Check check = Check.HTTP;
 
   /// @param name a name for the bridge, of at most 14 characters, that starts no other bridge's name
-  Testbed(Path directory, String name, Product product, String program)
+  Testbed(Path directory, String name, Product product, String program, int size)
       throws IOException, InterruptedException {
     this.product = product;
     this.program = program;
@@ -47,17 +49,25 @@ final class Testbed {
         "nft",
         "add table bridge %1$s; add chain bridge %1$s faults { type filter hook forward priority 0; }"
             .formatted(bridge));
-    for (int number = 1; number <= HOSTS; number++) {
+    for (int number = 1; number <= size; number++) {
       hosts.add(new Host(directory, bridge, number));
     }
     victimDisk = new Disk(hosts.getLast().disk());
   }
 
   /// Starts the cluster, and waits for right answers.
-  void start() throws IOException, InterruptedException {
-    sampler.start();
+  ///
+  /// @param query returns the DNS query with a message ID, which each of `asking` sends
+  void start(List<Host> asking, IntFunction<byte[]> query)
+      throws IOException, InterruptedException {
     product.start(program, hosts);
+    sampler.start(asking, query);
     awaitRightAnswers();
+  }
+
+  void stop() {
+    sampler.stop();
+    hosts.forEach(Host::killAgent);
   }
 
   void copyLogs(Path directory) throws IOException {
@@ -177,15 +187,24 @@ final class Testbed {
 
   /// Drops all packets between `side` and the other hosts.
   void partition(List<Host> side) throws IOException, InterruptedException {
+    partition(side, List.of());
+  }
+
+  /// In the same step, also drops all packets to and from `dead`.
+  void partition(List<Host> side, List<Host> dead) throws IOException, InterruptedException {
     String set = addressSet(side);
     drop(
         List.of(
-            "ip saddr " + set + " ip daddr != " + set, "ip daddr " + set + " ip saddr != " + set),
-        (from, to) -> side.contains(from) != side.contains(to));
+            "ip saddr " + set + " ip daddr != " + set,
+            "ip daddr " + set + " ip saddr != " + set,
+            "ip saddr " + addressSet(dead),
+            "ip daddr " + addressSet(dead)),
+        (from, to) -> side.contains(from) != side.contains(to) || dead.contains(to));
   }
 
+  /// Includes an unused address, because nftables rejects an empty set.
   private static String addressSet(List<Host> members) {
-    return members.stream().map(host -> host.address).collect(Collectors.joining(",", "{", "}"));
+    return members.stream().map(host -> "," + host.address).collect(joining("", "{0.0.0.1", "}"));
   }
 
   void repairNetwork() throws IOException, InterruptedException {
@@ -283,10 +302,10 @@ final class Testbed {
     isBlocked = blocked;
   }
 
-  private int usableFrom(Host asking) {
+  private long usableFrom(Host asking) {
     return hosts.stream()
         .filter(host -> host.instance.works() && !isBlocked.test(asking, host))
-        .mapToInt(host -> 1 << host.number)
+        .mapToLong(host -> 1L << host.number)
         .sum();
   }
 }

@@ -1,5 +1,6 @@
 /// The accuracy benchmark: how long DNS answers are wrong under faults. Start with `AccuracyBench`,
-/// then `Fault`. `Isolation` confines the run and cleans up after it.
+/// then `Fault`. `FleetBench` runs one larger cluster instead. `Isolation` confines the run and cleans
+/// up after it.
 ///
 /// One thread per testbed injects the faults. The threads of `Sampler` only read the volatile state
 /// of `Testbed` and `Host`, except that a response marks a starting agent as running. Each host has

@@ -13,8 +13,10 @@ public final class DnsConnection implements AutoCloseable {
   private static final int HEADER_BYTES = 12;
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final short TYPE_A = 1;
+  private static final short TYPE_OPT = 41;
+  private static final int OPT_BYTES = 11;
   private static final short CLASS_IN = 1;
-  private static final int PAYLOAD_BYTES = 512;
+  private static final int PAYLOAD_BYTES = 8_192;
 
   private final DatagramSocket socket = new DatagramSocket(0, Agent.LOOPBACK);
   private final ByteBuffer response = ByteBuffer.allocate(PAYLOAD_BYTES);
@@ -34,6 +36,14 @@ public final class DnsConnection implements AutoCloseable {
       query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
     }
     return query.put((byte) 0).putShort(TYPE_A).putShort(CLASS_IN).array();
+  }
+
+  /// Like [#query], but accepts a response of more than 512 bytes (RFC 6891, 6.1).
+  public static byte[] ednsQuery(int id, String service) {
+    byte[] plain = query(id, service);
+    ByteBuffer query = ByteBuffer.allocate(plain.length + OPT_BYTES).put(plain);
+    query.putShort(10, (short) 1); // the number of additional records
+    return query.put((byte) 0).putShort(TYPE_OPT).putShort((short) PAYLOAD_BYTES).array();
   }
 
   public void send(byte[] query) throws IOException {
