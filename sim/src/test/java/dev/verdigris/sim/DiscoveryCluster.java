@@ -9,11 +9,14 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.DiscoveryHost.Exit;
 import dev.verdigris.sim.network.UniformLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.wire.HealthCodec;
+import dev.verdigris.wire.MessageCodec;
+import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.WireFormat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +74,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   int cutChanges;
 
   long datagrams;
+
+  /// Null unless connections are modelled and traffic is counted.
+  @Nullable DiscoveryTraffic traffic;
 
   /// The longest time that an application takes to answer a check.
   Duration checkDurationMax = Duration.ofMillis(5);
@@ -312,13 +318,28 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
+    if (traffic == null) {
+      transmit(from, address, packet);
+    } else {
+      traffic.whenConnected(from, hostAt(address), () -> transmit(from, address, packet));
+    }
+  }
+
+  private DiscoveryHost hostAt(NodeAddress address) {
+    return hosts.get(SimHost.indexOf(address));
+  }
+
+  private void transmit(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
     datagrams++;
     byte[] encoded = HealthCodec.encode(packet);
     if (encoded.length > WireFormat.DATAGRAM_BYTES_SAFE) {
       bugs.add(new AssertionError("a datagram has " + encoded.length + " bytes"));
     }
     world.trace.add(now(), from.index, Arrays.hashCode(encoded));
-    DiscoveryHost to = hosts.get(SimHost.indexOf(address));
+    DiscoveryHost to = hostAt(address);
+    if (traffic != null) {
+      traffic.onMessage(from, to, encoded.length);
+    }
     DiscoveryAgent agent = to.agent;
     if (agent != null && !isLost(from, to)) {
       world.network.datagram(from.index, to.index, 0, () -> agent.onPacket(decode(encoded)));
@@ -333,11 +354,32 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
   }
 
-  /// Applies the hosts' packet loss to the datagrams of the membership protocol.
+  @Override
+  public void sent(SimHost from, int to, Message message) {
+    if (traffic != null) {
+      traffic.onMessage(hosts.get(from.index), hosts.get(to), MessageCodec.encode(message).length);
+    }
+  }
+
+  @Override
+  public void sent(SimHost from, SyncMessage message) {
+    if (traffic != null) {
+      traffic.onStreamMessage(hosts.get(from.index), SyncCodec.encode(message).length);
+    }
+  }
+
+  /// Applies the hosts' packet loss to the datagrams of the membership protocol, or else the model of
+  /// connections to all messages.
   @Override
   public List<Effect> filterEffect(int host, Effect effect) {
-    return effect instanceof Effect.Send(var to, Message.SwimPacket _)
-            && isLost(hosts.get(host), hosts.get(SimHost.indexOf(to)))
+    DiscoveryHost from = hosts.get(host);
+    if (traffic != null && effect instanceof Effect.OpenSync sync) {
+      traffic.whenConnected(from, hostAt(sync.to()), () -> {});
+    } else if (traffic != null && effect instanceof Effect.Send(var to, var message)) {
+      traffic.whenConnected(from, hostAt(to), () -> world.send(from.machine, to, message, 0));
+      return List.of();
+    }
+    return effect instanceof Effect.Send(var to, Message.SwimPacket _) && isLost(from, hostAt(to))
         ? List.of()
         : List.of(effect);
   }
