@@ -28,10 +28,10 @@ import java.util.stream.IntStream;
 
 /// Three regions with two gateways and one host each. Gateways lag and die, regions are cut off,
 /// and instances change. The faults then stay as they are, and every lookup must become right.
-public final class RegionSimulation {
+final class RegionSimulation {
   /// The time after the last change or fault from which a lookup is right: equal to the catalog of a
   /// connected region, and marked as old otherwise.
-  public static final Duration BOUND = Duration.ofSeconds(20);
+  static final Duration BOUND = Duration.ofSeconds(20);
 
   private static final List<String> REGIONS = List.of("eu", "us", "asia");
   private static final List<String> SERVICES = List.of("web", "db");
@@ -69,7 +69,7 @@ public final class RegionSimulation {
   /// Returns the longest time that lookups took to become right.
   ///
   /// @throws IllegalStateException if they exceed [#BOUND], or the bridges do not converge
-  public static Duration run(long seed) {
+  static Duration run(long seed) {
     return new RegionSimulation(seed).run();
   }
 
