@@ -59,6 +59,7 @@ class PolicyEnforcementTest {
             directory,
             """
             access.required = true
+            bridge.region = 'dc1'
             telemetry.prometheus.bind_addr = '127.0.0.1:0'
             discovery = { node_name = 'host', dns_addr = [], consul_api_addr = '127.0.0.1:%d' }
             """
@@ -230,6 +231,46 @@ class PolicyEnforcementTest {
         .isEqualTo(200);
     await().atMost(TIMEOUT).until(() -> get("root", "catalog/service/ipp").contains("631"));
     assertThat(get("root", "catalog/service/payments")).contains(SECRET);
+  }
+
+  @Test
+  void writerMayNotChangePreparedQueriesOrTheTablesOfRegions() throws Exception {
+    String query = "{\"Name\": \"pay\", \"Service\": {\"Service\": \"payments\"}}";
+    assertThat(consul("writer", "POST", "query", query).statusCode()).isEqualTo(403);
+    assertThat(consul("root", "POST", "query", query).statusCode()).isEqualTo(200);
+
+    for (String sql :
+        List.of(
+            "UPDATE discovery_queries SET definition = replace(definition, 'payments', 'blog')",
+            "DELETE FROM discovery_queries",
+            "INSERT INTO discovery_queries (id, written) VALUES ('new', 1)",
+            "INSERT INTO discovery_exports (node, service) VALUES ('n', 's')",
+            "INSERT INTO discovery_remote_services (region, service) VALUES ('r', 's')",
+            "INSERT INTO discovery_detail_exports (node, service, item) VALUES ('n', 's', 'i')",
+            "INSERT INTO discovery_remote_details (region, service, item) VALUES ('r', 's', 'i')",
+            "INSERT INTO discovery_interests (region, service) VALUES ('r', '')",
+            "INSERT INTO bridge_regions (region, status) VALUES ('r', 'current')",
+            "INSERT INTO bridge_gateways (id) VALUES ('g')",
+            "INSERT INTO bridge_breakers (region, bridge) VALUES ('r', 'b')")) {
+      assertThat(transact("writer", sql)).as(sql).isEqualTo(403);
+      assertRefusedOverPostgres("writer", sql);
+    }
+    assertThat(get("root", "query/pay/execute")).contains("\"Service\":\"payments\"");
+    assertThat(query("writer", "SELECT * FROM bridge_regions")).isEqualTo(200);
+    assertThat(query("blog", "SELECT * FROM bridge_breakers")).isEqualTo(403);
+    assertThat(transact("root", "DELETE FROM discovery_queries")).isEqualTo(200);
+  }
+
+  @Test
+  void userOfAGatewayMayChangeTheTablesOfRegionsIfItsGrantsListThem() throws Exception {
+    node.addUser("gateway", "write", null, List.of("bridge_*", "discovery_*"));
+    node.addUser("all", "write", null, List.of("*"));
+    String sql = "INSERT INTO discovery_remote_services (region, service) VALUES ('gone', 's')";
+
+    assertThat(transact("all", sql)).isEqualTo(403);
+    assertThat(transact("gateway", sql)).isEqualTo(200);
+    assertThat(transact("gateway", "INSERT INTO discovery_queries (id, written) VALUES ('q', 1)"))
+        .isEqualTo(403);
   }
 
   @Test

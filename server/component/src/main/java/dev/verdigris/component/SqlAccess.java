@@ -32,6 +32,7 @@ public final class SqlAccess {
                 user.name(),
                 Identity.NODE_TABLES,
                 "SELECT name FROM discovery_nodes WHERE actor <> ''",
-                "register = true to change what a node has registered"));
+                user.closedTables(),
+                "register = true to change what service discovery maintains"));
   }
 }

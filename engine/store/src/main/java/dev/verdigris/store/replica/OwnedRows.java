@@ -49,7 +49,10 @@ final class OwnedRows implements Capture.Veto {
 
   @Override
   public @Nullable String objectionTo(ReplicatedTable table, Arguments arguments, int firstKey) {
-    if (!guard.tables().contains(table.name())) {
+    if (guard.closedTables().contains(table.name())) {
+      return "permission denied for table %s: user %s needs %s"
+          .formatted(table.name(), guard.user(), guard.requirement());
+    } else if (!guard.tables().contains(table.name())) {
       return null;
     }
     String owner = String.valueOf(arguments.textAt(firstKey));
