@@ -101,6 +101,7 @@ final class Bridge implements Runnable {
 
     Run(GatewayView view, ShutdownStack resources) {
       first = view;
+      gateway.checkSource(query);
       Gateway.Clusters clusters = gateway.clusters();
       from = query.isUp() ? clusters.regional() : clusters.global();
       to = query.isUp() ? clusters.global() : clusters.regional();
@@ -197,6 +198,7 @@ final class Bridge implements Runnable {
         if (view == null || view.term() != first.term()) {
           return;
         }
+        gateway.checkSource(query);
         int rank = view.rank(query.writes(view.self().region()), query.definition());
         waitMillis =
             switch (reconciler.step(view, rank)) {

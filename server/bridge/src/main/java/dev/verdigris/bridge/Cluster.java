@@ -43,7 +43,8 @@ final class Cluster {
 
   /// @param nodes the live nodes, including this one
   /// @param isBehind whether the node is missing versions that are likely to arrive soon
-  record Health(long nodes, boolean isBehind) {}
+  /// @param exportProblem why the node's export of services is outdated; empty if it is current
+  record Health(long nodes, boolean isBehind, String exportProblem) {}
 
   private final Api api;
   private final SSLSocketFactory sockets;
@@ -67,13 +68,18 @@ final class Cluster {
   Health probe() throws IOException {
     byte[] body = request("/v1/health?failure_status=200", null);
     Object health = JsonFields.at(JsonTree.parse(body), "response");
-    if (JsonFields.objects(JsonFields.at(health, "problems")).stream()
-        .anyMatch(problem -> "not_caught_up".equals(problem.get("code")))) {
-      throw new IOException("the node at " + api + " has not caught up");
+    String exportProblem = "";
+    for (var problem : JsonFields.objects(JsonFields.at(health, "problems"))) {
+      String code = JsonFields.text(problem, "code");
+      if (code.equals("not_caught_up")) {
+        throw new IOException("the node at " + api + " has not caught up");
+      } else if (code.matches("bridge_failing|disk_failing|writer_stalled")) {
+        exportProblem = "the node at " + api + " reports: " + problem.get("message");
+      }
     }
     boolean isBehind =
         JsonFields.at(health, "behind_seconds") instanceof Double s && s > 0 && s < 30;
-    return new Health(JsonFields.number(health, "members") + 1, isBehind);
+    return new Health(JsonFields.number(health, "members") + 1, isBehind, exportProblem);
   }
 
   /// Tells the node's [GatewayMonitor] that this gateway is running.

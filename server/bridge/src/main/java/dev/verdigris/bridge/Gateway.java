@@ -40,6 +40,7 @@ final class Gateway implements Runnable {
   volatile Instant since = Instant.now();
   private final NodeContext node;
   private volatile @Nullable Clusters clusters;
+  private volatile String exportProblem = "";
 
   Gateway(NodeContext node, BridgeConfig config) {
     this.node = node;
@@ -56,6 +57,15 @@ final class Gateway implements Runnable {
   /// Thread-safe, and valid once there is a [#view].
   Clusters clusters() {
     return Objects.requireNonNull(clusters);
+  }
+
+  /// Fails a bridge whose source is outdated. A sibling then takes over, or else other regions mark
+  /// this one as stale. Thread-safe.
+  void checkSource(BridgeConfig.Query query) {
+    String problem = exportProblem;
+    if (query.isExport() && !problem.isEmpty()) {
+      throw new IllegalStateException(problem);
+    }
   }
 
   @Override
@@ -109,6 +119,7 @@ final class Gateway implements Runnable {
 
   private void poll(Cluster regional, Cluster global) throws IOException, InterruptedException {
     Cluster.Health inRegion = regional.probe();
+    exportProblem = inRegion.exportProblem();
     Cluster.Health inGlobal = global.probe();
     long now = System.nanoTime();
     var live = new HashMap<String, List<Duration>>();

@@ -154,9 +154,12 @@ final class RegionsComponent implements Component<RegionsConfig> {
       String want = RegionStore.WANT + catalog.localNode().datacenter();
       hasDemandChanged |=
           hasRegions || remote.values().stream().anyMatch(each -> each.contains(want));
-      if (watch != null && catalog.isReady() && catalog.isComplete(Topic.Listing.ALL)) {
+      if (watch != null) {
         export(exported.getOrDefault(actor, Set.of()), hasGateways);
-      } else if (catalog.regions().isEmpty()) {
+      } else {
+        node.problems().clear(ProblemCode.BRIDGE_FAILING);
+      }
+      if (watch == null && catalog.regions().isEmpty()) {
         closeReader(); // Most clusters have no regions, and should not pay for a connection.
       }
       renewInterests();
@@ -169,6 +172,9 @@ final class RegionsComponent implements Component<RegionsConfig> {
       throw stopping;
     } catch (RuntimeException failure) {
       raise("the tables for regions cannot be used: " + failure.getMessage());
+      if (watch != null) {
+        suspendExport(String.valueOf(failure.getMessage()));
+      }
       reset();
       wakeAfter(RETRY_DELAY);
     }
@@ -259,6 +265,10 @@ final class RegionsComponent implements Component<RegionsConfig> {
   ///
   /// @param touched the services whose rows were written since the last call
   private void export(Set<String> touched, boolean haveGatewaysChanged) {
+    if (!catalog.isReady() || !catalog.isComplete(Topic.Listing.ALL)) {
+      suspendExport(catalog.isReady() ? "its catalog does not fit in memory" : "it is not ready");
+      return;
+    }
     boolean isFirst = exporter == null;
     Exporter current =
         exporter == null
@@ -267,11 +277,25 @@ final class RegionsComponent implements Component<RegionsConfig> {
     exporter = current;
     Exporter.Changes changes = read(rows -> current.update(rows, touched, hasDemandChanged));
     hasDemandChanged = false;
-    if (!changes.isEmpty()) {
+    if (!catalog.isComplete(Topic.Listing.ALL)) { // It has overflowed meanwhile.
+      exporter = null;
+      return;
+    } else if (!changes.isEmpty()) {
       write(rows -> rows.export(changes));
     }
+    node.problems().clear(ProblemCode.BRIDGE_FAILING);
     if ((isFirst || haveGatewaysChanged) && read(RegionRows::hasExportsOfFormerGateways)) {
       write(RegionRows::deleteExportsOfFormerGateways);
+    }
+  }
+
+  /// The gateway polls this node's problems, and stops copying the export while it has this one. A
+  /// row could not notify it, because the cause may be that this node cannot write.
+  private void suspendExport(String reason) {
+    exporter = null;
+    String message = "this node cannot update its export to other regions: " + reason;
+    if (node.problems().raise(ProblemCode.BRIDGE_FAILING, message) && catalog.isReady()) {
+      LOG.log(Level.WARNING, "cannot update the export to other regions reason={0}", reason);
     }
   }
 

@@ -34,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -223,5 +224,44 @@ class RegionsComponentTest {
     LimitedCatalogs.overflow(catalog, "web");
     component.reload(new RegionsConfig(List.of("*"), 5));
     assertThat(exports()).containsExactly(":0", "web:1");
+  }
+
+  @Test
+  void gatewayReportsThatItsExportIsOutdatedUnlessItsCatalogIsReadyAndComplete() {
+    execute("INSERT INTO bridge_gateways (id, node) VALUES ('g', ?)", node.actor().toString());
+    expect(this::isExportOutdated, true);
+    catalog.markReady();
+    expect(this::isExportOutdated, false);
+
+    LimitedCatalogs.overflow(catalog, "web");
+    expect(this::isExportOutdated, true);
+
+    execute("DELETE FROM bridge_gateways");
+    expect(this::isExportOutdated, false);
+  }
+
+  @Test
+  @Tag("long")
+  void gatewayReportsThatItsExportIsOutdatedWhileItCannotStoreIt() {
+    execute("INSERT INTO bridge_gateways (id, node) VALUES ('g', ?)", node.actor().toString());
+    catalog.markReady();
+    expect(this::exports, List.of(":0"));
+
+    node.store()
+        .transact(
+            Deadline.NONE,
+            _ -> { // stalls the writer
+              Service web = Service.of("w", "web", "", 80);
+              catalog.edit(edit -> edit.putNode(catalog.localNode()).putService("a", web));
+              expect(this::isExportOutdated, true);
+              return true;
+            });
+
+    expect(this::isExportOutdated, false);
+    assertThat(exports()).containsExactly(":0", "web:1");
+  }
+
+  private boolean isExportOutdated() {
+    return node.problems().has(ProblemCode.BRIDGE_FAILING);
   }
 }
