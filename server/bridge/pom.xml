@@ -31,5 +31,16 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-discovery-engine</artifactId>
     </dependency>
+    <!-- A bridge uses the HTTP APIs of two nodes, which the tests serve. -->
+    <dependency>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-http</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -2,6 +2,7 @@ package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.node.health.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -9,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What bridges copy, and what they reject.
+/// What the bridges of several nodes copy and reject. The module `server/bridge` tests one gateway.
 class BridgeTest extends BridgeFixture {
   @Test
   void copiesRowsBetweenRegionsAndWritesNothingWhileIdle() throws Exception {
@@ -58,6 +59,58 @@ class BridgeTest extends BridgeFixture {
 
   @Test
   @Tag("long")
+  void siblingReplacesAnOutdatedExportAndTheRegionIsStaleWithoutOne() throws Exception {
+    var one = regions.addGateway("eu", "", "");
+    export(one, "[1]");
+    awaitFlowing(one);
+    var two = regions.addGateway("eu", "", "");
+    export(two, "[2]");
+    var us = regions.addGateway("us", "", "");
+    String eu =
+        "SELECT instances, status FROM discovery_remote_services JOIN bridge_regions USING"
+            + " (region)";
+    awaitRows(us.regional(), eu, "[1]|current");
+
+    one.regional().agent().node().problems().raise(ProblemCode.BRIDGE_FAILING, "outdated");
+    awaitRows(us.regional(), eu, "[2]|current");
+    two.regional().agent().node().problems().raise(ProblemCode.BRIDGE_FAILING, "outdated");
+    awaitRows(us.regional(), eu, "[2]|stale");
+    awaitRows(two.regional(), "SELECT status FROM bridge_regions WHERE region = 'us'", "current");
+
+    one.regional().agent().node().problems().clear(ProblemCode.BRIDGE_FAILING);
+    awaitRows(us.regional(), eu, "[1]|current");
+  }
+
+  @Test
+  @Tag("long")
+  void regionHasItsNewNameOnceItsLastGatewayHas() throws Exception {
+    var one = regions.addGateway("eu", "", "");
+    var two = regions.addGateway("eu", "", "");
+    export(one, "[1]");
+    export(two, "[1]");
+    awaitFlowing(one, two);
+    String services = "SELECT region, service FROM discovery_remote_services";
+    awaitRows(one.regional(), services, "eu|web");
+
+    one.global().rename("europe");
+    awaitProblem(one, "of this cluster has the region name eu");
+    two.global().rename("europe");
+
+    awaitFlowing(one, two);
+    awaitRows(one.regional(), services, "europe|web");
+    awaitRows(one.regional(), "SELECT region, status FROM bridge_regions", "europe|current");
+  }
+
+  /// Writes a complete export of one service, in place of service discovery.
+  private static void export(Regions.Gateway gateway, String instances) {
+    String sql =
+        "INSERT INTO discovery_exports (node, service, instances)"
+            + " VALUES ('%1$s', 'web', '%2$s'), ('%1$s', '', '')";
+    gateway.regional().execute(sql.formatted(gateway.regional().agent().actor(), instances));
+  }
+
+  @Test
+  @Tag("long")
   void secondClusterWithTheSameNameWritesNothingEvenWhileTheFirstIsDown() throws Exception {
     var eu = startRegion("eu", "eu", 2, BOTH);
     awaitFlowing(eu);
@@ -71,66 +124,6 @@ class BridgeTest extends BridgeFixture {
         .during(Duration.ofSeconds(5))
         .until(() -> twin.global().query(count).equals(List.of("2")));
     assertThat(twin.global().problems()).contains("another cluster");
-  }
-
-  @Test
-  @Tag("long")
-  void badSchemaChangeAtTheSourceLeavesTheTargetUnchanged() throws Exception {
-    var eu = startRegion("eu", "eu", 20, BOTH);
-    String count = "SELECT count(*), sum(healthy) FROM all_apps";
-    awaitRows(eu.global(), count, "20|20");
-
-    eu.regional().execute("ALTER TABLE apps DROP COLUMN healthy");
-    awaitProblem(eu, "bridge_failing", "no such column: healthy");
-    awaitRows(eu.regional(), "SELECT status FROM bridge_regions", "held");
-    eu.regional().execute("DROP TABLE apps", APPS);
-    awaitProblem(eu, "bridge_paused", "20 of 20 rows would be deleted");
-    assertThat(eu.global().query(count)).containsExactly("20|20");
-
-    eu.regional().execute(insert(1, 20));
-    awaitFlowing(eu);
-    assertThat(eu.global().problems()).isEmpty();
-  }
-
-  @Test
-  @Tag("long")
-  void copiesEveryTypeAndSkipsOnlyTheRowsWithoutAUsableKey() throws Exception {
-    String bridge =
-        """
-        discovery = false
-        [bridge.queries.odd]
-        direction = "up"
-        query = 'SELECT k AS "a%s`b", v, v AS t, v AS r FROM odd'
-        table = "odd copy"
-        """;
-    var eu = startRegion("eu", "eu", 0, bridge);
-    eu.regional()
-        .execute(
-            "CREATE TABLE odd (id INTEGER PRIMARY KEY, k, v)",
-            "INSERT INTO odd (k, v) VALUES ('null', NULL), ('blob', x'00ff'), ('int', 1), ('real',"
-                + " 2.5), ('same', 'x'), ('same', 'x'), ('twice', 1), ('twice', 2), (NULL, 1),"
-                + " ('large', zeroblob(20000))");
-    awaitProblem(eu, "odd copy must exist");
-    eu.global()
-        .execute(
-            "CREATE TABLE [odd copy] (region, [a%s`b], v, t TEXT, r REAL, PRIMARY KEY (region,"
-                + " [a%s`b]))");
-
-    String copy = "SELECT [a%s`b], quote(v), quote(t), quote(r) FROM [odd copy]";
-    awaitRows(
-        eu.global(),
-        copy,
-        "null|NULL|NULL|NULL",
-        "blob|X'00FF'|X'00FF'|X'00FF'",
-        "int|1|'1'|1.0",
-        "real|2.5|'2.5'|2.5",
-        "same|'x'|'x'|'x'");
-    awaitProblem(eu, "bridge_failing", "the key ");
-    eu.regional().execute("DELETE FROM odd WHERE k IS NULL OR k = 'large'");
-    awaitProblem(eu, "bridge_failing", "has several different rows");
-    eu.regional().execute("DELETE FROM odd WHERE k = 'twice' AND v = 2");
-    awaitRows(eu.global(), "SELECT v FROM [odd copy] WHERE [a%s`b] = 'twice'", "1");
-    await().until(() -> eu.global().problems().isEmpty());
   }
 
   @Test

@@ -149,6 +149,12 @@ final class Regions implements AutoCloseable {
       start(toml);
     }
 
+    /// Restarts the node with another `bridge.region`.
+    void rename(String region) throws AgentException, InterruptedException {
+      stop();
+      start(toml.replaceFirst("region = \".*\"", "region = \"" + region + "\""));
+    }
+
     void stop() {
       Agent running = agent;
       if (running != null) {
