@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.agent.users.UserRequest;
+import dev.verdigris.bridge.BridgeConfig;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
 import dev.verdigris.cli.output.StageProgress;
@@ -12,11 +13,13 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
+import dev.verdigris.client.RowSink;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.pki.PkiRequest;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.database.DatabaseCheck;
 import dev.verdigris.templates.component.TemplatesComponent;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +78,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     }
     if (checkNode(target)) {
       checkWrites(target);
+      if (config != null && !config.get(BridgeConfig.class).name().isEmpty()) {
+        checkSigners(target);
+      }
     }
     if (config != null && Files.exists(config.db().path())) {
       checkRows(config.db().path());
@@ -213,6 +220,36 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       addFault(
           "cannot determine the node's API address: " + unknown.getMessage(),
           "specify the address with --api-addr");
+    }
+  }
+
+  /// Checks that the global cluster can lose any one region, and still enroll and revoke gateways.
+  private void checkSigners(Target target) {
+    var signers = new HashSet<String>();
+    var regions = new HashSet<String>();
+    var withSigner = new HashSet<String>();
+    try (AdminClient admin = target.admin()) {
+      send(admin, new PkiRequest.ListNodes()).stream()
+          .filter(node -> node.flag("signer") && !node.flag("revoked"))
+          .forEach(node -> signers.add(node.text("name")));
+      RowSink gateways =
+          row -> {
+            regions.add(String.valueOf(row.get(1)));
+            if (signers.contains(String.valueOf(row.get(0)))) {
+              withSigner.add(String.valueOf(row.get(1)));
+            }
+          };
+      target.api().query(Statement.of("SELECT name, region FROM bridge_gateways"), null, gateways);
+    } catch (ClientException | CommandFailedException _) {
+      return; // The cluster has its own CA, or another check has reported the failure.
+    }
+    if (regions.size() > 1 && withSigner.size() < 2) {
+      findings.add(
+          Finding.notice(
+              "the global cluster has signers only in the regions "
+                  + withSigner
+                  + "; while none is up, no gateway can join, be renewed or be revoked",
+              "run `verdigris --gateway ca add-signer --ca-key FILE` in another region"));
     }
   }
 

@@ -67,7 +67,9 @@ public final class InitCommand implements Callable<Integer> {
             : Enrollment.init(setup.layout().pki(), first, limits, lost);
     setup.writeConfig(config, first.endpoint(), List.of(), false);
     setup.report(
-        "Once the node runs, `verdigris console` opens the web console. Sign in with that token.");
+        "Once the node runs, `"
+            + setup.program()
+            + " console` opens the web console. Sign in with that token.");
     setup.report(
         (lost == null ? "Created a" : "Recovered the")
             + " cluster with the node "

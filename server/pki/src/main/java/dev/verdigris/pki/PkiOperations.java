@@ -108,7 +108,9 @@ record PkiOperations(ManagedNode node, NodePki pki) {
         | TlsException
         | GeneralSecurityException
         | ReloadFailedException failure) {
-      throw new IOException("cannot revoke its certificate: " + failure.getMessage(), failure);
+      String remedy = ". If all signers are lost, first run `ca add-signer --ca-key FILE`";
+      throw new IOException(
+          "cannot revoke its certificate: " + failure.getMessage() + remedy, failure);
     }
   }
 
