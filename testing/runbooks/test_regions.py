@@ -173,7 +173,7 @@ def test_region_that_is_cut_off_keeps_working_and_converges(fleet: Fleet) -> Non
 
 
 def test_killing_gateways_loses_no_update_and_removes_no_row(fleet: Fleet) -> None:
-    """This test comes last, because it does not restart them."""
+    """This test and those after it do not restore the fleet."""
     eu, us, _ = owners(fleet)
     before = {us: exported_apps(us, "eu"), eu: exported_apps(eu, "us")}
     stop = Event()
@@ -204,3 +204,54 @@ def test_killing_gateways_loses_no_update_and_removes_no_row(fleet: Fleet) -> No
         finally:
             stop.set()
         lookups.result()
+
+
+def datacenters(host: Host) -> list[str]:
+    return sorted(json.loads(host.consul("GET", "/v1/catalog/datacenters").ok()))
+
+
+def test_region_with_the_only_signer_is_retired_after_its_loss(fleet: Fleet) -> None:
+    _, us, asia = owners(fleet)
+    gateway = fleet.gateways["us-1"]
+    lost = ["eu-1", "eu-2", "eu-3"]
+    assert "signers only in the regions [eu]" in gateway.try_run("doctor").stdout
+    for name in lost:
+        fleet.gateways[name].kill()
+        fleet.hosts[name].kill()
+
+    def is_removed_but_not_revoked(name: str) -> bool:
+        """Is false until the gateway has been declared down."""
+        return "ca add-signer" in gateway.run_rejected("node", "remove", name)
+
+    for name in lost:
+        await_equal(partial(is_removed_but_not_revoked, name), True)
+    gateway.execute("DELETE FROM app_regions WHERE region = 'eu'")
+    for host in us, asia:
+        await_equal(partial(datacenters, host), ["asia", "us"])
+        await_equal(partial(statuses, host), {"us": "current", "asia": "current"})
+        await_equal(partial(machines, host, "eu"), [])
+
+    gateway.run("ca", "add-signer", "--ca-key", fleet.gateways["eu-1"].pki / "ca.key")
+    for name in lost:
+        assert f"revoked {name}" in gateway.run("node", "remove", name)
+    await_equal(partial(problems, gateway), set())
+
+
+def test_renamed_region_is_known_only_by_its_new_name(fleet: Fleet) -> None:
+    _, us, asia = owners(fleet)
+    gateway = fleet.gateways["asia-1"]
+
+    for host, key in (asia, "discovery.datacenter"), (gateway, "bridge.region"):
+        host.stop()
+        host.settings[key] = "apac"
+        host.start()
+    asia.execute("UPDATE discovery_nodes SET datacenter = 'apac' WHERE actor = ''")
+    gateway.execute("DELETE FROM app_regions WHERE region = 'asia'")
+
+    await_equal(partial(us.lookup, "web", "apac"), WEB["asia"])
+    await_equal(partial(asia.lookup, "web", "us"), WEB["us"])
+    await_equal(partial(machines, us, "apac"), [1])
+    for host in us, asia:
+        await_equal(partial(datacenters, host), ["apac", "us"])
+        await_equal(partial(machines, host, "asia"), [])
+    await_equal(partial(problems, gateway), set())
