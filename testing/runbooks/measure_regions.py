@@ -4,8 +4,8 @@ import io
 import json
 import random
 import statistics
+import sys
 import time
-from collections import deque
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import redirect_stdout
@@ -51,17 +51,21 @@ def populate(fleet: Fleet) -> list[tuple[Host, str]]:
 
 
 def flap(instances: list[tuple[Host, str]]) -> None:
-    """Fails instances in a fixed random order, and lets each recover soon afterwards."""
-    chosen = iter(random.Random(1).sample(instances, len(instances)))
-    failing: deque[tuple[Host, str]] = deque()
+    """Fails instances in a fixed random order, and lets each recover soon afterwards.
+
+    The clients take turns, so that a slow response does not lower the rate.
+    """
+    chosen = random.Random(1).sample(instances, CHANGES_PER_SECOND * LOAD_SECONDS // 2)
     start = time.monotonic()
-    for change in range(CHANGES_PER_SECOND * LOAD_SECONDS):
-        time.sleep(max(0, start + change / CHANGES_PER_SECOND - time.monotonic()))
-        if len(failing) == FAILING_AT_ONCE:
-            set_health(*failing.popleft(), True)
-        else:
-            failing.append(next(chosen))
-            set_health(*failing[-1], False)
+
+    def run_client(first: int) -> None:
+        for turn in range(first, len(chosen), FAILING_AT_ONCE):
+            for change, is_passing in (2 * turn, False), (2 * (turn + FAILING_AT_ONCE) - 1, True):
+                time.sleep(max(0, start + change / CHANGES_PER_SECOND - time.monotonic()))
+                set_health(*chosen[turn], is_passing)
+
+    with ThreadPoolExecutor(FAILING_AT_ONCE) as executor:
+        list(executor.map(run_client, range(FAILING_AT_ONCE)))
 
 
 def watch_everything(hosts: list[Host]) -> None:
@@ -95,8 +99,11 @@ def measure(fleet: Fleet, is_flat: bool) -> dict[str, object]:
         time.sleep(1)  # Earlier traffic drains.
         before, start = fleet.wan.bytes_between_regions, time.monotonic()
         work()
-        rate = (fleet.wan.bytes_between_regions - before) / (time.monotonic() - start)
-        results[f"traffic between regions, {name}"] = f"{rate / 1000:.1f} kB/s"
+        seconds = time.monotonic() - start
+        rate = (fleet.wan.bytes_between_regions - before) / seconds
+        result = f"{rate / 1000:.1f} kB/s for {seconds:.1f} s"
+        results[f"traffic between regions, {name}"] = result
+        print(f"measured {name}: {result}", file=sys.stderr)
 
     measure_traffic(f"{CHANGES_PER_SECOND} status changes/s", partial(flap, instances))
     measure_traffic("idle", partial(time.sleep, IDLE_SECONDS))
