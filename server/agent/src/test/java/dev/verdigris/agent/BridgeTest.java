@@ -83,6 +83,24 @@ class BridgeTest extends BridgeFixture {
 
   @Test
   @Tag("long")
+  void regionIsSilentInBothDirectionsWhileItsOnlyGatewayCannotWrite() throws Exception {
+    var eu = regions.addGateway("eu", "", "");
+    var us = regions.addGateway("us", "", "");
+    String status = "SELECT status FROM bridge_regions WHERE region = ";
+    awaitRows(us.regional(), status + "'eu'", "current");
+    awaitRows(eu.regional(), status + "'us'", "current");
+
+    eu.global().agent().node().problems().raise(ProblemCode.DISK_FAILING, "full");
+    awaitRows(us.regional(), status + "'eu'", "unreachable");
+    awaitRows(eu.regional(), status + "'us'", "unknown");
+
+    eu.global().agent().node().problems().clear(ProblemCode.DISK_FAILING);
+    awaitRows(us.regional(), status + "'eu'", "current");
+    awaitRows(eu.regional(), status + "'us'", "current");
+  }
+
+  @Test
+  @Tag("long")
   void regionHasItsNewNameOnceItsLastGatewayHas() throws Exception {
     var one = regions.addGateway("eu", "", "");
     var two = regions.addGateway("eu", "", "");

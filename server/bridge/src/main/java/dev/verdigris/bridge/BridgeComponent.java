@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class BridgeComponent implements Component<BridgeConfig> {
   private final NodeContext node;
   private final GatewayMonitor monitor;
+  private final StalledGateways stalled;
   private Scheduler.@Nullable Task monitoring;
   private volatile Gateway gateway;
   private volatile List<Thread> threads = List.of();
@@ -36,13 +37,17 @@ final class BridgeComponent implements Component<BridgeConfig> {
   BridgeComponent(NodeContext node, BridgeConfig config) {
     this.node = node;
     this.monitor = new GatewayMonitor(node);
-    this.gateway = new Gateway(node, config);
+    this.stalled = new StalledGateways(node);
+    this.gateway = new Gateway(node, config, stalled);
     node.problems().addSource(this::problems);
   }
 
   @Override
   public void start() {
     if (gateway.config.regional() != null) {
+      stalled.follow();
+      Duration period = StalledGateways.PERIOD;
+      monitoring = node.scheduler().repeat("stalled-gateways", period, period, stalled::poll);
       threads =
           Stream.concat(gateway.bridges.stream(), Stream.of(gateway))
               .map(Thread.ofVirtual().name("bridge")::start)
@@ -56,7 +61,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
   @Override
   public void reload(BridgeConfig config) {
     stop();
-    gateway = new Gateway(node, config);
+    gateway = new Gateway(node, config, stalled);
     start();
   }
 

@@ -39,10 +39,12 @@ final class Gateway implements Runnable {
   volatile Status status = new Status("waiting", "", List.of());
   volatile Instant since = Instant.now();
   private final NodeContext node;
+  private final StalledGateways stalled;
   private volatile @Nullable Clusters clusters;
   private volatile String exportProblem = "";
 
-  Gateway(NodeContext node, BridgeConfig config) {
+  Gateway(NodeContext node, BridgeConfig config, StalledGateways stalled) {
+    this.stalled = stalled;
     this.node = node;
     this.config = config;
     this.coordinator =
@@ -118,6 +120,9 @@ final class Gateway implements Runnable {
   }
 
   private void poll(Cluster regional, Cluster global) throws IOException, InterruptedException {
+    if (stalled.includesSelf()) {
+      throw new IllegalStateException("its node cannot write to its disk");
+    }
     Cluster.Health inRegion = regional.probe();
     exportProblem = inRegion.exportProblem();
     Cluster.Health inGlobal = global.probe();
@@ -126,6 +131,7 @@ final class Gateway implements Runnable {
     node.members().stream()
         .filter(member -> member.liveness().isActive())
         .forEach(member -> live.put(member.identity().actor().toString(), member.roundTrips()));
+    live.keySet().removeIf(stalled::includes);
     String actor =
         regional.query(Statement.of("SELECT lower(hex(crsql_site_id()))")).getFirst().text(0);
     if (live.containsKey(actor) || actor.equals(node.actor().toString())) {
