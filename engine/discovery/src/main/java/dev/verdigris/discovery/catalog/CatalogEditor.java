@@ -42,6 +42,11 @@ public final class CatalogEditor {
     this.limit = limit;
   }
 
+  /// Returns the estimated size of an instance in the heap.
+  public static long instanceBytes(@Nullable Service service, List<Check> checks) {
+    return bytesOf(service) + checks.stream().mapToLong(CatalogLimit::bytesOf).sum();
+  }
+
   /// Adds or replaces a node. A new node is alive.
   public CatalogEditor putNode(Node node) {
     NodeEntry entry = entry(node.name());

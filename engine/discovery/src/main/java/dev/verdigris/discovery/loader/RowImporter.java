@@ -35,6 +35,9 @@ final class RowImporter {
   /// health changes their turn.
   private static final int BATCH_INSTANCES = 500;
 
+  /// The same for the text of the instances, which may be long.
+  private static final long BATCH_BYTES = 4 << 20;
+
   /// A larger node is read instance by instance, which is slower.
   private static final int NODE_INSTANCES_MAX = 2_000;
 
@@ -45,6 +48,7 @@ final class RowImporter {
   private final boolean hasImportedTables;
   private final List<Consumer<CatalogEditor>> edits = new ArrayList<>();
   private final Set<String> editedNodes = new HashSet<>();
+  private long editedBytes;
 
   /// @param owners the owner of each node that has one, which this class keeps up to date
   RowImporter(
@@ -111,6 +115,7 @@ final class RowImporter {
   private void applyEdits() {
     health.editCatalog(editedNodes, editor -> edits.forEach(edit -> edit.accept(editor)));
     edits.clear();
+    editedBytes = 0;
     editedNodes.clear();
   }
 
@@ -128,6 +133,7 @@ final class RowImporter {
       String node, String id, @Nullable Service service, List<CheckRow> checkRows) {
     List<Check> checks = checkRows.stream().map(row -> withPeerProbe(row, service)).toList();
     editedNodes.add(node);
+    editedBytes += CatalogEditor.instanceBytes(service, checks);
     edits.add(editor -> editor.replaceInstance(node, id, service, checks));
   }
 
@@ -138,7 +144,7 @@ final class RowImporter {
   }
 
   private void applyFullBatch() {
-    if (edits.size() >= BATCH_INSTANCES) {
+    if (edits.size() >= BATCH_INSTANCES || editedBytes >= BATCH_BYTES) {
       applyEdits();
     }
   }
@@ -148,7 +154,9 @@ final class RowImporter {
     boolean isImported = hasImportedTables && rows.isImportedNode(name);
     Set<String> ids = catalog.storedInstanceIds(name);
     List<String> rowIds = rows.serviceIds(name);
-    if (row != null && !isImported && rowIds.size() > NODE_INSTANCES_MAX) {
+    if (row != null
+        && !isImported
+        && (rowIds.size() > NODE_INSTANCES_MAX || rows.textBytes(name) > BATCH_BYTES)) {
       // Stored instances go first, so that a new owner does not revive those of the previous one.
       ids.add("");
       ids.forEach(id -> loadInstance(name, id));

@@ -94,6 +94,18 @@ public final class CatalogRows {
     return names("SELECT id FROM discovery_services WHERE node = ?", node);
   }
 
+  /// Returns the size of the columns of a node's instances and checks that can be long.
+  public long textBytes(String node) {
+    String sql =
+        """
+        SELECT (SELECT total(octet_length(tags) + octet_length(meta) + octet_length(extras))
+            FROM discovery_services WHERE node = ?1)
+          + (SELECT total(octet_length(output) + octet_length(notes) + octet_length(definition))
+            FROM discovery_checks WHERE node = ?1)\
+        """;
+    return query(sql, row -> row.columnLong(0), node).getFirst();
+  }
+
   public @Nullable CheckRow check(String node, String id) {
     return first(query(SELECT_CHECKS + " WHERE node = ? AND id = ?", this::check, node, id));
   }
