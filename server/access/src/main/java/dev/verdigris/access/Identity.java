@@ -34,18 +34,14 @@ public record Identity(
               "bridge_breakers"),
           List.of());
 
-  /// The tables of prepared queries and regions, starting with the four that no gateway writes.
-  private static final List<String> CLOSED_TABLES =
+  /// The tables that SQL may change only if [#mayWriteOwnedRows]. The other tables for regions follow
+  /// the role and grants, because a gateway writes them with SQL.
+  public static final List<String> CLOSED_TABLES =
       List.of(
           "discovery_queries",
           "discovery_exports",
           "discovery_detail_exports",
-          "discovery_interests",
-          "discovery_remote_services",
-          "discovery_remote_details",
-          "bridge_regions",
-          "bridge_gateways",
-          "bridge_breakers");
+          "discovery_interests");
 
   /// Stands for the objects that expose the rows of every table.
   private static final String ALL_TABLES = "*";
@@ -140,14 +136,6 @@ public record Identity(
   public boolean mayWriteOwnedRows() {
     return allowsAll(Access.WRITE, Resource.SERVICE, "")
         && allowsAll(Access.WRITE, Resource.NODE, "");
-  }
-
-  /// Returns the tables that SQL may change only if [#mayWriteOwnedRows]. A grant for the table of
-  /// gateways, other than `*`, marks the user of a gateway.
-  public List<String> closedTables() {
-    return grants != null && grants.mayWrite("bridge_gateways") && !grants.mayWrite(ALL_TABLES)
-        ? CLOSED_TABLES.subList(0, 4)
-        : CLOSED_TABLES;
   }
 
   /// Returns why the user can redirect or withdraw the traffic of every service, or null.

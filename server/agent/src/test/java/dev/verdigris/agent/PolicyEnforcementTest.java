@@ -234,7 +234,7 @@ class PolicyEnforcementTest {
   }
 
   @Test
-  void writerMayNotChangePreparedQueriesOrTheTablesOfRegions() throws Exception {
+  void writerMayNotChangePreparedQueriesOrExports() throws Exception {
     String query = "{\"Name\": \"pay\", \"Service\": {\"Service\": \"payments\"}}";
     assertThat(consul("writer", "POST", "query", query).statusCode()).isEqualTo(403);
     assertThat(consul("root", "POST", "query", query).statusCode()).isEqualTo(200);
@@ -245,13 +245,8 @@ class PolicyEnforcementTest {
             "DELETE FROM discovery_queries",
             "INSERT INTO discovery_queries (id, written) VALUES ('new', 1)",
             "INSERT INTO discovery_exports (node, service) VALUES ('n', 's')",
-            "INSERT INTO discovery_remote_services (region, service) VALUES ('r', 's')",
             "INSERT INTO discovery_detail_exports (node, service, item) VALUES ('n', 's', 'i')",
-            "INSERT INTO discovery_remote_details (region, service, item) VALUES ('r', 's', 'i')",
-            "INSERT INTO discovery_interests (region, service) VALUES ('r', '')",
-            "INSERT INTO bridge_regions (region, status) VALUES ('r', 'current')",
-            "INSERT INTO bridge_gateways (id) VALUES ('g')",
-            "INSERT INTO bridge_breakers (region, bridge) VALUES ('r', 'b')")) {
+            "INSERT INTO discovery_interests (region, service) VALUES ('r', '')")) {
       assertThat(transact("writer", sql)).as(sql).isEqualTo(403);
       assertRefusedOverPostgres("writer", sql);
     }
@@ -262,12 +257,13 @@ class PolicyEnforcementTest {
   }
 
   @Test
-  void userOfAGatewayMayChangeTheTablesOfRegionsIfItsGrantsListThem() throws Exception {
+  void tablesThatGatewaysWriteFollowTheRoleAndGrants() throws Exception {
     node.addUser("gateway", "write", null, List.of("bridge_*", "discovery_*"));
-    node.addUser("all", "write", null, List.of("*"));
+    node.addUser("app", "write", null, List.of("app_*"));
     String sql = "INSERT INTO discovery_remote_services (region, service) VALUES ('gone', 's')";
 
-    assertThat(transact("all", sql)).isEqualTo(403);
+    assertThat(transact("app", sql)).isEqualTo(403);
+    assertThat(transact("writer", sql.replace("gone", "other"))).isEqualTo(200);
     assertThat(transact("gateway", sql)).isEqualTo(200);
     assertThat(transact("gateway", "INSERT INTO discovery_queries (id, written) VALUES ('q', 1)"))
         .isEqualTo(403);

@@ -32,7 +32,7 @@ public final class SqlAccess {
                 user.name(),
                 Identity.NODE_TABLES,
                 "SELECT name FROM discovery_nodes WHERE actor <> ''",
-                user.closedTables(),
+                Identity.CLOSED_TABLES,
                 "register = true to change what service discovery maintains"));
   }
 }
