@@ -30,8 +30,18 @@ public record Identity(
               "consul_services",
               "consul_checks",
               "bridge_regions",
-              "bridge_gateways"),
+              "bridge_gateways",
+              "bridge_breakers"),
           List.of());
+
+  /// The tables that SQL may change only if [#mayWriteOwnedRows]. The other tables for regions follow
+  /// the role and grants, because a gateway writes them with SQL.
+  public static final List<String> CLOSED_TABLES =
+      List.of(
+          "discovery_queries",
+          "discovery_exports",
+          "discovery_detail_exports",
+          "discovery_interests");
 
   /// Stands for the objects that expose the rows of every table.
   private static final String ALL_TABLES = "*";

@@ -39,9 +39,12 @@ final class Gateway implements Runnable {
   volatile Status status = new Status("waiting", "", List.of());
   volatile Instant since = Instant.now();
   private final NodeContext node;
+  private final StalledGateways stalled;
   private volatile @Nullable Clusters clusters;
+  private volatile String exportProblem = "";
 
-  Gateway(NodeContext node, BridgeConfig config) {
+  Gateway(NodeContext node, BridgeConfig config, StalledGateways stalled) {
+    this.stalled = stalled;
     this.node = node;
     this.config = config;
     this.coordinator =
@@ -56,6 +59,15 @@ final class Gateway implements Runnable {
   /// Thread-safe, and valid once there is a [#view].
   Clusters clusters() {
     return Objects.requireNonNull(clusters);
+  }
+
+  /// Fails a bridge whose source is outdated. A sibling then takes over, or else other regions mark
+  /// this one as stale. Thread-safe.
+  void checkSource(BridgeConfig.Query query) {
+    String problem = exportProblem;
+    if (query.isExport() && !problem.isEmpty()) {
+      throw new IllegalStateException(problem);
+    }
   }
 
   @Override
@@ -108,13 +120,18 @@ final class Gateway implements Runnable {
   }
 
   private void poll(Cluster regional, Cluster global) throws IOException, InterruptedException {
+    if (stalled.includesSelf()) {
+      throw new IllegalStateException("its node cannot write to its disk");
+    }
     Cluster.Health inRegion = regional.probe();
+    exportProblem = inRegion.exportProblem();
     Cluster.Health inGlobal = global.probe();
     long now = System.nanoTime();
     var live = new HashMap<String, List<Duration>>();
     node.members().stream()
         .filter(member -> member.liveness().isActive())
         .forEach(member -> live.put(member.identity().actor().toString(), member.roundTrips()));
+    live.keySet().removeIf(stalled::includes);
     String actor =
         regional.query(Statement.of("SELECT lower(hex(crsql_site_id()))")).getFirst().text(0);
     if (live.containsKey(actor) || actor.equals(node.actor().toString())) {
