@@ -32,10 +32,6 @@
       <artifactId>verdigris-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.verdigris</groupId>
-      <artifactId>verdigris-client</artifactId>
-    </dependency>
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -12,6 +12,7 @@ import dev.verdigris.store.StoreException;
 import dev.verdigris.store.WriteSet;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -172,8 +173,11 @@ final class LiveEngine implements AutoCloseable {
     afterCommit.clear();
     actions.forEach(Runnable::run);
     limitWal();
-    boolean isUnused = feed == null && registry.size() == 0;
-    long wait = Math.min(runDue(now), isUnused ? Long.MAX_VALUE : MAINTENANCE_INTERVAL_NANOS);
+    // Key feeds need no maintenance. Once nothing is subscribed, it stops the store's feed.
+    boolean needsMaintenance =
+        registry.size() > 0 || !tables.byTable().isEmpty() || (feed != null && tables.isEmpty());
+    long wait =
+        Math.min(runDue(now), needsMaintenance ? MAINTENANCE_INTERVAL_NANOS : Long.MAX_VALUE);
     if (runners.hasQueuedJobs()) {
       growRunnerPool();
       wait = Math.min(wait, POOL_GROWTH_NANOS);
@@ -230,6 +234,7 @@ final class LiveEngine implements AutoCloseable {
       after.end();
       return false;
     }
+    tables.addKeys(writeSets);
     boolean isConsistent = true;
     for (InlineEvaluation.QueryChanges changes : evaluation.queryChanges()) {
       isConsistent &= addChanges(changes.query(), changes.differences(), true);
@@ -431,6 +436,11 @@ final class LiveEngine implements AutoCloseable {
   Subscription subscribeToTable(String table) {
     listen();
     return tables.subscribe(table, before);
+  }
+
+  KeyFeed follow(Collection<String> names, Runnable wake) {
+    listen();
+    return tables.follow(names, wake, before);
   }
 
   // Change processing.
@@ -702,7 +712,7 @@ final class LiveEngine implements AutoCloseable {
   }
 
   /// Calls `done` once the result of `query` includes all earlier commits, or the query has ended.
-  /// Without a query, calls it once the streams of table updates include them.
+  /// Without a query, calls it once the table streams and key feeds include them.
   void whenCurrent(@Nullable LiveQuery query, Runnable done) {
     resultWaiters.add(query, feed == null ? 0 : feed.lastOffered(), done);
   }

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -321,8 +322,21 @@ public final class LiveQueries implements AutoCloseable {
   ///
   /// @throws SubscriptionRejectedException if there is no such table
   public Subscription updates(String table) {
+    return call(engine -> engine.subscribeToTable(table));
+  }
+
+  /// Opens a feed of the keys that later transactions write in these replicated tables.
+  ///
+  /// @param wake called on any thread when the feed stops being empty, or ends; it must neither
+  ///     block nor throw
+  /// @throws SubscriptionRejectedException if a table does not exist
+  public KeyFeed follow(Collection<String> tables, Runnable wake) {
+    return call(engine -> engine.follow(tables, wake));
+  }
+
+  private <T> T call(Function<LiveEngine, T> task) {
     try {
-      return session.live.call(engine -> engine.subscribeToTable(table));
+      return session.live.call(task);
     } catch (BlockingReply.StoppedException _) {
       throw unavailable();
     }
@@ -371,7 +385,7 @@ public final class LiveQueries implements AutoCloseable {
     return query == null || awaitCurrent(current, query, shouldStop);
   }
 
-  /// Like [#awaitCurrent(UUID, BooleanSupplier)], for the streams that [#updates] returns.
+  /// Like [#awaitCurrent(UUID, BooleanSupplier)], for [#updates] and [#follow].
   public boolean awaitUpdates(BooleanSupplier shouldStop) {
     return awaitCurrent(session, null, shouldStop);
   }

@@ -62,7 +62,7 @@ final class TouchedRows {
     keys.remove(table);
   }
 
-  private static List<SqlValue> values(PackedKey key) {
+  static List<SqlValue> values(PackedKey key) {
     try {
       return key.unpack();
     } catch (MalformedMessageException e) {

@@ -40,6 +40,7 @@ final class LiveNode implements AutoCloseable {
 
   private final Path results;
   private final AtomicLong nanos = new AtomicLong();
+  private final AtomicLong clockReads = new AtomicLong();
   private final Store store;
   private final LiveQueries live;
 
@@ -70,7 +71,10 @@ final class LiveNode implements AutoCloseable {
                 LiveConfig.IDLE_TIMEOUT_DEFAULT,
                 LiveConfig.CHANGE_RETENTION_DEFAULT,
                 historyBytesMax,
-                nanos::get));
+                () -> {
+                  clockReads.incrementAndGet();
+                  return nanos.get();
+                }));
   }
 
   /// Returns a wait for another thread, with a timeout long enough for a heavily loaded machine.
@@ -89,6 +93,11 @@ final class LiveNode implements AutoCloseable {
 
   LiveQueries live() {
     return live;
+  }
+
+  /// Returns how often the clock has been read. Each step of the live thread reads it.
+  long clockReads() {
+    return clockReads.get();
   }
 
   void advanceClock(Duration time) {

@@ -8,7 +8,7 @@ import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.Worker;
 import dev.verdigris.discovery.tables.CatalogRows;
-import dev.verdigris.live.EventStream;
+import dev.verdigris.live.KeyFeed;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.schema.SchemaText;
@@ -59,7 +59,7 @@ public final class QueryStore implements AutoCloseable {
   private volatile QueryIndex current = QueryIndex.EMPTY;
 
   // Confined to the worker.
-  private @Nullable EventStream updates;
+  private @Nullable KeyFeed updates;
   private Map<Stored, Optional<PreparedQuery>> parsed = Map.of();
 
   public QueryStore(NodeContext node, Catalog catalog) {
@@ -123,14 +123,10 @@ public final class QueryStore implements AutoCloseable {
 
   private void refresh() {
     try {
-      EventStream events = updates;
-      if (events == null) {
-        updates = events = node.liveQueries().updates("discovery_queries").events();
+      if (updates == null) {
+        updates = node.liveQueries().follow(List.of("discovery_queries"), wake);
       }
-      while (events.next(wake) != null) {
-        // The whole table is read below.
-      }
-      if (events.isEnded()) {
+      if (updates.take(Integer.MAX_VALUE) == null) { // The whole table is read below.
         stopFollowing();
         worker.schedule(RETRY_DELAY, wake);
       }

@@ -15,8 +15,7 @@ import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.Worker;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;
-import dev.verdigris.jsontree.JsonTree;
-import dev.verdigris.live.EventStream;
+import dev.verdigris.live.KeyFeed;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
@@ -27,7 +26,6 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StoreException;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,6 +51,16 @@ final class RegionsComponent implements Component<RegionsConfig> {
   /// How often the importer applies the passage of time.
   private static final Duration TICK = Duration.ofSeconds(1);
 
+  private static final List<String> TABLES =
+      List.of(
+          RegionTables.REMOTE_SERVICES,
+          RegionTables.REMOTE_DETAILS,
+          RegionTables.EXPORTS,
+          RegionTables.DETAIL_EXPORTS,
+          RegionTables.GATEWAYS,
+          RegionTables.REGIONS,
+          RegionTables.INTERESTS);
+
   private final long importedBytesMax;
   private final NodeContext node;
   private final Catalog catalog;
@@ -62,9 +70,9 @@ final class RegionsComponent implements Component<RegionsConfig> {
   private final BugReporter bugs = new BugReporter();
   private final Worker worker = new Worker("discovery-regions", bugs);
   private final Runnable wake = worker.coalescing(this::refresh);
-  private final Map<String, EventStream> updates = new HashMap<>();
   private RegionsConfig config;
   private boolean hasDemandChanged;
+  private @Nullable KeyFeed feed;
   private @Nullable CatalogReader reader;
   private @Nullable Exporter exporter;
   private Catalog.@Nullable Watch watch;
@@ -136,13 +144,23 @@ final class RegionsComponent implements Component<RegionsConfig> {
 
   private void refresh() {
     try {
-      boolean isFirst = updates.isEmpty();
+      boolean isFirst = feed == null;
+      if (feed == null) {
+        feed = node.liveQueries().follow(TABLES, wake);
+      }
+      List<KeyFeed.Key> keys = feed.take(Integer.MAX_VALUE);
+      if (keys == null) { // keys have been lost
+        reset();
+        wake.run();
+        return;
+      }
       Map<String, Set<String>> remote =
-          take(RegionTables.REMOTE_SERVICES, RegionTables.REMOTE_DETAILS);
-      Map<String, Set<String>> exported = take(RegionTables.EXPORTS, RegionTables.DETAIL_EXPORTS);
-      boolean hasGateways = !take(RegionTables.GATEWAYS).isEmpty() || isFirst;
+          select(keys, RegionTables.REMOTE_SERVICES, RegionTables.REMOTE_DETAILS);
+      Map<String, Set<String>> exported =
+          select(keys, RegionTables.EXPORTS, RegionTables.DETAIL_EXPORTS);
+      boolean hasGateways = !select(keys, RegionTables.GATEWAYS).isEmpty() || isFirst;
       boolean hasRegions =
-          !take(RegionTables.REGIONS, RegionTables.INTERESTS).isEmpty() || hasGateways;
+          !select(keys, RegionTables.REGIONS, RegionTables.INTERESTS).isEmpty() || hasGateways;
       if (hasRegions || !remote.isEmpty()) {
         read(rows -> load(rows, hasRegions, isFirst, remote));
         report(importer.incomplete());
@@ -161,10 +179,6 @@ final class RegionsComponent implements Component<RegionsConfig> {
       }
       renewInterests();
       wakeAfter(catalog.regions().isEmpty() && watch == null ? null : TICK);
-      if (updates.values().stream().anyMatch(EventStream::isEnded)) { // keys have been lost
-        reset();
-        wake.run();
-      }
     } catch (NodeStoppingException stopping) {
       throw stopping;
     } catch (RuntimeException failure) {
@@ -205,25 +219,18 @@ final class RegionsComponent implements Component<RegionsConfig> {
     }
   }
 
-  /// Returns the keys of tables that were touched since the last call: their second columns by
-  /// their first.
-  private Map<String, Set<String>> take(String... tables) {
-    var keys = new HashMap<String, Set<String>>();
-    for (String table : tables) {
-      EventStream events =
-          updates.computeIfAbsent(table, _ -> node.liveQueries().updates(table).events());
-      for (byte[] lines = events.next(wake); lines != null; lines = events.next(wake)) {
-        for (String line : new String(lines, StandardCharsets.UTF_8).lines().toList()) {
-          if (JsonTree.parse(line.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> event
-              && event.get("notify") instanceof List<?> notification
-              && notification.getLast() instanceof List<?> key) {
-            keys.computeIfAbsent(String.valueOf(key.getFirst()), _ -> new HashSet<>())
-                .add(String.valueOf(key.get(Math.min(1, key.size() - 1))));
-          }
-        }
+  /// Returns the keys that belong to these tables: their second columns by their first.
+  private static Map<String, Set<String>> select(List<KeyFeed.Key> keys, String... tables) {
+    var selected = new HashMap<String, Set<String>>();
+    for (KeyFeed.Key key : keys) {
+      if (List.of(tables).contains(key.table())) {
+        List<String> columns = key.columns();
+        selected
+            .computeIfAbsent(columns.getFirst(), _ -> new HashSet<>())
+            .add(columns.get(Math.min(1, columns.size() - 1)));
       }
     }
-    return keys;
+    return selected;
   }
 
   private void report(List<String> incomplete) {
@@ -301,8 +308,10 @@ final class RegionsComponent implements Component<RegionsConfig> {
 
   private void reset() {
     setGateway(false);
-    updates.values().forEach(EventStream::close);
-    updates.clear();
+    if (feed != null) {
+      feed.close();
+      feed = null;
+    }
     closeReader();
   }
 

@@ -1,7 +1,10 @@
 package dev.verdigris.discovery.runtime;
 
 import dev.verdigris.discovery.environment.CatalogStore;
+import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.live.KeyFeed;
 import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.sqlite.Connection;
@@ -13,12 +16,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// The [CatalogStore] of a real node. Each write waits on a virtual thread of its own.
 record NodeStore(NodeContext node, Path registrationFile) implements CatalogStore {
+  private static final Map<String, CatalogKey.Kind> KINDS =
+      Map.of(
+          CatalogTables.NODES, CatalogKey.Kind.NODE,
+          CatalogTables.SERVICES, CatalogKey.Kind.SERVICE,
+          CatalogTables.DEREGISTRATIONS, CatalogKey.Kind.SERVICE,
+          CatalogTables.CHECKS, CatalogKey.Kind.CHECK);
+
+  /// Further keys wait in the feed, where they are packed and their memory is counted.
+  private static final int KEYS_PER_BATCH_MAX = 10_000;
+
   @Override
   public Connection openReader() {
     return node.store().openReader();
@@ -82,10 +99,41 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
 
   @Override
   public Changes subscribe(boolean includesImported, Runnable wake) throws IOException {
+    var tables = new ArrayList<>(KINDS.keySet());
+    if (includesImported) {
+      tables.addAll(List.of(CatalogTables.IMPORTED_SERVICES, CatalogTables.IMPORTED_CHECKS));
+    }
     try {
-      return new TableChanges(node.liveQueries(), includesImported, wake);
+      return new CatalogChanges(node.liveQueries().follow(tables, wake));
     } catch (SubscriptionRejectedException rejected) {
       throw new IOException(rejected.getMessage(), rejected);
+    }
+  }
+
+  private record CatalogChanges(KeyFeed feed) implements Changes {
+    @Override
+    public @Nullable Batch take() {
+      List<KeyFeed.Key> keys = feed.take(KEYS_PER_BATCH_MAX);
+      if (keys == null) {
+        return null;
+      }
+      var batch = new Batch(new HashSet<>(), new HashSet<>());
+      for (KeyFeed.Key key : keys) {
+        List<String> columns = key.columns();
+        CatalogKey.Kind kind = KINDS.get(key.table());
+        if (kind == null) {
+          batch.importedNodes().add(columns.getFirst());
+        } else {
+          String id = columns.size() > 1 ? CatalogRows.deregisteredInstance(columns.get(1)) : "";
+          batch.keys().add(new CatalogKey(kind, columns.getFirst(), id));
+        }
+      }
+      return batch;
+    }
+
+    @Override
+    public void close() {
+      feed.close();
     }
   }
 }

@@ -2,8 +2,7 @@ package dev.verdigris.discovery.consulapi.kv;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.jsontree.JsonTree;
-import dev.verdigris.live.EventStream;
+import dev.verdigris.live.KeyFeed;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +38,7 @@ public final class KvStore implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(KvStore.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int KEYS_PER_BATCH_MAX = 1000;
   private static final String IN_RANGE = " FROM " + TABLE + " WHERE key BETWEEN ?1 AND ?2";
   private static final String UPSERT =
       "INSERT INTO "
@@ -257,11 +256,11 @@ public final class KvStore implements AutoCloseable {
     boolean hasFailed = false;
     try {
       while (!isClosed) {
-        try (EventStream updates = live.updates(TABLE).events()) {
+        try (KeyFeed feed = live.follow(List.of(TABLE), wakeUp::release)) {
           refresh(KeyRange.ALL);
           isReady = true;
           hasFailed = false;
-          follow(updates);
+          follow(feed);
         } catch (RuntimeException failure) {
           isReady = false;
           if (!hasFailed && !isClosed) {
@@ -277,25 +276,15 @@ public final class KvStore implements AutoCloseable {
     }
   }
 
-  /// Returns when the stream ends, for example because this thread has fallen too far behind.
-  private void follow(EventStream updates) throws InterruptedException {
-    while (!isClosed && !updates.isEnded()) {
-      byte[] lines = updates.next(wakeUp::release);
-      if (lines != null) {
-        new String(lines, StandardCharsets.UTF_8).lines().forEach(this::applyUpdate);
-      } else if (!updates.isEnded()) {
-        wakeUp.acquire();
+  /// Returns when the feed ends, for example because this thread has fallen too far behind.
+  private void follow(KeyFeed feed) throws InterruptedException {
+    while (!isClosed) {
+      wakeUp.acquire();
+      List<KeyFeed.Key> keys = feed.take(KEYS_PER_BATCH_MAX);
+      if (keys == null) {
+        return;
       }
-    }
-  }
-
-  /// @param line such as `{"notify":["update",["app/port"]]}`
-  private void applyUpdate(String line) {
-    if (JsonTree.parse(line.getBytes(StandardCharsets.UTF_8)) instanceof Map<?, ?> event
-        && event.get("notify") instanceof List<?> notification
-        && notification.getLast() instanceof List<?> primaryKey
-        && primaryKey.getFirst() instanceof String key) {
-      refresh(KeyRange.of(key));
+      keys.forEach(key -> refresh(KeyRange.of(key.columns().getFirst())));
     }
   }
 
