@@ -51,6 +51,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -198,8 +200,18 @@ class SyncSessionsTest {
   void sessionAbortedWhileOpeningNeverStarts() throws Exception {
     var aborted = new SyncId(SyncId.Role.CLIENT, 1);
     var to = Addresses.of(transport.localAddress());
-    sessions.open(aborted, to, START);
-    sessions.close(aborted, SyncEnd.TIMED_OUT);
+    // While the transport's threads wait, the stream cannot open before the session is aborted.
+    var isAborted = new CompletableFuture<Boolean>();
+    Stream.generate(transport::eventLoop)
+        .limit(64)
+        .distinct()
+        .forEach(loop -> loop.execute(isAborted::join));
+    try {
+      sessions.open(aborted, to, START);
+      sessions.close(aborted, SyncEnd.TIMED_OUT);
+    } finally {
+      isAborted.complete(true);
+    }
     var other =
         new SyncMessage.Start(START.from(), START.cluster(), START.clock(), START.digest() + 1);
     sessions.open(new SyncId(SyncId.Role.CLIENT, 2), to, other);
