@@ -14,6 +14,20 @@ import org.jspecify.annotations.Nullable;
 /// An instance that passed when the outage began is *kept*. It is in the answers while something backs
 /// it: at first that the owner is merely suspected, and then that a peer confirms it. Otherwise it is
 /// left out until a peer does. Once it is *dropped*, no evidence from peers brings it back.
+///
+/// [#keeps] applies the first row that matches. [#end] resets the states, and [Supervisor] has the owner's.
+///
+/// | Instance | Owner | [Evidence] | Next state |
+/// |---|---|---|---|
+/// | dropped | any | any | dropped |
+/// | never kept, and not backed | down | neither `CONFIRMED` nor `FAILING` | left out, and not probed |
+/// | any | any | `LOST` | dropped |
+/// | any | down | `UNREACHABLE`, or no backing or failure for [#UNBACKED_MAX] | dropped |
+/// | may not outlive its owner | down | any | dropped |
+/// | any | any | `FAILING` | left out |
+/// | any | any | `CONFIRMED` | in the answers, and backed |
+/// | any | not down | `INCOMPLETE`, `UNREACHABLE` | in the answers |
+/// | any | down | `INCOMPLETE` | in the answers until [#GRACE] after its last backing, then left out |
 final class Outage {
   /// How long an instance stays in the answers after its last backing, while probers take over.
   static final Duration GRACE = Duration.ofSeconds(3);

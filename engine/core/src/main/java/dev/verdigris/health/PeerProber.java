@@ -25,6 +25,23 @@ import org.jspecify.annotations.Nullable;
 /// TCP itself would repeat a lost SYN only after a second. Attempts and pings are counted, not timed, so
 /// a pause of this node produces no finding. An instance's checks run only while its port is open, so
 /// a dead host occupies none of the driver's slots.
+///
+/// The first row that matches gives the [Finding]. A port is closed after [#ATTEMPTS] failed tests, and
+/// [Duty#isOwnerSilent] defines *silent*. While the owner is `IN_DOUBT` but not silent, `FAILING` and
+/// `EXPIRED` become `WITHDRAWN`.
+///
+/// | Port | Condition | Finding |
+/// |---|---|---|
+/// | not tested yet | | `WITHDRAWN` |
+/// | closed | the owner is silent | `LOST` |
+/// | closed | the finding was `LOST` | `WITHDRAWN`, and all tests start again |
+/// | closed | | `UNREACHABLE` |
+/// | open | a check has failed | `FAILING` |
+/// | open | a check is inconclusive or cannot be run, and an [open port][Outage#acceptsOpenPort] no longer counts | `EXPIRED` |
+/// | open | all checks have a result | `PASSING`; `OPEN` if there is none, or one is inconclusive |
+/// | open | the owner is `IN_DOUBT`, and an open port no longer counts | `FAILING` |
+/// | open | an open port counts, and the owner is `RESTARTING`, or `ACTIVE` after a confirmation | `OPEN` |
+/// | open | | `WITHDRAWN` |
 final class PeerProber {
   /// At 30 % loss in each direction, this many attempts all fail once in 200 times.
   static final int ATTEMPTS = 8;

@@ -22,6 +22,23 @@ import org.jspecify.annotations.Nullable;
 /// Judges the instances of every owner from the membership, the logs and the directory, and assigns
 /// this node's probes. An owner is judged again when one of those changes, and in every round while
 /// a verdict depends on time.
+///
+/// An owner's state is stored in its [Outage]. *Supervising* has none, *suspected* and *down* differ in
+/// [Outage#isDown], *returned* has [Outage#returnedAt], and *resuming* is [Outage#isEnding]. An owner
+/// that was down still counts as down while it is *returned*. An unknown owner starts as *down*.
+///
+/// | State | Event | Next state |
+/// |---|---|---|
+/// | down, and never a member | it is alive | supervising; returned, if clients may have seen it down |
+/// | supervising, resuming | it is suspected | suspected |
+/// | any but down | it is declared down | down. If a peer reports that, and this node has no suspicion: suspected, and down after [#DOUBT_PERIOD] |
+/// | suspected, down | it is alive | returned |
+/// | returned | it is suspected | suspected, or down if it has been down in this outage |
+/// | returned | its generation is unchanged, its current log is complete, or the [wait][#ANNOUNCEMENT_WAIT] is over | resuming |
+/// | resuming | none of its instances is unchecked | supervising |
+/// | any | its log says that this generation has left | down, and no instance is kept |
+/// | down after leaving | it is a member, and its log no longer says so | returned |
+/// | any with an outage | another actor takes over its node | down. The successor continues the outage, as returned if it is alive |
 final class Supervisor {
   /// A member that is reported down without a suspicion has usually left. But nodes of 0.1.0 also
   /// spread false verdicts when a partition heals, so it has this long to rejoin.
