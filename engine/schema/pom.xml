@@ -12,7 +12,11 @@
 
   <artifactId>verdigris-schema</artifactId>
   <name>Verdigris schemas</name>
-  <description>Validates and migrates the schema of replicated tables. The tests are in the store, because they need replicas.</description>
+  <description>Validates and migrates the schema of replicated tables.</description>
+
+  <properties>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -32,4 +36,35 @@
       <artifactId>verdigris-sql</artifactId>
     </dependency>
   </dependencies>
+
+  <!-- The tests share the CRDT engine's fixture as source, because a test jar would be missing in
+       builds that skip the tests. They run on the class path, because the fixture uses packages that
+       the CRDT engine does not export to this module. -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
+                <compileSourceRoot>${maven.multiModuleProjectDirectory}/engine/crr/src/test/java/dev/verdigris/crr/testing</compileSourceRoot>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <useModulePath>false</useModulePath>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.ReplicaGroup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,16 +39,6 @@ class ClusterForeignKeyTest {
   @AfterEach
   void close() {
     replicas.forEach(Replica::close);
-  }
-
-  private static void run(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
   }
 
   private static long count(Replica replica, String from) {

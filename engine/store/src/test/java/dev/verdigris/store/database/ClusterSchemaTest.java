@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.ReplicaGroup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,16 +46,6 @@ class ClusterSchemaTest {
     Replicas.checkAndClose(replicas);
   }
 
-  private static void run(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
-  }
-
   /// Sends all changesets, and returns the definitions that `to` reports as overridden.
   private static List<String> sendAll(Replica from, Replica to) {
     var overridden = new ArrayList<String>();
@@ -84,17 +75,7 @@ class ClusterSchemaTest {
   }
 
   private static String rows(Replica replica, String sql) {
-    var rows = new ArrayList<String>();
-    try (var all = replica.connection().prepare(sql)) {
-      while (all.step()) {
-        var row = new ArrayList<String>();
-        for (int column = 0; column < all.columnCount(); column++) {
-          row.add(all.columnText(column));
-        }
-        rows.add(String.join(",", row.stream().map(String::valueOf).toList()));
-      }
-    }
-    return String.join(" ", rows);
+    return Rows.text(replica, sql);
   }
 
   private static String columns(Replica replica, String table) {

@@ -1,14 +1,13 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Peers.syncMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
@@ -210,31 +209,6 @@ class ConvergenceTest {
     late.applySchema(List.of(SECOND_SCHEMA, KEYS_ONLY, NO_CASE, TRIMMED));
     replicas.add(late);
     syncMissing(replicas.get(random.nextInt(replicas.size() - 1)), late);
-  }
-
-  private static void syncMissing(Replica from, Replica to) {
-    from.versionVector()
-        .forEach(
-            (actor, sourceVersions) -> {
-              ActorVersions targetVersions =
-                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
-              var needs = new ArrayList<Need>();
-              sourceVersions
-                  .completeVersions()
-                  .minus(targetVersions.completeVersions())
-                  .ranges()
-                  .forEach(
-                      range ->
-                          needs.add(
-                              new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, PartialVersion> partial :
-                  targetVersions.partials().entrySet()) {
-                needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
-              }
-              var changesets = new ArrayList<Changeset>();
-              needs.forEach(need -> from.read(need, changesets::add));
-              to.apply(changesets);
-            });
   }
 
   private void check(long seed) {

@@ -1,7 +1,7 @@
 package dev.verdigris.store.database;
 
 import static dev.verdigris.store.database.ReorderedCluster.deliver;
-import static dev.verdigris.store.database.ReorderedCluster.rows;
+import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,7 +101,7 @@ class DeclaredKeyTest {
     cluster.run(a, ADD_KEY);
     Replica copy = cluster.addCopyOf(a);
     deliver(late, copy);
-    assertThat(rows(copy, ROWS)).isEqualTo("1,A 3,c");
+    assertThat(text(copy, ROWS)).isEqualTo("1,A 3,c");
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.verdigris.store.database;
 
 import static dev.verdigris.store.database.ReorderedCluster.deliver;
 import static dev.verdigris.store.database.ReorderedCluster.permutations;
-import static dev.verdigris.store.database.ReorderedCluster.rows;
+import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.CausalContext;
@@ -90,7 +90,7 @@ class DiscardedWritesTest {
     Peers.sendMissing(b, a);
     cluster.sync();
 
-    assertThat(rows(a, LISTED)).isEqualTo(expected);
+    assertThat(text(a, LISTED)).isEqualTo(expected);
   }
 
   @Test
@@ -101,7 +101,7 @@ class DiscardedWritesTest {
     deliver(winner, c);
 
     assertThat(
-            rows(
+            text(
                 c,
                 "SELECT actor, version, written_at, winner_actor, winner_version, winner_written_at"
                     + " FROM verdigris_discarded_writes"))
@@ -118,7 +118,7 @@ class DiscardedWritesTest {
     cluster.run(a, "INSERT INTO login VALUES (1, 'ida')");
     cluster.sync();
 
-    assertThat(rows(a, LISTED)).isEqualTo("unique,login,1,name,ida,null");
+    assertThat(text(a, LISTED)).isEqualTo("unique,login,1,name,ida,null");
   }
 
   @Test
@@ -130,8 +130,8 @@ class DiscardedWritesTest {
     c.readVersion(new DbVersion(2), changes::add);
     a.apply(changes);
 
-    assertThat(rows(c, LISTED)).isEqualTo("cascade,child,5,t,1,null");
-    assertThat(rows(a, LISTED)).isEqualTo("delete,child,5,t,1,null");
+    assertThat(text(c, LISTED)).isEqualTo("cascade,child,5,t,1,null");
+    assertThat(text(a, LISTED)).isEqualTo("delete,child,5,t,1,null");
   }
 
   /// A user trigger makes the capture write clocks immediately.
@@ -166,7 +166,7 @@ class DiscardedWritesTest {
           observer -> {
             deliver(first, observer);
             order.forEach(transaction -> deliver(transaction, observer));
-            assertThat(rows(observer, LISTED)).as("%s", order).isEmpty();
+            assertThat(text(observer, LISTED)).as("%s", order).isEmpty();
           });
     }
     cluster.assertAfterSync(LISTED, "");
@@ -193,7 +193,7 @@ class DiscardedWritesTest {
     cluster.run(a, "UPDATE t SET port = 99");
     Peers.sendMissing(last, a);
 
-    assertThat(rows(a, LISTED)).isEqualTo("overwrite,t,1,port,99,19");
+    assertThat(text(a, LISTED)).isEqualTo("overwrite,t,1,port,99,19");
   }
 
   @Test
@@ -209,7 +209,7 @@ class DiscardedWritesTest {
     c.pruneLog();
     Peers.sendMissing(c, a);
 
-    assertThat(rows(a, LISTED)).isEqualTo("delete,t,1,v,a,null");
+    assertThat(text(a, LISTED)).isEqualTo("delete,t,1,v,a,null");
   }
 
   @Test
@@ -228,8 +228,8 @@ class DiscardedWritesTest {
                 sent.timestamp())));
     deliver(cluster.run(a, "DELETE FROM t"), c);
 
-    assertThat(rows(a, LISTED)).isEqualTo("overwrite,t,1,v,a,b");
-    assertThat(rows(c, LISTED)).isEmpty();
+    assertThat(text(a, LISTED)).isEqualTo("overwrite,t,1,v,a,b");
+    assertThat(text(c, LISTED)).isEmpty();
   }
 
   @Test
@@ -240,7 +240,7 @@ class DiscardedWritesTest {
     Peers.sendMissing(b, a);
 
     assertThat(
-            rows(
+            text(
                 a, "SELECT min(key), max(key), min(length(value)) FROM verdigris_discarded_writes"))
         .isEqualTo("3,11,4000000");
   }
@@ -254,7 +254,7 @@ class DiscardedWritesTest {
       try (Replica later =
           Replica.open(ReplicaConfig.image(a.image()), new HybridClock(() -> now))) {
         later.core().expireDiscardedWrites();
-        assertThat(rows(later, LISTED).isEmpty()).isEqualTo(days > 30);
+        assertThat(text(later, LISTED).isEmpty()).isEqualTo(days > 30);
       }
     }
   }

@@ -1,5 +1,7 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
+import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +9,6 @@ import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
@@ -17,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,31 +65,8 @@ class ForeignKeyTest {
     Replicas.checkAndClose(opened);
   }
 
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
-  }
-
-  private static String rows(Replica replica, String query) {
-    var rows = new ArrayList<String>();
-    try (Statement row = replica.connection().prepare(query)) {
-      while (row.step()) {
-        rows.add(
-            IntStream.range(0, row.columnCount())
-                .mapToObj(i -> String.valueOf(row.columnText(i)))
-                .collect(Collectors.joining(",")));
-      }
-    }
-    return String.join(" ", rows);
-  }
-
   private static String conflicts(Replica replica) {
-    return rows(
+    return text(
         replica,
         "SELECT kind, table_name, key, columns, value, other_table, other_key"
             + " FROM verdigris_conflicts ORDER BY table_name, key");
@@ -120,12 +96,12 @@ class ForeignKeyTest {
     Replica two = replicas.getLast();
     Peers.sendMissing(two, one);
     assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
-    assertThat(rows(one, "SELECT * FROM c")).isEqualTo("7,1,a");
+    assertThat(text(one, "SELECT * FROM c")).isEqualTo("7,1,a");
 
     Peers.sendMissing(one, two);
-    assertThat(rows(two, "SELECT * FROM c")).isEqualTo(expected);
+    assertThat(text(two, "SELECT * FROM c")).isEqualTo(expected);
     Peers.sendMissing(two, one);
-    assertThat(rows(one, "SELECT * FROM c")).isEqualTo(expected);
+    assertThat(text(one, "SELECT * FROM c")).isEqualTo(expected);
     assertThat(conflicts(one) + conflicts(two)).isEmpty();
     assertThat(one.digest()).isEqualTo(two.digest());
   }
@@ -139,7 +115,7 @@ class ForeignKeyTest {
     assertThat(one.resolveOrphans(gracePeriod)).isNull();
     nanos.addAndGet(gracePeriod.toNanos());
     assertThat(one.resolveOrphans(gracePeriod)).isNotNull();
-    assertThat(rows(one, "SELECT * FROM c")).isEmpty();
+    assertThat(text(one, "SELECT * FROM c")).isEmpty();
     assertThat(conflicts(one)).isEmpty();
   }
 
@@ -154,7 +130,7 @@ class ForeignKeyTest {
     nanos.addAndGet(Duration.ofDays(1).toNanos());
     for (Replica replica : replicas) {
       assertThat(replica.resolveOrphans(Duration.ZERO)).isNull();
-      assertThat(rows(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
+      assertThat(text(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
       assertThat(conflicts(replica)).isEqualTo("reference,c,7,p,1,p,1");
     }
     write(one, "UPDATE c SET p = 2");
@@ -193,7 +169,7 @@ class ForeignKeyTest {
     assertThat(three.resolveOrphans(Duration.ZERO)).isNull();
     three.apply(Peers.writtenBy(one));
     assertThat(conflicts(three)).isEmpty();
-    assertThat(rows(three, "SELECT * FROM c")).isEqualTo("7,1");
+    assertThat(text(three, "SELECT * FROM c")).isEqualTo("7,1");
   }
 
   @Test
@@ -208,7 +184,7 @@ class ForeignKeyTest {
     write(two, "INSERT INTO g VALUES (1, 7), (2, 7)");
     Peers.sendMissing(one, two);
     Peers.sendMissing(two, one);
-    assertThat(rows(one, "SELECT * FROM c, g")).isEmpty();
+    assertThat(text(one, "SELECT * FROM c, g")).isEmpty();
     assertThat(one.digest()).isEqualTo(two.digest());
   }
 
@@ -223,7 +199,7 @@ class ForeignKeyTest {
     Replica two = replicas.getLast();
     write(two, "INSERT INTO g VALUES (1, 7)", "INSERT INTO c VALUES (8, 1, 'b')");
     Peers.sendMissing(one, two);
-    assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
+    assertThat(text(two, "SELECT * FROM c")).isEqualTo("7,1,a");
     Peers.sendMissing(two, one);
     assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
     assertThat(conflicts(two)).isEqualTo(conflicts(one));
@@ -246,7 +222,7 @@ class ForeignKeyTest {
     String plain = "CREATE TABLE plain(id, p INTEGER DEFAULT 2 REFERENCES p(id) " + onDelete + ")";
     write(two, plain, "INSERT INTO plain VALUES (9, 1)");
     Peers.sendMissing(one, two);
-    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(expected);
+    assertThat(text(two, "SELECT * FROM plain")).isEqualTo(expected);
     assertThat(conflicts(two)).isEqualTo("reference,c,7,p,1,p,1");
   }
 
@@ -258,9 +234,9 @@ class ForeignKeyTest {
     write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))", "INSERT INTO plain VALUES (1)");
     write(one, "INSERT INTO p VALUES (3, 'z')");
     Peers.sendMissing(one, two);
-    assertThat(rows(two, "SELECT id FROM p")).isEqualTo("2 3");
-    assertThat(rows(two, "SELECT * FROM c")).isEmpty();
-    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo("1");
+    assertThat(text(two, "SELECT id FROM p")).isEqualTo("2 3");
+    assertThat(text(two, "SELECT * FROM c")).isEmpty();
+    assertThat(text(two, "SELECT * FROM plain")).isEqualTo("1");
   }
 
   @Test
@@ -276,7 +252,7 @@ class ForeignKeyTest {
     assertThat(conflicts(one)).isEqualTo("reference,c,2,p,2,p,2");
     one.applySchema(List.of(PARENT, plain));
     assertThat(conflicts(one)).isEmpty();
-    assertThat(rows(one, "SELECT * FROM c")).isEqualTo("1,1 2,2");
+    assertThat(text(one, "SELECT * FROM c")).isEqualTo("1,1 2,2");
   }
 
   @Test
@@ -286,7 +262,7 @@ class ForeignKeyTest {
     write(retired, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
     Replica restarted = open(2, PARENT, child);
     LocalWriteReplayer.replay(retired, restarted.versionVector(), restarted::transact);
-    assertThat(rows(restarted, "SELECT * FROM c")).isEqualTo("1,1 2,1");
+    assertThat(text(restarted, "SELECT * FROM c")).isEqualTo("1,1 2,1");
     assertThat(conflicts(restarted)).isEmpty();
   }
 

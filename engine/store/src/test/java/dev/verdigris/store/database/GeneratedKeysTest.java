@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,16 +41,6 @@ class GeneratedKeysTest {
   @AfterEach
   void close() {
     opened.forEach(Replica::close);
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
   }
 
   private static List<String> texts(Replica replica, String query) {

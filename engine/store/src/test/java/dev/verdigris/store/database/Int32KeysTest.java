@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,14 +36,6 @@ class Int32KeysTest {
   @AfterEach
   void close() {
     opened.forEach(Replica::close);
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          List.of(statements).forEach(session::execute);
-          return true;
-        });
   }
 
   private static long number(Replica replica, String query) {

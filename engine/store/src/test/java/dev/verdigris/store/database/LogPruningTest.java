@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.versions.VersionLog;
@@ -42,10 +43,6 @@ class LogPruningTest {
   @AfterEach
   void close() {
     opened.forEach(Replica::close);
-  }
-
-  private static void write(Replica to, String sql) {
-    to.transact(session -> session.execute(sql));
   }
 
   private static long number(Replica source, String query) {

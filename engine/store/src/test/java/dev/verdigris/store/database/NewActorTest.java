@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.types.CheckProgress;
@@ -27,16 +28,6 @@ class NewActorTest {
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
   @TempDir private Path directory;
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
-  }
 
   private static long count(Replica replica) {
     try (Statement row = replica.connection().prepare("SELECT count(*) FROM t")) {

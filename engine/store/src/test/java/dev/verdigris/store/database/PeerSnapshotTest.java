@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,16 +62,6 @@ class PeerSnapshotTest {
 
   private Replica open(Path file, ActorId ifNew) {
     return Replica.open(ReplicaConfig.file(file, ifNew), clock);
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
   }
 
   private static String rows(Replica replica) {

@@ -1,11 +1,16 @@
 package dev.verdigris.store.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Exchanges changesets between replicas in tests.
 final class Peers {
@@ -37,6 +42,54 @@ final class Peers {
                               changesets::add));
             });
     to.apply(changesets);
+  }
+
+  /// Sends all versions, including those that `to` has, and asserts that none is parked.
+  static void sendAll(Replica from, Replica to) {
+    from.versionVector()
+        .forEach(
+            (actor, versions) -> {
+              var changesets = new ArrayList<Changeset>();
+              from.read(
+                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
+                  changesets::add);
+              assertThat(to.apply(changesets).parked()).isEmpty();
+            });
+  }
+
+  /// Runs [#sendAll] twice between all pairs, to include the writes that replicas make in response.
+  static void sendAllBetween(List<Replica> replicas) {
+    for (int round = 0; round < 2; round++) {
+      for (Replica from : replicas) {
+        replicas.stream().filter(to -> to != from).forEach(to -> sendAll(from, to));
+      }
+    }
+  }
+
+  /// Like [#sendMissing], but also completes partial versions, and asserts that none is parked.
+  static void syncMissing(Replica from, Replica to) {
+    from.versionVector()
+        .forEach(
+            (actor, sourceVersions) -> {
+              ActorVersions targetVersions =
+                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
+              var needs = new ArrayList<Need>();
+              sourceVersions
+                  .completeVersions()
+                  .minus(targetVersions.completeVersions())
+                  .ranges()
+                  .forEach(
+                      range ->
+                          needs.add(
+                              new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
+              for (Map.Entry<DbVersion, PartialVersion> partial :
+                  targetVersions.partials().entrySet()) {
+                needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
+              }
+              var changesets = new ArrayList<Changeset>();
+              needs.forEach(need -> from.read(need, changesets::add));
+              assertThat(to.apply(changesets).parked()).isEmpty();
+            });
   }
 
   /// Makes a replica roll back whenever it stores a new clock of table `t` that satisfies the

@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.Checker;
@@ -41,16 +42,6 @@ class ReaperTest {
   @AfterEach
   void close() {
     opened.forEach(Replica::close);
-  }
-
-  private static void write(Replica to, String... statements) {
-    to.transact(
-        session -> {
-          for (String sql : statements) {
-            session.execute(sql);
-          }
-          return true;
-        });
   }
 
   private static String text(Replica replica, String query) {

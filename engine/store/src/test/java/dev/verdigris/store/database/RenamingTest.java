@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.ReplicaGroup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,16 +48,6 @@ class RenamingTest {
       assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
       replica.close();
     }
-  }
-
-  private static void run(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
   }
 
   private void syncAll() {

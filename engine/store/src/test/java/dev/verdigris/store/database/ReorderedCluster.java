@@ -1,12 +1,11 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Rows.text;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.RemoteResult;
@@ -84,23 +83,7 @@ final class ReorderedCluster implements AutoCloseable {
 
   /// Delivers everything, including the writes that replicas make in response.
   void sync() {
-    for (int round = 0; round < 2; round++) {
-      for (Replica from : replicas) {
-        replicas.stream().filter(to -> to != from).forEach(to -> sendAll(from, to));
-      }
-    }
-  }
-
-  private static void sendAll(Replica from, Replica to) {
-    from.versionVector()
-        .forEach(
-            (actor, versions) -> {
-              var changesets = new ArrayList<Changeset>();
-              from.read(
-                  new Need.Whole(actor, VersionRange.of(1, versions.head().value())),
-                  changesets::add);
-              assertThat(to.apply(changesets).parked()).isEmpty();
-            });
+    Peers.sendAllBetween(replicas);
   }
 
   /// Runs `test` with a new replica, which is not part of the cluster.
@@ -118,7 +101,7 @@ final class ReorderedCluster implements AutoCloseable {
           observer -> {
             deliver(first, observer);
             order.forEach(transaction -> deliver(transaction, observer));
-            assertThat(rows(observer, query)).as("%s", order).isEqualTo(expected);
+            assertThat(text(observer, query)).as("%s", order).isEqualTo(expected);
           });
     }
     assertAfterSync(query, expected);
@@ -127,7 +110,7 @@ final class ReorderedCluster implements AutoCloseable {
   void assertAfterSync(String query, String expected) {
     sync();
     for (Replica replica : replicas) {
-      assertThat(rows(replica, query)).as("%s", replica.actor()).isEqualTo(expected);
+      assertThat(text(replica, query)).as("%s", replica.actor()).isEqualTo(expected);
     }
   }
 
@@ -146,20 +129,6 @@ final class ReorderedCluster implements AutoCloseable {
       }
     }
     return all;
-  }
-
-  static String rows(Replica replica, String query) {
-    var rows = new ArrayList<String>();
-    try (var all = replica.connection().prepare(query)) {
-      while (all.step()) {
-        var row = new ArrayList<String>();
-        for (int column = 0; column < all.columnCount(); column++) {
-          row.add(String.valueOf(all.columnText(column)));
-        }
-        rows.add(String.join(",", row));
-      }
-    }
-    return String.join(" ", rows);
   }
 
   @Override

@@ -6,13 +6,29 @@ import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.time.WallClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// In-memory replicas on a shared clock that advances by one second on each reading.
+/// In-memory replicas on a shared clock. By default, it advances by one second on each reading.
 final class ReplicaGroup implements AutoCloseable {
   private final List<Replica> replicas = new ArrayList<>();
-  private long seconds = 1_700_000_000;
+  private final WallClock clock;
+
+  ReplicaGroup() {
+    var seconds = new AtomicLong(1_700_000_000);
+    clock = () -> seconds.getAndIncrement() * 1_000_000_000L;
+  }
+
+  /// Creates a group whose clock stands still.
+  ReplicaGroup(long unixNanos) {
+    clock = () -> unixNanos;
+  }
+
+  List<Replica> all() {
+    return List.copyOf(replicas);
+  }
 
   /// Opens a replica whose tables are created with DDL.
   Replica open() {
@@ -34,7 +50,7 @@ final class ReplicaGroup implements AutoCloseable {
   }
 
   Replica open(ReplicaConfig config) {
-    Replica replica = Replica.open(config, new HybridClock(() -> seconds++ * 1_000_000_000L));
+    Replica replica = Replica.open(config, new HybridClock(clock));
     replicas.add(replica);
     return replica;
   }
@@ -59,6 +75,11 @@ final class ReplicaGroup implements AutoCloseable {
   static void sync(Replica one, Replica other) {
     Peers.sendMissing(one, other);
     Peers.sendMissing(other, one);
+  }
+
+  /// Delivers everything, including the writes that replicas make in response.
+  void syncAll() {
+    Peers.sendAllBetween(replicas);
   }
 
   @Override

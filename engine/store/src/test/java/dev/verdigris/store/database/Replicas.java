@@ -6,9 +6,18 @@ import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.types.CheckProgress;
 import java.util.List;
 
-/// Cleans up the replicas of a test.
+/// Writes to and cleans up the replicas of a test.
 final class Replicas {
   private Replicas() {}
+
+  /// Runs the statements in one transaction.
+  static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          List.of(statements).forEach(session::execute);
+          return true;
+        });
+  }
 
   /// Asserts that the rows, clocks, version log and version vector of each replica are consistent,
   /// and closes it.

@@ -2,7 +2,7 @@ package dev.verdigris.store.database;
 
 import static dev.verdigris.store.database.ReorderedCluster.deliver;
 import static dev.verdigris.store.database.ReorderedCluster.permutations;
-import static dev.verdigris.store.database.ReorderedCluster.rows;
+import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.store.database.ReorderedCluster.Transaction;
@@ -40,7 +40,7 @@ class SchemaArrivalOrderTest {
   void writeGoesToRecreatedTableBeforeTheDropArrives() {
     cluster.run(a, "DROP TABLE t");
     assertThat(deliver(cluster.run(a, "CREATE TABLE t(id int PRIMARY KEY, x TEXT)"), b)).isEmpty();
-    assertThat(rows(b, NAMES)).isEqualTo("t.x");
+    assertThat(text(b, NAMES)).isEqualTo("t.x");
     cluster.run(b, "INSERT INTO t VALUES (3, 'kept')");
     cluster.assertAfterSync("SELECT * FROM t", "3,kept");
   }
@@ -90,9 +90,9 @@ class SchemaArrivalOrderTest {
             deliver(creation, observer);
             for (Transaction transaction : order) {
               assertThat(deliver(transaction, observer)).as("%s", order).isEmpty();
-              assertThat(rows(observer, NAMES)).as("%s", order).doesNotContain("_2");
+              assertThat(text(observer, NAMES)).as("%s", order).doesNotContain("_2");
             }
-            assertThat(rows(observer, NAMES)).as("%s", order).isEqualTo(finalNames);
+            assertThat(text(observer, NAMES)).as("%s", order).isEqualTo(finalNames);
           });
     }
   }

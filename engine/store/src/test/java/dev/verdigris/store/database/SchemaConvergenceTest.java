@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Peers.syncMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.Checker;
@@ -7,8 +8,6 @@ import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.schema.Permission;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -398,30 +396,5 @@ class SchemaConvergenceTest {
         order.forEach(from -> syncMissing(from, to));
       }
     }
-  }
-
-  private static void syncMissing(Replica from, Replica to) {
-    from.versionVector()
-        .forEach(
-            (actor, sourceVersions) -> {
-              ActorVersions targetVersions =
-                  to.versionVector().getOrDefault(actor, ActorVersions.EMPTY);
-              var needs = new ArrayList<Need>();
-              sourceVersions
-                  .completeVersions()
-                  .minus(targetVersions.completeVersions())
-                  .ranges()
-                  .forEach(
-                      range ->
-                          needs.add(
-                              new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
-              for (Map.Entry<DbVersion, PartialVersion> partial :
-                  targetVersions.partials().entrySet()) {
-                needs.add(new Need.Part(actor, partial.getKey(), partial.getValue().missing()));
-              }
-              var changesets = new ArrayList<Changeset>();
-              needs.forEach(need -> from.read(need, changesets::add));
-              assertThat(to.apply(changesets).parked()).isEmpty();
-            });
   }
 }

@@ -10,7 +10,7 @@ import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The child process of [LargeVersionTest], which runs with a 32 MiB heap.
+/// The child process of [SmallHeapTest], which runs with a 32 MiB heap.
 final class SmallHeap {
   /// The keys alone would fill the heap if each were an object.
   static final int ROWS = 400_000;

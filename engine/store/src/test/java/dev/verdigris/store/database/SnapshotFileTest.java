@@ -1,5 +1,6 @@
 package dev.verdigris.store.database;
 
+import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,16 +55,6 @@ class SnapshotFileTest {
       SnapshotFile.copy(database, snapshot, () -> false);
       write(node, "INSERT INTO t VALUES (4, 'later', 4)", "UPDATE t SET b = 'later'");
     }
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
   }
 
   private Replica open(Path file, ActorId ifNew) {

@@ -1,13 +1,14 @@
 package dev.verdigris.store.database;
 
 import static dev.verdigris.store.database.Peers.sendMissing;
+import static dev.verdigris.store.database.ReplicaGroup.run;
+import static dev.verdigris.store.database.Rows.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
@@ -18,9 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,59 +31,18 @@ class UniqueTest {
       "CREATE TABLE person(id INTEGER PRIMARY KEY, "
           + "email TEXT UNIQUE, login TEXT NOT NULL UNIQUE, rank INTEGER NOT NULL UNIQUE)";
 
-  private final List<Replica> replicas = new ArrayList<>();
-  private long seconds = 1_700_000_000;
-  private final Replica a = replica();
-  private final Replica b = replica();
-
-  /// Opens a replica on a shared clock that advances by one second on each reading.
-  private Replica replica() {
-    Replica replica =
-        Replica.open(
-            ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
-            new HybridClock(() -> seconds++ * 1_000_000_000L));
-    replica.setDdlMode(Ddl.CLUSTER);
-    replicas.add(replica);
-    return replica;
-  }
-
-  @AfterEach
-  void checkAndClose() {
-    Replicas.checkAndClose(replicas);
-  }
-
-  private static void run(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return true;
-        });
-  }
+  @AutoClose private final ReplicaGroup group = new ReplicaGroup();
+  private final Replica a = group.open();
+  private final Replica b = group.open();
 
   private void syncAll() {
     sendMissing(a, b);
     sendMissing(b, a);
   }
 
-  private static String rows(Replica replica, String sql) {
-    var rows = new ArrayList<String>();
-    try (var all = replica.connection().prepare(sql)) {
-      while (all.step()) {
-        var row = new ArrayList<String>();
-        for (int column = 0; column < all.columnCount(); column++) {
-          row.add(String.valueOf(all.columnText(column)));
-        }
-        rows.add(String.join(",", row));
-      }
-    }
-    return String.join(" ", rows);
-  }
-
   private void assertOnBoth(String sql, String expected) {
-    assertThat(rows(a, sql)).isEqualTo(expected);
-    assertThat(rows(b, sql)).isEqualTo(expected);
+    assertThat(text(a, sql)).isEqualTo(expected);
+    assertThat(text(b, sql)).isEqualTo(expected);
   }
 
   private static final String CONFLICTS =
@@ -131,7 +90,7 @@ class UniqueTest {
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
     syncAll();
     run(b, "UPDATE person SET email = 'i@x' WHERE id = 1");
-    assertThat(rows(b, "SELECT id, email FROM person")).isEqualTo("1,i@x 2,ida@x");
+    assertThat(text(b, "SELECT id, email FROM person")).isEqualTo("1,i@x 2,ida@x");
     syncAll();
     assertOnBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
     assertOnBoth(CONFLICTS, "");
@@ -204,7 +163,7 @@ class UniqueTest {
     run(b, "INSERT INTO t VALUES (3, 'x'), (4, 'y'), (5, 'y')");
     assertThatThrownBy(() -> run(b, "CREATE UNIQUE INDEX t_code ON t(code)"))
         .hasMessageContaining("3 rows with the same code");
-    assertThat(rows(b, "SELECT count(DISTINCT code) FROM t")).isEqualTo("2");
+    assertThat(text(b, "SELECT count(DISTINCT code) FROM t")).isEqualTo("2");
     run(a, "CREATE UNIQUE INDEX t_code ON t(code)");
     syncAll();
     assertOnBoth("SELECT * FROM t", "1,x 2,y 3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
@@ -285,11 +244,11 @@ class UniqueTest {
     SnapshotFile.resetForNewCluster(backup, () -> false);
     try (Replica restored =
         Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(() -> 0))) {
-      assertThat(rows(restored, "SELECT id, email FROM person ORDER BY id"))
+      assertThat(text(restored, "SELECT id, email FROM person ORDER BY id"))
           .isEqualTo("1,ida@x 2,null");
-      assertThat(rows(restored, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+      assertThat(text(restored, CONFLICTS)).isEqualTo("2,email,ida@x,1");
       run(restored, "DELETE FROM person WHERE id = 1");
-      assertThat(rows(restored, "SELECT email FROM person")).isEqualTo("ida@x");
+      assertThat(text(restored, "SELECT email FROM person")).isEqualTo("ida@x");
       assertThat(Checker.check(restored.connection(), CheckProgress.NONE).findings()).isEmpty();
     }
   }
@@ -343,9 +302,9 @@ class UniqueTest {
     run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
     syncAll();
-    Replica late = replica();
+    Replica late = group.open();
     sendMissing(a, late);
-    assertThat(rows(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+    assertThat(text(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");
     assertThat(late.digest()).isEqualTo(a.digest());
   }
 }

@@ -1,14 +1,12 @@
-package dev.verdigris.store.database;
+package dev.verdigris.crr.capture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorId;
+import dev.verdigris.crr.testing.TestDatabase;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,9 +20,8 @@ class TriggerUpgradeTest {
   @TempDir private Path directory;
   private String current = "";
 
-  private Replica open() {
-    return Replica.open(
-        ReplicaConfig.file(directory.resolve("db"), new ActorId(0, 1)), new HybridClock(() -> 1));
+  private TestDatabase open() {
+    return TestDatabase.inFile(directory.resolve("db"), 1, new HybridClock(() -> 1));
   }
 
   private static String trigger(Connection connection) {
@@ -36,8 +33,8 @@ class TriggerUpgradeTest {
 
   @BeforeEach
   void createDatabaseWithOutdatedTriggers() {
-    try (Replica replica = open()) {
-      replica.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)"));
+    try (TestDatabase replica = open()) {
+      replica.create("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)");
       current = trigger(replica.connection());
       String outdated =
           current.replaceAll(
@@ -50,7 +47,7 @@ class TriggerUpgradeTest {
 
   @Test
   void outdatedTriggersAreRecreatedOnOpen() {
-    try (Replica replica = open()) {
+    try (TestDatabase replica = open()) {
       assertThat(trigger(replica.connection())).isEqualTo(current);
     }
   }

@@ -1,15 +1,15 @@
-package dev.verdigris.store.database;
+package dev.verdigris.crr.conflicts;
 
+import static dev.verdigris.crr.testing.TestDatabase.sendMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorId;
-import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.crr.testing.TestDatabase;
+import dev.verdigris.crr.testing.TestDatabases;
 import dev.verdigris.time.HybridClock;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,52 +23,33 @@ class CaseInsensitiveUniqueTest {
           "CREATE UNIQUE INDEX by_email ON t(lower(email))",
           "CREATE UNIQUE INDEX by_login ON t(team, upper(login))");
 
-  private final List<Replica> replicas = List.of(open(1), open(2), open(3));
+  @AutoClose private final TestDatabases databases = new TestDatabases();
+  private final List<TestDatabase> replicas = List.of(open(1), open(2), open(3));
 
-  private static Replica open(int number) {
-    Replica replica =
-        Replica.open(
-            ReplicaConfig.memory(new ActorId(0, number)),
-            new HybridClock(() -> 1_000_000_000L * number));
-    replica.applySchema(SCHEMA);
-    return replica;
-  }
-
-  @AfterEach
-  void close() {
-    replicas.forEach(Replica::close);
+  private TestDatabase open(int number) {
+    return databases
+        .open(number, new HybridClock(() -> 1_000_000_000L * number))
+        .create(SCHEMA.toArray(String[]::new));
   }
 
   private void run(int replica, String sql) {
-    replicas.get(replica).transact(session -> session.execute(sql));
+    replicas.get(replica).write(sql);
   }
 
-  private void sync() {
-    replicas.forEach(to -> replicas.forEach(from -> Peers.sendMissing(from, to)));
-  }
-
-  private static String rows(Replica replica) {
-    try (Statement row =
-        replica
-            .connection()
-            .prepare(
-                "SELECT group_concat(concat_ws(':', id, email, team, login), ' ' ORDER BY id) FROM"
-                    + " t")) {
-      row.step();
-      return String.valueOf(row.columnText(0));
-    }
+  private static String rows(TestDatabase replica) {
+    return replica.rows("SELECT concat_ws(':', id, email, team, login) FROM t ORDER BY id");
   }
 
   @Test
   void firstWriteKeepsValueThatDiffersOnlyInCase() {
     run(0, "INSERT INTO t VALUES (1, 'Ida@x', 7, 'ida')");
     run(1, "INSERT INTO t VALUES (2, 'ida@X', 7, 'Ida')");
-    sync();
+    databases.sync();
     assertThat(replicas)
         .map(CaseInsensitiveUniqueTest::rows)
         .containsOnly("1:Ida@x:7:ida 2:7:Ida (conflict 2)");
     run(2, "DELETE FROM t WHERE id = 1");
-    sync();
+    databases.sync();
     assertThat(replicas).map(CaseInsensitiveUniqueTest::rows).containsOnly("2:ida@X:7:Ida");
   }
 
@@ -96,10 +77,10 @@ class CaseInsensitiveUniqueTest {
             default -> "DELETE FROM t WHERE id = " + id;
           });
       if (random.nextInt(5) == 0) {
-        Peers.sendMissing(replicas.get(random.nextInt(replicas.size())), replicas.get(replica));
+        sendMissing(replicas.get(random.nextInt(replicas.size())), replicas.get(replica));
       }
     }
-    sync();
+    databases.sync();
     assertThat(replicas)
         .as("seed %d", seed)
         .map(CaseInsensitiveUniqueTest::rows)

@@ -1,30 +1,24 @@
-package dev.verdigris.store.database;
+package dev.verdigris.crr.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.crr.testing.TestDatabase;
+import dev.verdigris.crr.testing.TestDatabases;
 import dev.verdigris.crr.versions.Chunks;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
-import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.time.HybridClock;
-import java.io.File;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,58 +34,21 @@ class LargeVersionTest {
   private static final String FILL =
       NUMBERS + "INSERT INTO t SELECT i, format('%0200d', i), i FROM n";
 
-  private final HybridClock clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
-  private final List<Replica> opened = new ArrayList<>();
+  @AutoClose private final TestDatabases databases = new TestDatabases();
 
   @AfterEach
-  void close() {
-    Replicas.checkAndClose(opened);
-  }
-
-  @Test
-  @Tag("long")
-  void smallHeapMergesAndRelaysLargeVersionButRejectsOversizedWrite(@TempDir Path directory)
-      throws Exception {
-    String classes =
-        System.getProperty("java.class.path")
-            + File.pathSeparator
-            + System.getProperty("jdk.module.path", "");
-    Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-Xmx32m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classes,
-                SmallHeap.class.getName(),
-                directory.toString())
-            .redirectErrorStream(true)
-            .start();
-    try {
-      String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-      assertThat(output)
-          .contains(
-              "merged " + SmallHeap.ROWS,
-              "relayed " + SmallHeap.ROWS,
-              "more rows than this node's heap allows",
-              "remaining " + SmallHeap.ROWS);
-      assertThat(child.waitFor()).as(output).isZero();
-    } finally {
-      child.destroyForcibly();
-    }
+  void assertConsistent() {
+    databases.all().forEach(database -> assertThat(database.findings()).isEmpty());
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void chunksMayOverlapAndArriveInAnyOrder(int seed) {
-    Replica one = open(TABLE);
-    Replica two = open(TABLE);
-    write(one, FILL);
+    TestDatabase one = open(TABLE);
+    TestDatabase two = open(TABLE);
+    one.write(FILL);
     var random = new Random(seed);
-    List<Changeset> chunks = Peers.writtenBy(one);
+    List<Changeset> chunks = one.written();
     Changeset.Full complete = joined(chunks);
     for (int i = 0; i < 30; i++) {
       int first = random.nextInt(ROWS);
@@ -102,7 +59,7 @@ class LargeVersionTest {
     applySingly(two, chunks);
 
     assertThat(two.digest()).isEqualTo(one.digest());
-    assertThat(joined(all(two, one))).isEqualTo(complete);
+    assertThat(joined(two.writtenBy(one.actor()))).isEqualTo(complete);
   }
 
   /// In versions imported from Corrosion, each cell has its own sequence number.
@@ -111,10 +68,10 @@ class LargeVersionTest {
     String checked =
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b, "
             + "CHECK ((a IS NULL) = (b IS NULL)))";
-    Replica one = open(checked);
-    Replica two = open(checked);
-    write(one, FILL);
-    Changeset.Full complete = joined(Peers.writtenBy(one));
+    TestDatabase one = open(checked);
+    TestDatabase two = open(checked);
+    one.write(FILL);
+    Changeset.Full complete = joined(one.written());
     var cells = new ArrayList<Change>();
     for (Change cell : complete.changes()) {
       cells.add(
@@ -149,52 +106,51 @@ class LargeVersionTest {
   @Test
   void unknownTableInLastChunkIsStored() {
     String later = "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)";
-    Replica one = open(TABLE, later);
-    Replica two = open(TABLE);
-    write(one, FILL, "INSERT INTO u VALUES (1, 2)");
+    TestDatabase one = open(TABLE, later);
+    TestDatabase two = open(TABLE);
+    one.write(FILL, "INSERT INTO u VALUES (1, 2)");
 
-    applySingly(two, Peers.writtenBy(one));
-    two.applySchema(List.of(TABLE, later));
+    applySingly(two, one.written());
+    two.create(later);
 
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
   @Test
   void versionWithRejectedLastRowIsParkedRelayedAndMergedLater() {
-    Replica one = open(TABLE);
-    Replica two = open(TABLE);
-    Replica three = open(TABLE);
+    TestDatabase one = open(TABLE);
+    TestDatabase two = open(TABLE);
+    TestDatabase three = open(TABLE);
     two.connection()
         .exec(
             "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN (SELECT max(b) FROM t) >"
                 + " "
                 + ROWS * 9 / 10
                 + " BEGIN SELECT RAISE(ABORT, 'injected'); END");
-    write(one, FILL);
+    one.write(FILL);
 
-    applySingly(two, Peers.writtenBy(one));
-    assertThat(Rows.text(two, "SELECT count(*) FROM t")).isEqualTo("0");
-    assertThat(two.core().merger().retryParked().parked()).hasSize(1);
-    applySingly(three, all(two, one));
+    applySingly(two, one.written());
+    assertThat(two.rows("SELECT count(*) FROM t")).isEqualTo("0");
+    assertThat(two.retryParked().parked()).hasSize(1);
+    applySingly(three, two.writtenBy(one.actor()));
     assertThat(three.digest()).isEqualTo(one.digest());
 
     two.connection().exec("DROP TRIGGER rejects");
-    assertThat(two.core().merger().retryParked().touched().rows()).isEqualTo(ROWS);
+    assertThat(two.retryParked().touched().count()).isEqualTo(ROWS);
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
   @Test
   void partialVersionServesTheRequestedChunks() {
-    Replica one = open(TABLE);
-    Replica two = open(TABLE);
-    write(one, FILL);
-    List<Changeset> chunks = Peers.writtenBy(one);
+    TestDatabase one = open(TABLE);
+    TestDatabase two = open(TABLE);
+    one.write(FILL);
+    List<Changeset> chunks = one.written();
     applySingly(two, chunks.subList(0, chunks.size() - 1));
     long second = ((Changeset.Full) chunks.get(1)).seqs().first().value();
 
-    var changesets = new ArrayList<Changeset>();
-    two.read(
-        new Need.Part(one.actor(), new DbVersion(1), RangeSet.of(second, ROWS)), changesets::add);
+    List<Changeset> changesets =
+        two.read(new Need.Part(one.actor(), new DbVersion(1), RangeSet.of(second, ROWS)));
 
     assertThat(changesets).isEqualTo(chunks.subList(1, chunks.size() - 1));
   }
@@ -206,42 +162,25 @@ class LargeVersionTest {
       "CREATE TABLE p(id TEXT PRIMARY KEY NOT NULL, n)",
       "CREATE TABLE c(id INTEGER PRIMARY KEY NOT NULL, p TEXT REFERENCES p)"
     };
-    Replica one = open(schema);
-    Replica two = open(schema);
-    write(one, NUMBERS + "INSERT INTO p SELECT format('%02000d', i), i FROM n");
-    applySingly(two, Peers.writtenBy(one));
-    write(two, "INSERT INTO c SELECT n, id FROM p WHERE n IN (1, " + ROWS + ")");
-    write(one, "DELETE FROM p");
+    TestDatabase one = open(schema);
+    TestDatabase two = open(schema);
+    one.write(NUMBERS + "INSERT INTO p SELECT format('%02000d', i), i FROM n");
+    applySingly(two, one.written());
+    two.write("INSERT INTO c SELECT n, id FROM p WHERE n IN (1, " + ROWS + ")");
+    one.write("DELETE FROM p");
 
-    applySingly(two, Peers.writtenBy(one));
+    applySingly(two, one.written());
 
-    assertThat(Rows.text(two, "SELECT count(*) FROM verdigris_conflicts")).isEqualTo("2");
+    assertThat(two.rows("SELECT count(*) FROM verdigris_conflicts")).isEqualTo("2");
   }
 
-  private Replica open(String... schema) {
-    Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, opened.size() + 1L)), clock);
-    replica.applySchema(List.of(schema));
-    opened.add(replica);
-    return replica;
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          List.of(statements).forEach(session::execute);
-          return true;
-        });
+  private TestDatabase open(String... tables) {
+    return databases.open(databases.all().size() + 1L).create(tables);
   }
 
   /// Applies the chunks one at a time, so that they pass through the buffer table.
-  private static void applySingly(Replica replica, List<Changeset> chunks) {
+  private static void applySingly(TestDatabase replica, List<Changeset> chunks) {
     chunks.forEach(chunk -> replica.apply(List.of(chunk)));
-  }
-
-  private static List<Changeset> all(Replica source, Replica writer) {
-    var changesets = new ArrayList<Changeset>();
-    source.read(new Need.Whole(writer.actor(), VersionRange.of(1, 1)), changesets::add);
-    return changesets;
   }
 
   private static Changeset.Full joined(List<Changeset> chunks) {

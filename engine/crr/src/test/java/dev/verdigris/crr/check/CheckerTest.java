@@ -1,10 +1,11 @@
-package dev.verdigris.store.database;
+package dev.verdigris.crr.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.tables.Names;
+import dev.verdigris.crr.testing.TestDatabase;
+import dev.verdigris.crr.testing.TestDatabases;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.crr.types.CheckReport;
 import dev.verdigris.crr.types.Finding;
@@ -17,16 +18,11 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
-import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -45,9 +41,6 @@ class CheckerTest {
   private static final String KEYS =
       "CREATE TABLE \"odd \"\"name\"(x TEXT NOT NULL, y NOT NULL, "
           + "PRIMARY KEY (y, x)) WITHOUT ROWID";
-  private static final HybridClock CLOCK = new HybridClock(() -> 1_700_000_000_000_000_000L);
-  private static final ActorId LOCAL = new ActorId(0, 1);
-  private static final ActorId OTHER = new ActorId(0, 2);
   private static final ActorId THIRD = new ActorId(0, 3);
 
   private static final int PAGE_BYTES = 4_096;
@@ -58,47 +51,34 @@ class CheckerTest {
   /// gap, a partially received version and a parked version.
   @BeforeAll
   static void build() {
-    try (Replica local = open(ReplicaConfig.memory(LOCAL));
-        Replica other = open(ReplicaConfig.memory(OTHER))) {
-      local.applySchema(List.of(FIRST, KEYS));
-      other.applySchema(List.of(FIRST, KEYS));
-      write(local, "INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3), (4, 'd', 4)");
-      write(local, "INSERT INTO \"odd \"\"name\" VALUES ('k', x'01'), ('l', 2.5)");
-      write(local, "DELETE FROM t WHERE id IN (2, 3)");
-      write(local, "INSERT INTO t VALUES (3, 'again', 0)");
-      sendAll(local, other);
-      write(other, "UPDATE t SET a = 'other' WHERE id = 1", "INSERT INTO t VALUES (5, 5, 5)");
-      write(other, "UPDATE t SET id = 6 WHERE id = 4");
-      sendAll(other, local);
-      local.applySchema(List.of(FIRST.replace("b)", "b, later DEFAULT 7)"), KEYS));
-      write(local, "UPDATE t SET later = 8 WHERE id = 5");
+    try (var databases = new TestDatabases()) {
+      TestDatabase local = databases.open(1).create(KEYS, FIRST);
+      TestDatabase other = databases.open(2).create(KEYS, FIRST);
+      local.write("INSERT INTO t VALUES (1, 'a', 1), (2, 'b', 2), (3, 'c', 3), (4, 'd', 4)");
+      local.write("INSERT INTO \"odd \"\"name\" VALUES ('k', x'01'), ('l', 2.5)");
+      local.write("DELETE FROM t WHERE id IN (2, 3)");
+      local.write("INSERT INTO t VALUES (3, 'again', 0)");
+      other.apply(local.written());
+      other.write("UPDATE t SET a = 'other' WHERE id = 1", "INSERT INTO t VALUES (5, 5, 5)");
+      other.write("UPDATE t SET id = 6 WHERE id = 4");
+      local.apply(other.written());
+      local.alter(
+          engine -> {
+            local.connection().exec("ALTER TABLE t ADD COLUMN later DEFAULT 7");
+            engine
+                .alterations()
+                .registerAddedColumns(Objects.requireNonNull(engine.tables().find("t")));
+            engine.alterations().finish();
+            return true;
+          });
+      local.write("UPDATE t SET later = 8 WHERE id = 5");
       local.apply(
           List.of(
               chunk(THIRD, 1, 0, 0, 1, "a"),
               chunk(THIRD, 9, 0, 0, 0, "a"),
               chunk(THIRD, 4, 0, 0, 0, "id"))); // Parked, because "id" is a key column here.
-      image = local.image();
+      image = local.connection().serialize();
     }
-  }
-
-  private static Replica open(ReplicaConfig config) {
-    return Replica.open(config, CLOCK);
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return statements.length;
-        });
-  }
-
-  private static void sendAll(Replica from, Replica to) {
-    var changesets = new ArrayList<Changeset>();
-    from.read(new Need.Whole(from.actor(), VersionRange.of(1, 100)), changesets::add);
-    to.apply(changesets);
   }
 
   private static Changeset chunk(

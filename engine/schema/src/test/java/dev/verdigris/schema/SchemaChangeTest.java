@@ -1,80 +1,49 @@
-package dev.verdigris.store.database;
+package dev.verdigris.schema;
 
+import static dev.verdigris.crr.testing.TestDatabase.sendAll;
+import static dev.verdigris.schema.Schemas.applyDestructively;
+import static dev.verdigris.schema.Schemas.applySchema;
+import static dev.verdigris.schema.Schemas.open;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.verdigris.model.ActorId;
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.testing.TestDatabase;
+import dev.verdigris.crr.testing.TestDatabase.Altered;
+import dev.verdigris.crr.testing.TestDatabase.Commit;
+import dev.verdigris.crr.testing.TestDatabases;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.schema.Permission;
-import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaException.Code;
-import dev.verdigris.schema.SchemaText;
-import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.Commit;
-import dev.verdigris.store.RemoteResult;
-import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.SchemaResult;
-import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Order(2)
 class SchemaChangeTest {
   private static final String T = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b)";
   private static final String T_WITHOUT_B =
       "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT)";
 
-  private final HybridClock clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
-  private final List<Replica> opened = new ArrayList<>();
-  private final Replica one = open(1, T);
-  private final Replica two = open(2, T);
-
-  private Replica open(long id, String... schema) {
-    Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
-    opened.add(replica);
-    replica.applySchema(List.of(schema));
-    return replica;
-  }
-
-  @AfterEach
-  void close() {
-    opened.forEach(Replica::close);
-  }
-
-  private static void write(Replica replica, String... statements) {
-    replica.transact(
-        session -> {
-          for (String statement : statements) {
-            session.execute(statement);
-          }
-          return 0L;
-        });
-  }
-
-  private static SchemaResult applyDestructively(Replica replica, String... schema) {
-    return replica.applySchema(SchemaText.all("test", List.of(schema)), Permission.DESTRUCTIVE);
-  }
+  @AutoClose private final TestDatabases databases = new TestDatabases();
+  private final TestDatabase one = open(databases, 1, T);
+  private final TestDatabase two = open(databases, 2, T);
 
   @Test
   void nameDifferingOnlyInCaseIsRejected() {
-    one.applySchema(List.of("CREATE TABLE kv(k TEXT PRIMARY KEY NOT NULL, v)"));
+    applySchema(one, List.of("CREATE TABLE kv(k TEXT PRIMARY KEY NOT NULL, v)"));
     for (String schema :
         List.of(
             "CREATE TABLE KV(k TEXT PRIMARY KEY NOT NULL, v)",
@@ -85,53 +54,34 @@ class SchemaChangeTest {
   }
 
   private static SchemaException rejection(
-      Replica replica, Permission permission, String... schema) {
+      TestDatabase replica, Permission permission, String... schema) {
     return Objects.requireNonNull(
         catchThrowableOfType(
             SchemaException.class,
-            () -> replica.applySchema(SchemaText.all("test", List.of(schema)), permission)));
-  }
-
-  private static String rows(Replica replica, String query) {
-    var text = new StringBuilder();
-    try (Statement row = replica.connection().prepare(query)) {
-      while (row.step()) {
-        for (int i = 0; i < row.columnCount(); i++) {
-          text.append(i == 0 ? text.isEmpty() ? "" : " " : ",").append(row.columnText(i));
-        }
-      }
-    }
-    return text.toString();
-  }
-
-  private static void sendAll(Replica from, Replica to) {
-    var changesets = new ArrayList<Changeset>();
-    for (ActorId actor : from.versionVector().keySet()) {
-      from.read(new Need.Whole(actor, VersionRange.of(1, 1_000)), changesets::add);
-    }
-    assertThat(to.apply(changesets).parked()).isEmpty();
+            () -> applySchema(replica, SchemaText.all("test", List.of(schema)), permission)));
   }
 
   @Test
   void addingColumnTouchesNoRowAndCreatesNoVersion() {
-    write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
+    one.write("INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     String before =
-        rows(one, "SELECT hex(__vg_cells) FROM t__vg_clock")
-            + rows(one, "SELECT count(*) FROM __vg_log");
+        one.rows("SELECT hex(__vg_cells) FROM t__vg_clock")
+            + one.rows("SELECT count(*) FROM __vg_log");
     long clocks = one.digest().clocks();
-    SchemaResult result =
-        one.applySchema(
+    Altered<SchemaChange.Outcome> result =
+        applySchema(
+            one,
             List.of(
                 "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, "
                     + "c TEXT NOT NULL DEFAULT 'c', up TEXT AS (upper(a)))"));
-    assertThat(result.changed()).containsExactly("t");
+    assertThat(result.outcome().changed()).containsExactly("t");
     assertThat(result.commit()).isNull();
     assertThat(
-            rows(one, "SELECT hex(__vg_cells) FROM t__vg_clock")
-                + rows(one, "SELECT count(*) FROM __vg_log"))
+            one.rows("SELECT hex(__vg_cells) FROM t__vg_clock")
+                + one.rows("SELECT count(*) FROM __vg_log"))
         .isEqualTo(before);
     assertThat(one.digest().clocks()).isEqualTo(clocks);
-    assertThat(rows(one, "SELECT id, c, up FROM t")).isEqualTo("1,c,X 2,c,Y");
+    assertThat(one.rows("SELECT id, c, up FROM t")).isEqualTo("1,c,X 2,c,Y");
   }
 
   @Test
@@ -141,79 +91,40 @@ class SchemaChangeTest {
             + "made TEXT DEFAULT CURRENT_TIMESTAMP, at DATETIME NOT NULL DEFAULT (unixepoch()),"
             + " token NOT NULL DEFAULT (hex(randomblob(4))), three DEFAULT (1 + 2), "
             + "word TEXT NOT NULL DEFAULT word, yes DEFAULT TRUE)";
-    write(one, "INSERT INTO t VALUES (1, 'y', 2)");
-    one.applySchema(List.of(wider));
-    write(two, "INSERT INTO t VALUES (2, 'z', 3)");
+    one.write("INSERT INTO t VALUES (1, 'y', 2)");
+    applySchema(one, List.of(wider));
+    two.write("INSERT INTO t VALUES (2, 'z', 3)");
     sendAll(two, one);
     String all = "SELECT id, a, made, at, token, three, word, yes FROM t ORDER BY id";
-    String first = rows(one, all + " LIMIT 1");
+    String first = one.rows(all + " LIMIT 1");
     sendAll(one, two);
-    two.applySchema(List.of(wider));
+    applySchema(two, List.of(wider));
     sendAll(two, one);
-    assertThat(rows(one, all))
+    assertThat(one.rows(all))
         .startsWith(first)
         .matches("1,y,null,\\d{10},(\\w{8}),3,word,1 2,z,null,\\d{10},(?!\\1)\\w{8},3,word,1");
-    assertThat(rows(two, all)).isEqualTo(rows(one, all));
+    assertThat(two.rows(all)).isEqualTo(one.rows(all));
 
-    write(one, "INSERT INTO t(id) VALUES (3)");
+    one.write("INSERT INTO t(id) VALUES (3)");
     sendAll(one, two);
-    assertThat(rows(one, "SELECT made > '2', at > 0, length(token) FROM t WHERE id = 3"))
+    assertThat(one.rows("SELECT made > '2', at > 0, length(token) FROM t WHERE id = 3"))
         .isEqualTo("1,1,8");
-    assertThat(rows(two, all)).isEqualTo(rows(one, all));
-  }
-
-  @Test
-  void commitIncludesChangeToAddedColumn() {
-    one.core().transactions().includeChangesInCommits(() -> true);
-    write(one, "INSERT INTO t VALUES (1, 'x', 2)");
-    one.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
-    Commit commit =
-        Objects.requireNonNull(
-            one.transact(
-                    session -> {
-                      session.execute("UPDATE t SET c = 'new'");
-                      return 0L;
-                    })
-                .commit());
-    assertThat(Objects.requireNonNull(commit.changes()).changes())
-        .singleElement()
-        .satisfies(change -> assertThat(change.column()).isEqualTo("c"));
-  }
-
-  @Test
-  void commitIncludesChangeToRowWithUnknownColumn() {
-    one.core().transactions().includeChangesInCommits(() -> true);
-    write(one, "INSERT INTO t VALUES (1, 'x', 2)");
-    two.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
-    sendAll(one, two);
-    write(two, "UPDATE t SET c = 'new'");
-    sendAll(two, one);
-    Commit commit =
-        Objects.requireNonNull(
-            one.transact(
-                    session -> {
-                      session.execute("UPDATE t SET a = 'y'");
-                      return 0L;
-                    })
-                .commit());
-    assertThat(Objects.requireNonNull(commit.changes()).changes())
-        .singleElement()
-        .satisfies(change -> assertThat(change.column()).isEqualTo("a"));
+    assertThat(two.rows(all)).isEqualTo(one.rows(all));
   }
 
   @Test
   void tableCanBecomeWithoutRowidAndKeepItsClocks() {
-    write(one, "INSERT INTO t VALUES (1, 'x', 2)");
+    one.write("INSERT INTO t VALUES (1, 'x', 2)");
     long clocks = one.digest().clocks();
     applyDestructively(one, T + " WITHOUT ROWID");
     assertThat(one.digest().clocks()).isEqualTo(clocks);
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,x,2");
   }
 
   @Test
   void destructiveChangeIsListedAndNotApplied() {
-    one.applySchema(List.of("CREATE TABLE gone(id TEXT PRIMARY KEY NOT NULL)"));
-    write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', NULL)");
+    applySchema(one, List.of("CREATE TABLE gone(id TEXT PRIMARY KEY NOT NULL)"));
+    one.write("INSERT INTO t VALUES (1, 'x', 2), (2, 'y', NULL)");
     SchemaException rejection =
         rejection(
             one,
@@ -231,65 +142,67 @@ class SchemaChangeTest {
             "won't change column without the destructive flag set "
                 + "(table: 't', column: 'a'): 2 rows have a value in it")
         .hasMessageContaining("verdigris reload --allow-destructive");
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2 2,y,null");
-    assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name = 'fresh'")).isEqualTo("0");
-    assertThat(one.applySchema(List.of(T)).outcome().omittedTables())
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,x,2 2,y,null");
+    assertThat(one.rows("SELECT count(*) FROM sqlite_schema WHERE name = 'fresh'")).isEqualTo("0");
+    assertThat(applySchema(one, List.of(T)).outcome().omittedTables())
         .as("a table that no schema file defines")
         .containsExactly("gone");
   }
 
   @Test
   void droppedColumnIsRelayedAndRestoredWhenReadded() {
-    write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
+    one.write("INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     sendAll(one, two);
     applyDestructively(two, T_WITHOUT_B);
-    assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,x 2,y");
-    write(one, "UPDATE t SET a = 'z', b = 9 WHERE id = 1");
+    assertThat(two.rows("SELECT * FROM t")).isEqualTo("1,x 2,y");
+    one.write("UPDATE t SET a = 'z', b = 9 WHERE id = 1");
     sendAll(one, two);
-    assertThat(rows(two, "SELECT * FROM t"))
+    assertThat(two.rows("SELECT * FROM t"))
         .as("the remaining columns are updated")
         .isEqualTo("1,z 2,y");
 
-    Replica third = open(3, T);
+    TestDatabase third = open(databases, 3, T);
     sendAll(two, third);
-    assertThat(rows(third, "SELECT * FROM t")).isEqualTo("1,z,9 2,y,3");
+    assertThat(third.rows("SELECT * FROM t")).isEqualTo("1,z,9 2,y,3");
     assertThat(third.digest()).isEqualTo(one.digest());
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
 
-    write(two, "DELETE FROM t WHERE id = 2", "UPDATE t SET id = 7 WHERE id = 1");
-    two.applySchema(List.of(T));
-    assertThat(rows(two, "SELECT * FROM t")).isEqualTo("7,z,9");
-    assertThat(rows(two, "SELECT count(*) FROM __vg_attic")).isEqualTo("0");
+    two.write("DELETE FROM t WHERE id = 2", "UPDATE t SET id = 7 WHERE id = 1");
+    applySchema(two, List.of(T));
+    assertThat(two.rows("SELECT * FROM t")).isEqualTo("7,z,9");
+    assertThat(two.rows("SELECT count(*) FROM __vg_attic")).isEqualTo("0");
     sendAll(two, one);
     assertThat(one.digest()).isEqualTo(two.digest());
   }
 
   @Test
   void droppedTableIsRelayedAndRestoredWithLaterWrites() {
-    write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
+    one.write("INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     sendAll(one, two);
     assertThat(
-            applyDestructively(two, "CREATE TABLE other(id TEXT PRIMARY KEY NOT NULL)").changed())
+            applyDestructively(two, "CREATE TABLE other(id TEXT PRIMARY KEY NOT NULL)")
+                .outcome()
+                .changed())
         .containsExactly("other", "t");
-    assertThat(rows(two, "SELECT name FROM sqlite_schema WHERE tbl_name = 't'")).isEmpty();
-    write(one, "DELETE FROM t WHERE id = 1", "UPDATE t SET a = 'z'");
+    assertThat(two.rows("SELECT name FROM sqlite_schema WHERE tbl_name = 't'")).isEmpty();
+    one.write("DELETE FROM t WHERE id = 1", "UPDATE t SET a = 'z'");
     sendAll(one, two);
     assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
-    Replica third = open(3, T);
+    TestDatabase third = open(databases, 3, T);
     sendAll(two, third);
     assertThat(third.digest()).isEqualTo(one.digest());
 
     applyDestructively(two, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, c, b, a TEXT)");
-    assertThat(rows(two, "SELECT * FROM t")).isEqualTo("2,null,3,z");
-    write(two, "UPDATE t SET b = 4", "INSERT INTO t(id, c) VALUES (5, 'c')");
+    assertThat(two.rows("SELECT * FROM t")).isEqualTo("2,null,3,z");
+    two.write("UPDATE t SET b = 4", "INSERT INTO t(id, c) VALUES (5, 'c')");
     sendAll(two, one);
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("2,z,4 5,null,null");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("2,z,4 5,null,null");
     assertThat(one.digest().clocks()).isEqualTo(two.digest().clocks());
   }
 
   @Test
   void changedColumnKeepsClocksIndexesAndUserTriggers() {
-    write(one, "INSERT INTO t VALUES (1, '7', 2)", "CREATE TABLE seen(id)");
+    one.write("INSERT INTO t VALUES (1, '7', 2)", "CREATE TABLE seen(id)");
     one.connection()
         .exec(
             "CREATE TRIGGER mine AFTER UPDATE ON t BEGIN "
@@ -300,11 +213,11 @@ class SchemaChangeTest {
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b DEFAULT 1, "
             + "a INTEGER CHECK (a > 0))",
         "CREATE INDEX t_a ON t(a)");
-    assertThat(rows(one, "SELECT id, b, a, typeof(a) FROM t")).isEqualTo("1,2,7,integer");
+    assertThat(one.rows("SELECT id, b, a, typeof(a) FROM t")).isEqualTo("1,2,7,integer");
     assertThat(one.digest().clocks()).isEqualTo(clocks);
-    write(one, "UPDATE t SET a = 8");
-    assertThat(rows(one, "SELECT * FROM seen")).isEqualTo("1");
-    assertThat(rows(one, "SELECT name FROM pragma_index_list('t')")).isEqualTo("t_a");
+    one.write("UPDATE t SET a = 8");
+    assertThat(one.rows("SELECT * FROM seen")).isEqualTo("1");
+    assertThat(one.rows("SELECT name FROM pragma_index_list('t')")).isEqualTo("t_a");
 
     SchemaException rejection =
         rejection(
@@ -312,8 +225,8 @@ class SchemaChangeTest {
             Permission.DESTRUCTIVE,
             "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b, a INTEGER CHECK (a > 10))");
     assertThat(rejection.code()).isEqualTo(Code.ROWS_DO_NOT_FIT);
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,2,8");
-    write(one, "UPDATE t SET b = NULL");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,2,8");
+    one.write("UPDATE t SET b = NULL");
     assertThat(
             rejection(
                 one,
@@ -325,23 +238,21 @@ class SchemaChangeTest {
 
   @Test
   void userTriggersSurviveAndDoNotFireWhenColumnIsRestored() {
-    write(
-        one,
+    one.write(
         "INSERT INTO t VALUES (1, '7', 2)",
         "CREATE TABLE seen(id)",
         "CREATE TRIGGER mine AFTER UPDATE ON T BEGIN " + "INSERT INTO seen VALUES (NEW.id); END");
     applyDestructively(one, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b)");
-    one.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b, a TEXT)"));
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,2,7");
-    assertThat(rows(one, "SELECT * FROM seen")).isEmpty();
-    write(one, "UPDATE t SET a = 8");
-    assertThat(rows(one, "SELECT * FROM seen")).isEqualTo("1");
+    applySchema(one, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, b, a TEXT)"));
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,2,7");
+    assertThat(one.rows("SELECT * FROM seen")).isEmpty();
+    one.write("UPDATE t SET a = 8");
+    assertThat(one.rows("SELECT * FROM seen")).isEqualTo("1");
   }
 
   @Test
   void changeThatBreaksUserTriggerIsRejected() {
-    write(
-        one,
+    one.write(
         "INSERT INTO t VALUES (1, '7', 2)",
         "CREATE TABLE seen(id)",
         "CREATE TRIGGER mine AFTER INSERT ON t BEGIN " + "INSERT INTO seen VALUES (NEW.a); END",
@@ -350,14 +261,14 @@ class SchemaChangeTest {
     SchemaException rejection = rejection(one, Permission.DESTRUCTIVE, withoutA);
     assertThat(rejection.code()).isEqualTo(Code.TRIGGER_BREAKS);
     assertThat(rejection).hasMessageContaining("mine: no such column: NEW.a");
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,7,2");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,7,2");
     assertThat(rejection(one, Permission.DESTRUCTIVE, "CREATE TABLE u(id PRIMARY KEY NOT NULL)"))
         .hasMessageContaining("'seen'");
 
-    write(one, "DROP TRIGGER mine");
+    one.write("DROP TRIGGER mine");
     applyDestructively(one, withoutA);
-    write(one, "INSERT INTO t VALUES (2, 3)");
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,2 2,3");
+    one.write("INSERT INTO t VALUES (2, 3)");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,2 2,3");
   }
 
   @Test
@@ -365,30 +276,30 @@ class SchemaChangeTest {
     String longer =
         "CREATE TABLE t(id INTEGER NOT NULL, part TEXT NOT NULL DEFAULT 'p', "
             + "a TEXT, b, PRIMARY KEY (id, part))";
-    write(one, "INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
+    one.write("INSERT INTO t VALUES (1, 'x', 2), (2, 'y', 3)");
     sendAll(one, two);
     assertThat(rejection(two, Permission.ADDITIVE, longer))
         .hasMessageContaining(
             "can't add a primary key without the destructive flag set (table: 't', columns: "
                 + "'part'): its 2 rows would get new keys");
-    SchemaResult result = applyDestructively(two, longer);
+    Altered<SchemaChange.Outcome> result = applyDestructively(two, longer);
     assertThat(result.commit()).isNotNull().extracting(Commit::lastSeq).isEqualTo(new Seq(1));
-    assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,p,x,2 2,p,y,3");
+    assertThat(two.rows("SELECT * FROM t")).isEqualTo("1,p,x,2 2,p,y,3");
     sendAll(two, one);
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,x,2 2,y,3");
-    write(one, "INSERT INTO t VALUES (3, 'z', 4)");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,x,2 2,y,3");
+    one.write("INSERT INTO t VALUES (3, 'z', 4)");
     sendAll(one, two);
-    assertThat(rows(two, "SELECT count(*) FROM t")).isEqualTo("2");
+    assertThat(two.rows("SELECT count(*) FROM t")).isEqualTo("2");
 
-    Replica third = open(3, T);
+    TestDatabase third = open(databases, 3, T);
     sendAll(two, third);
     assertThat(third.digest()).isEqualTo(one.digest());
     applyDestructively(one, longer);
     sendAll(one, two);
-    assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,p,x,2 2,p,y,3 3,p,z,4");
+    assertThat(two.rows("SELECT * FROM t")).isEqualTo("1,p,x,2 2,p,y,3 3,p,z,4");
     assertThat(two.digest().rows()).isEqualTo(one.digest().rows());
 
-    write(two, "INSERT INTO t VALUES (1, 'q', 'x', 2)");
+    two.write("INSERT INTO t VALUES (1, 'q', 'x', 2)");
     assertThat(rejection(two, Permission.DESTRUCTIVE, T)).hasMessageContaining("UNIQUE");
     assertThat(
             rejection(
@@ -401,76 +312,73 @@ class SchemaChangeTest {
 
   @Test
   void changeToColumnThatIsALocalKeyIsParked() {
-    write(one, "INSERT INTO t VALUES (1, 'x', 2)", "CREATE TABLE plain(x)");
-    Replica other = open(3, "CREATE TABLE t(a PRIMARY KEY NOT NULL, id, b)");
-    var changesets = new ArrayList<Changeset>();
-    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)), changesets::add);
+    one.write("INSERT INTO t VALUES (1, 'x', 2)", "CREATE TABLE plain(x)");
+    TestDatabase other = open(databases, 3, "CREATE TABLE t(a PRIMARY KEY NOT NULL, id, b)");
+    List<Changeset> changesets = one.read(new Need.Whole(one.actor(), VersionRange.of(1, 9)));
     assertThat(other.apply(changesets).parked())
         .singleElement()
         .satisfies(
             parked ->
                 assertThat(parked.reason()).contains("column a is part of the key of table t"));
-    assertThat(rows(other, "SELECT name FROM __vg_column"))
+    assertThat(other.rows("SELECT name FROM __vg_column"))
         .as("no column was registered")
         .isEqualTo("id b");
   }
 
   @Test
   void newTableListsStoredRemoteValuesThatViolateIt() {
-    one.applySchema(List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
-    write(one, "INSERT INTO later VALUES (1, -1)");
+    applySchema(one, List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
+    one.write("INSERT INTO later VALUES (1, -1)");
     sendAll(one, two);
     String strict = "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v CHECK (v > 0))";
-    two.applySchema(List.of(strict));
-    assertThat(rows(two, "SELECT kind, key, value FROM verdigris_conflicts"))
+    applySchema(two, List.of(strict));
+    assertThat(two.rows("SELECT kind, key, value FROM verdigris_conflicts"))
         .isEqualTo("check,1,-1");
-    write(one, "UPDATE later SET v = 1");
+    one.write("UPDATE later SET v = 1");
     sendAll(one, two);
-    two.applySchema(List.of(strict));
-    assertThat(rows(two, "SELECT * FROM later")).isEqualTo("1,1");
+    applySchema(two, List.of(strict));
+    assertThat(two.rows("SELECT * FROM later")).isEqualTo("1,1");
   }
 
   @Test
   void localTableWithRowsIsNotMergedWithStoredRemoteRows() {
-    one.applySchema(List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
-    write(one, "INSERT INTO later VALUES (1, 1)");
+    applySchema(one, List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
+    one.write("INSERT INTO later VALUES (1, 1)");
     sendAll(one, two);
-    write(
-        two,
+    two.write(
         "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)",
         "INSERT INTO later VALUES (2, 2)");
     assertThat(
             rejection(
                 two, Permission.ADDITIVE, "CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"))
         .hasMessageContaining("insert its rows again");
-    write(two, "DELETE FROM later");
-    two.applySchema(List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
+    two.write("DELETE FROM later");
+    applySchema(two, List.of("CREATE TABLE later(id INTEGER PRIMARY KEY NOT NULL, v)"));
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
   @Test
   void unmergeableVersionsBeyondParkingLimitRemainGaps() {
-    Replica strict = open(3, T);
+    TestDatabase strict = open(databases, 3, T);
     strict
         .connection()
         .exec(
             "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock WHEN NEW.id >= 0 BEGIN SELECT"
                 + " RAISE(ABORT, 'injected'); END");
     for (int i = 0; i < 10_001; i++) {
-      write(one, "INSERT INTO t VALUES (" + i + ", 'x', 50)");
+      one.write("INSERT INTO t VALUES (" + i + ", 'x', 50)");
     }
-    write(one, "INSERT INTO t VALUES (-1, 'x', 5)");
-    var changesets = new ArrayList<Changeset>();
-    one.read(new Need.Whole(one.actor(), VersionRange.of(1, 20_000)), changesets::add);
-    RemoteResult result = strict.apply(changesets);
+    one.write("INSERT INTO t VALUES (-1, 'x', 5)");
+    List<Changeset> changesets = one.read(new Need.Whole(one.actor(), VersionRange.of(1, 20_000)));
+    Engine.ApplyResult result = strict.apply(changesets);
     assertThat(result.parked()).hasSize(10_001);
     assertThat(result.parked().getLast().isStored()).isFalse();
     assertThat(Objects.requireNonNull(strict.versionVector().get(one.actor())).gaps())
         .isEqualTo(RangeSet.of(10_001, 10_001));
-    assertThat(rows(strict, "SELECT id FROM t")).as("others are merged").isEqualTo("-1");
+    assertThat(strict.rows("SELECT id FROM t")).as("others are merged").isEqualTo("-1");
 
     strict.connection().exec("DROP TRIGGER rejects");
-    strict.applySchema(List.of(T));
+    applySchema(strict, List.of(T));
     strict.apply(changesets);
     assertThat(strict.digest()).isEqualTo(one.digest());
     assertThat(strict.versionVector()).isEqualTo(one.versionVector());
@@ -493,9 +401,8 @@ class SchemaChangeTest {
             + ", PRIMARY KEY ("
             + keys
             + "))";
-    one.applySchema(List.of(wide));
-    write(
-        one,
+    applySchema(one, List.of(wide));
+    one.write(
         "INSERT INTO wide("
             + keys
             + ", c0, "
@@ -504,15 +411,15 @@ class SchemaChangeTest {
             + keys.replace("k", "")
             + ", 'first', 'last')");
     sendAll(one, two);
-    two.applySchema(List.of(wide));
-    write(two, "UPDATE wide SET " + last + " = 'other'", "UPDATE wide SET k0 = 7, c0 = 1");
+    applySchema(two, List.of(wide));
+    two.write("UPDATE wide SET " + last + " = 'other'", "UPDATE wide SET k0 = 7, c0 = 1");
     sendAll(two, one);
-    assertThat(rows(one, "SELECT k0, c0, c1, " + last + " FROM wide")).isEqualTo("7,1,null,other");
+    assertThat(one.rows("SELECT k0, c0, c1, " + last + " FROM wide")).isEqualTo("7,1,null,other");
     assertThat(one.digest()).isEqualTo(two.digest());
     applyDestructively(one, T, wide.replace(last, last + " TEXT"));
-    write(one, "DELETE FROM wide");
+    one.write("DELETE FROM wide");
     sendAll(one, two);
-    assertThat(rows(two, "SELECT count(*) FROM wide")).isEqualTo("0");
+    assertThat(two.rows("SELECT count(*) FROM wide")).isEqualTo("0");
 
     String longer =
         wide.replace("CREATE TABLE wide(", "CREATE TABLE longer(k NOT NULL, ")
@@ -535,11 +442,10 @@ class SchemaChangeTest {
 
   @Test
   void indexesFollowTheSchema() {
-    one.applySchema(List.of(T + "; CREATE INDEX i ON t(a); CREATE INDEX \"my j\" ON t(b);"));
-    one.applySchema(List.of(T, "DROP INDEX IF EXISTS i; CREATE INDEX \"my j\" ON t(b, a)"));
+    applySchema(one, List.of(T + "; CREATE INDEX i ON t(a); CREATE INDEX \"my j\" ON t(b);"));
+    applySchema(one, List.of(T, "DROP INDEX IF EXISTS i; CREATE INDEX \"my j\" ON t(b, a)"));
     assertThat(
-            rows(
-                one,
+            one.rows(
                 "SELECT sql FROM sqlite_schema WHERE type = 'index' AND tbl_name = 't' AND sql"
                     + " NOTNULL"))
         .isEqualTo("CREATE INDEX \"my j\" ON t(b, a)");
@@ -550,9 +456,10 @@ class SchemaChangeTest {
     String schema =
         "CREATE TABLE s(id TEXT PRIMARY KEY NOT NULL, n INT DEFAULT (1+1) NULL); "
             + "CREATE INDEX s_n ON s(n)";
-    one.applySchema(List.of(schema));
+    applySchema(one, List.of(schema));
     assertThat(
-            one.applySchema(
+            applySchema(
+                    one,
                     List.of(
                         """
                         create table s (
@@ -561,6 +468,7 @@ class SchemaChangeTest {
                         );
                         create index s_n on s (n asc)\
                         """))
+                .outcome()
                 .changed())
         .isEmpty();
   }
@@ -570,12 +478,12 @@ class SchemaChangeTest {
     String odd =
         "/* ; */ CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL, -- the ' key\n"
             + "[b;c] DEFAULT 'x, ) y', PRIMARY KEY (\"a key\")) -- end";
-    one.applySchema(List.of(odd, T));
-    write(one, "INSERT INTO \"my \"\"t\" VALUES ('k', 1)");
+    applySchema(one, List.of(odd, T));
+    one.write("INSERT INTO \"my \"\"t\" VALUES ('k', 1)");
     applyDestructively(
         one, "CREATE TABLE \"my \"\"t\"(\"a key\" TEXT NOT NULL PRIMARY KEY, `d e`)", T);
     applyDestructively(one, odd, T);
-    assertThat(rows(one, "SELECT * FROM \"my \"\"t\"")).isEqualTo("k,1");
+    assertThat(one.rows("SELECT * FROM \"my \"\"t\"")).isEqualTo("k,1");
   }
 
   @Test
@@ -584,29 +492,29 @@ class SchemaChangeTest {
         "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, name "
             + "VARCHAR(9) NOT NULL, n INT NOT NULL DEFAULT NULL, x BLOB NOT NULL, r REAL "
             + "NOT NULL)";
-    write(one, "INSERT INTO t VALUES (1, 'y', 2)");
-    assertThat(one.applySchema(List.of(wider)).commit()).isNull();
-    write(two, "INSERT INTO t VALUES (2, 'z', 3)");
+    one.write("INSERT INTO t VALUES (1, 'y', 2)");
+    assertThat(applySchema(one, List.of(wider)).commit()).isNull();
+    two.write("INSERT INTO t VALUES (2, 'z', 3)");
     sendAll(two, one);
     String all = "SELECT id, quote(name), quote(n), quote(x), quote(r) FROM t ORDER BY id";
-    assertThat(rows(one, all)).isEqualTo("1,'',0,X'',0.0 2,'',0,X'',0.0");
-    assertThatThrownBy(() -> write(one, "INSERT INTO t(id, n, x, r) VALUES (3, 1, x'', 1)"))
+    assertThat(one.rows(all)).isEqualTo("1,'',0,X'',0.0 2,'',0,X'',0.0");
+    assertThatThrownBy(() -> one.write("INSERT INTO t(id, n, x, r) VALUES (3, 1, x'', 1)"))
         .hasMessageContaining("NOT NULL constraint failed: t.name");
-    write(one, "INSERT INTO t VALUES (3, 'z', 3, 'Ida', 4, x'05', 6.5)");
+    one.write("INSERT INTO t VALUES (3, 'z', 3, 'Ida', 4, x'05', 6.5)");
     sendAll(one, two);
-    two.applySchema(List.of(wider));
-    assertThat(rows(two, all)).isEqualTo(rows(one, all)).endsWith("3,'Ida',4,X'05',6.5");
+    applySchema(two, List.of(wider));
+    assertThat(two.rows(all)).isEqualTo(one.rows(all)).endsWith("3,'Ida',4,X'05',6.5");
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 
   @Test
   void keyCanBeExtendedTogetherWithNotNullColumn() {
-    write(one, "INSERT INTO t VALUES (1, 'y', 2)");
+    one.write("INSERT INTO t VALUES (1, 'y', 2)");
     applyDestructively(
         one,
         "CREATE TABLE t(id INTEGER NOT NULL, part TEXT NOT NULL DEFAULT 'p', "
             + "a TEXT NOT NULL, c TEXT NOT NULL, PRIMARY KEY (id, part))");
-    assertThat(rows(one, "SELECT * FROM t")).isEqualTo("1,p,y,");
+    assertThat(one.rows("SELECT * FROM t")).isEqualTo("1,p,y,");
   }
 
   @ParameterizedTest
@@ -640,15 +548,15 @@ class SchemaChangeTest {
           CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, b) | TABLE_DIFFERS
           """)
   void everyRejectionHasCodeAndLocationAndChangesNothing(String sql, Code code) {
-    write(one, "CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, a)");
+    one.write("CREATE TABLE plain(id TEXT PRIMARY KEY NOT NULL, a)");
     SchemaException rejection = rejection(one, Permission.ADDITIVE, T + ";\n\n" + sql);
     assertThat(rejection.code()).isEqualTo(code);
     assertThat(rejection.location())
         .isNotNull()
         .satisfies(location -> assertThat(location.line()).isEqualTo(3));
-    assertThat(rows(one, "SELECT count(*) FROM sqlite_schema WHERE name IN ('x', 'i')"))
+    assertThat(one.rows("SELECT count(*) FROM sqlite_schema WHERE name IN ('x', 'i')"))
         .isEqualTo("0");
-    write(one, "INSERT INTO t VALUES (1, 'x', 2)");
+    one.write("INSERT INTO t VALUES (1, 'x', 2)");
   }
 
   @ParameterizedTest
@@ -662,18 +570,24 @@ class SchemaChangeTest {
     "INTEGER PRIMARY KEY, INTEGER PRIMARY KEY"
   })
   void localTableIsAdoptedRegardlessOfNotNullSyntaxOnKey(String existing, String declared) {
-    write(one, "CREATE TABLE plain(id " + existing + ", a)");
-    write(one, "INSERT INTO plain VALUES (7, 'x')");
-    assertThat(one.applySchema(List.of("CREATE TABLE plain(id " + declared + ", a)")).changed())
+    one.write("CREATE TABLE plain(id " + existing + ", a)");
+    one.write("INSERT INTO plain VALUES (7, 'x')");
+    assertThat(
+            applySchema(one, List.of("CREATE TABLE plain(id " + declared + ", a)"))
+                .outcome()
+                .changed())
         .containsExactly("plain");
-    assertThat(one.applySchema(List.of("CREATE TABLE plain(id " + existing + ", a)")).changed())
+    assertThat(
+            applySchema(one, List.of("CREATE TABLE plain(id " + existing + ", a)"))
+                .outcome()
+                .changed())
         .isEmpty();
-    write(one, "UPDATE plain SET a = 'y'");
-    assertThat(rows(one, "SELECT * FROM plain")).isEqualTo("7,y");
-    assertThat(rows(one, "SELECT count(*) FROM crsql_changes WHERE \"table\" = 'plain'"))
+    one.write("UPDATE plain SET a = 'y'");
+    assertThat(one.rows("SELECT * FROM plain")).isEqualTo("7,y");
+    assertThat(one.rows("SELECT count(*) FROM crsql_changes WHERE \"table\" = 'plain'"))
         .isEqualTo("1");
     if (!existing.contains("INTEGER")) {
-      assertThatThrownBy(() -> write(one, "INSERT INTO plain(a) VALUES ('z')"))
+      assertThatThrownBy(() -> one.write("INSERT INTO plain(a) VALUES ('z')"))
           .hasMessageContaining("NOT NULL constraint failed: plain.id");
     }
   }
@@ -688,34 +602,17 @@ class SchemaChangeTest {
       })
   void keyIsImplicitlyNotNull(String columns) {
     String schema = "CREATE TABLE x(" + columns + ") -- end";
-    one.applySchema(List.of(T, schema));
-    assertThat(one.applySchema(List.of(T, schema)).changed()).isEmpty();
-    write(one, "INSERT INTO x(id) VALUES (1)");
-    assertThatThrownBy(() -> write(one, "INSERT INTO x(id) VALUES (NULL)"))
+    applySchema(one, List.of(T, schema));
+    assertThat(applySchema(one, List.of(T, schema)).outcome().changed()).isEmpty();
+    one.write("INSERT INTO x(id) VALUES (1)");
+    assertThatThrownBy(() -> one.write("INSERT INTO x(id) VALUES (NULL)"))
         .hasMessageContaining("NOT NULL constraint failed: x.id");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "id INTEGER NOT NULL PRIMARY KEY AUTOINCREMENT, a",
-        "id INTEGER, a, PRIMARY KEY (id AUTOINCREMENT)"
-      })
-  void autoincrementKeyIsGeneratedLikeAnyOther(String columns) {
-    String schema = "CREATE TABLE x(" + columns + ")";
-    for (Replica replica : List.of(one, two)) {
-      replica.applySchema(List.of(T, schema));
-      assertThat(replica.applySchema(List.of(T, schema)).changed()).isEmpty();
-      write(replica, "INSERT INTO x(a) VALUES ('x')");
-    }
-    sendAll(one, two);
-    assertThat(rows(two, "SELECT a FROM x")).isEqualTo("x x");
   }
 
   @Test
   void identicalDuplicateDefinitionNeedsIfNotExists() {
-    one.applySchema(List.of(T, T.replace("TABLE t", "TABLE IF NOT EXISTS t")));
-    assertThatThrownBy(() -> one.applySchema(List.of(T, T)))
+    applySchema(one, List.of(T, T.replace("TABLE t", "TABLE IF NOT EXISTS t")));
+    assertThatThrownBy(() -> applySchema(one, List.of(T, T)))
         .isInstanceOf(SchemaException.class)
         .hasMessageContaining("already exists");
   }

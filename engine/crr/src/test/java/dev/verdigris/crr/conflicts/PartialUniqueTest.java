@@ -1,15 +1,15 @@
-package dev.verdigris.store.database;
+package dev.verdigris.crr.conflicts;
 
+import static dev.verdigris.crr.testing.TestDatabase.sendMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorId;
-import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.crr.testing.TestDatabase;
+import dev.verdigris.crr.testing.TestDatabases;
 import dev.verdigris.time.HybridClock;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,49 +24,27 @@ class PartialUniqueTest {
           "CREATE UNIQUE INDEX live_email ON t(email) WHERE email IS NOT NULL AND gone IS NULL",
           "CREATE UNIQUE INDEX gone_place ON t(place) WHERE gone = 1");
 
-  private final List<Replica> replicas = List.of(open(1), open(2), open(3));
+  @AutoClose private final TestDatabases databases = new TestDatabases();
+  private final List<TestDatabase> replicas = List.of(open(1), open(2), open(3));
 
-  private static Replica open(int number) {
-    Replica replica =
-        Replica.open(
-            ReplicaConfig.memory(new ActorId(0, number)),
-            new HybridClock(() -> 1_000_000_000L * number));
-    replica.applySchema(SCHEMA);
-    return replica;
+  private TestDatabase open(int number) {
+    return databases
+        .open(number, new HybridClock(() -> 1_000_000_000L * number))
+        .create(SCHEMA.toArray(String[]::new));
   }
 
-  @AfterEach
-  void close() {
-    replicas.forEach(Replica::close);
-  }
-
-  private void sync() {
-    replicas.forEach(to -> replicas.forEach(from -> Peers.sendMissing(from, to)));
-  }
-
-  private static String rows(Replica replica) {
-    try (Statement row =
-        replica
-            .connection()
-            .prepare(
-                "SELECT group_concat(concat_ws(':', id, email, place, gone), ' ' ORDER BY id) FROM"
-                    + " t")) {
-      row.step();
-      return String.valueOf(row.columnText(0));
-    }
+  private static String rows(TestDatabase replica) {
+    return replica.rows("SELECT concat_ws(':', id, email, place, gone) FROM t ORDER BY id");
   }
 
   @Test
   void loserRegainsValueWhenOwnerLeavesIndex() {
-    replicas.get(0).transact(session -> session.execute("INSERT INTO t VALUES (1, 'a', 1, NULL)"));
-    replicas
-        .get(1)
-        .transact(
-            session -> session.execute("INSERT INTO t VALUES (2, 'a', 1, NULL), (3, 'a', 1, 2)"));
-    sync();
+    replicas.get(0).write("INSERT INTO t VALUES (1, 'a', 1, NULL)");
+    replicas.get(1).write("INSERT INTO t VALUES (2, 'a', 1, NULL), (3, 'a', 1, 2)");
+    databases.sync();
     assertThat(replicas).map(PartialUniqueTest::rows).containsOnly("1:a:1 2:1 3:a:1:2");
-    replicas.get(2).transact(session -> session.execute("UPDATE t SET gone = 2 WHERE id = 1"));
-    sync();
+    replicas.get(2).write("UPDATE t SET gone = 2 WHERE id = 1");
+    databases.sync();
     assertThat(replicas).map(PartialUniqueTest::rows).containsOnly("1:a:1:2 2:a:1 3:a:1:2");
   }
 
@@ -79,7 +57,7 @@ class PartialUniqueTest {
   void replicasConvergeAsRowsEnterAndLeaveIndex(long seed) {
     var random = new Random(seed);
     for (int step = 0; step < 80; step++) {
-      Replica replica = replicas.get(random.nextInt(replicas.size()));
+      TestDatabase replica = replicas.get(random.nextInt(replicas.size()));
       int id = 1 + random.nextInt(6);
       int value = random.nextInt(2);
       String gone = List.of("NULL", "1", "2").get(random.nextInt(3));
@@ -94,12 +72,12 @@ class PartialUniqueTest {
                     .formatted(value, value, id);
             default -> "DELETE FROM t WHERE id = " + id;
           };
-      replica.transact(session -> session.execute(sql));
+      replica.write(sql);
       if (random.nextInt(5) == 0) {
-        Peers.sendMissing(replicas.get(random.nextInt(replicas.size())), replica);
+        sendMissing(replicas.get(random.nextInt(replicas.size())), replica);
       }
     }
-    sync();
+    databases.sync();
     assertThat(replicas)
         .as("seed %d", seed)
         .map(PartialUniqueTest::rows)
