@@ -157,7 +157,7 @@ public final class ForkDetector {
   }
 
   /// Handles a local version that a peer has and this node is missing. If no epoch has revealed it
-  /// already, it was written or relayed by a node of release 0.1.0.
+  /// already, it dates from release 0.1.0, which recorded no epochs.
   public void onHistoryLost(Event.HistoryLost event, Moment now) {
     if (!isSelfForked) {
       contestOwnVersions();

@@ -70,7 +70,7 @@ public final class PositionWaits {
       case WaitGoal.Replicated replicated -> {
         var wait = new ReplicaWait(id, replicated);
         writes.put(id, wait);
-        wait.positions().forEach(position -> unconfirmed.add(position, wait));
+        unconfirmed.add(wait.position(), wait);
         wait.ask(cluster.peers(), cluster.isJoining(), sender);
         endIfSatisfied(wait, out);
       }
@@ -105,7 +105,7 @@ public final class PositionWaits {
     }
     ReplicaWait wait = writes.remove(id);
     if (wait != null) {
-      wait.positions().forEach(position -> unconfirmed.remove(position, wait));
+      unconfirmed.remove(wait.position(), wait);
       out.accept(wait.result());
     }
   }

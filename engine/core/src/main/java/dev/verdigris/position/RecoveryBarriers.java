@@ -8,7 +8,6 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.ProgressBody;
-import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +20,6 @@ import java.util.TreeSet;
 ///
 /// A contested transaction is reissued under an actor that only its issuer knows. So this node asks
 /// every live member to finish reissuing, and then waits for everything that those members have.
-/// Members that run 0.1.0 do not reissue and are not asked.
 final class RecoveryBarriers {
   /// A report has the actors that started last. Those that reissue or replay a transaction are new.
   private static final int REPORTED_ACTORS_MAX = 32_768;
@@ -81,7 +79,7 @@ final class RecoveryBarriers {
     boolean isComplete =
         !cluster.isJoining() && !cluster.isIsolated() && !cluster.mayReturn(forked);
     for (Identity member : cluster.liveIdentities()) {
-      if (ReleaseMark.isOn(member.generation()) && !barrier.reported.contains(member.actor())) {
+      if (!barrier.reported.contains(member.actor())) {
         isComplete = false;
         sender.send(
             member.address(),

@@ -11,11 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One client's wait until peers have stored a position. It asks the nearest peers first, and twice
-/// as many after each tick. A peer that runs 0.1.0 ignores the request, and so never counts.
+/// as many after each tick.
 final class ReplicaWait {
   /// How many more peers than needed are asked at first, so that a slow one does not delay the client.
   private static final int SPARE_PEERS = 2;
@@ -64,8 +63,7 @@ final class ReplicaWait {
     }
     for (Peer peer : peers.stream().sorted(NEAREST_FIRST).limit(fanout).toList()) {
       if (asked.add(peer.actor())) {
-        (ticks > REPEAT_TICKS ? positions() : List.of(goal.position()))
-            .forEach(position -> sender.requestAck(peer.address(), position));
+        sender.requestAck(peer.address(), goal.position());
       }
     }
     fanout = Math.min(2 * fanout, Integer.MAX_VALUE);
@@ -84,9 +82,8 @@ final class ReplicaWait {
         : confirmed.size() >= goal.replicas();
   }
 
-  /// Returns the positions of which a peer must confirm one.
-  List<Position> positions() {
-    return Stream.of(goal.position(), goal.fallback()).distinct().toList();
+  Position position() {
+    return goal.position();
   }
 
   long id() {

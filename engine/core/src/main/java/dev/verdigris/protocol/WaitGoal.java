@@ -18,14 +18,9 @@ public sealed interface WaitGoal {
 
   /// Other nodes have stored a position.
   ///
-  /// @param fallback includes `position`, for peers that run 0.2.0 and lack [Position#from]
   /// @param replicas their number, or [#ALL_LIVE]
-  record Replicated(Position position, Position fallback, int replicas) implements WaitGoal {
+  record Replicated(Position position, int replicas) implements WaitGoal {
     /// Every member that is live when the wait begins, unless it is declared down meanwhile.
     public static final int ALL_LIVE = -1;
-
-    public Replicated(Position position, int replicas) {
-      this(position, position, replicas);
-    }
   }
 }

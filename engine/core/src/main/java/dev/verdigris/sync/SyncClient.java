@@ -532,8 +532,8 @@ public final class SyncClient {
   }
 
   /// Checks whether the peer claims a later version of this actor than the local head, and requests
-  /// that version as evidence. This covers versions whose epoch no node knows, because a node of
-  /// release 0.1.0 wrote or relayed them.
+  /// that version as evidence. This covers versions whose epoch no node knows, because they
+  /// date from release 0.1.0.
   private void checkForLostHistory(
       SyncId id,
       ClientSession session,

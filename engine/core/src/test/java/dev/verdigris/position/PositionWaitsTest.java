@@ -122,21 +122,6 @@ class PositionWaitsTest {
   }
 
   @Test
-  void peerThatIgnoresARangeIsAskedForTheWholePosition() {
-    var whole = new Position(WRITER, EPOCH, 5);
-    waits.begin(1, new WaitGoal.Replicated(whole.from(4), whole, 1), effects::add);
-    tick();
-    assertThat(sent()).containsOnly(new ProgressBody.AckRequest(List.of(whole.from(4))));
-
-    for (int i = 1; i < ReplicaWait.REPEAT_TICKS; i++) {
-      tick();
-    }
-    assertThat(sent()).endsWith(new ProgressBody.AckRequest(List.of(whole.from(4), whole)));
-    receive(1, new ProgressBody.Ack(List.of(whole)));
-    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 1));
-  }
-
-  @Test
   void repeatedAcknowledgmentCountsOnceAndLostRequestIsRepeated() {
     var position = new Position(SELF.actor(), EPOCH, 1);
     waits.begin(1, new WaitGoal.Replicated(position, 2), effects::add);

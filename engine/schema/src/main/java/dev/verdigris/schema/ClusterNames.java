@@ -59,7 +59,7 @@ final class ClusterNames {
           });
     }
 
-    /// Returns whether version 0.1.0 sees the columns as this version does.
+    /// Returns whether no column was renamed, retired or created again, so that names equal identities.
     private boolean arePlain() {
       return renames.isEmpty()
           && retired.isEmpty()
@@ -81,15 +81,12 @@ final class ClusterNames {
   record Row(SchemaElement element, List<String> past) {}
 
   private final SortedMap<String, Rows> rows;
-  private final boolean reusesIdentities;
   private final Namespace tables;
   private final Map<String, Namespace> columns = new HashMap<>();
 
   /// @param rows the rows by table identity
-  /// @param reusesIdentities see [Namespace]
-  ClusterNames(SortedMap<String, Rows> rows, boolean reusesIdentities) {
+  ClusterNames(SortedMap<String, Rows> rows) {
     this.rows = rows;
-    this.reusesIdentities = reusesIdentities;
     var entries = new ArrayList<Namespace.Entry>();
     rows.forEach(
         (identity, table) -> {
@@ -102,7 +99,7 @@ final class ClusterNames {
                     table.definition(SchemaElement.Id.TABLE) != null));
           }
         });
-    this.tables = new Namespace(entries, reusesIdentities);
+    this.tables = new Namespace(entries);
   }
 
   private static Namespace.Entry entry(
@@ -132,7 +129,7 @@ final class ClusterNames {
               entries.add(entry(table, id, id.name(), isLive));
             }
           }
-          return new Namespace(entries, reusesIdentities);
+          return new Namespace(entries);
         });
   }
 

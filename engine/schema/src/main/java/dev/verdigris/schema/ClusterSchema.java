@@ -41,16 +41,13 @@ public final class ClusterSchema {
   /// Creates an instance for one statement or reconciliation.
   ///
   /// @param isFileDefined tests whether schema files manage a table
-  /// @param outdatedMembers the addresses of the members that identify tables and columns by name
-  public ClusterSchema(
-      Engine engine, Predicate<String> isFileDefined, List<String> outdatedMembers) {
+  public ClusterSchema(Engine engine, Predicate<String> isFileDefined) {
     this.engine = engine;
     this.connection = engine.sql().connection();
-    this.schemaTable = new ClusterTable(engine, !outdatedMembers.isEmpty());
+    this.schemaTable = new ClusterTable(engine);
     this.isFileDefined = isFileDefined;
     this.materializer = new TableMaterializer(engine, schemaTable, isFileDefined);
-    this.executor =
-        new DdlExecutor(engine, schemaTable, isFileDefined, materializer, outdatedMembers);
+    this.executor = new DdlExecutor(engine, schemaTable, isFileDefined, materializer);
   }
 
   /// Returns whether a merge has changed the cluster schema.

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// schema, with one row per [SchemaElement]. A local one records which definitions this node last
 /// applied. Both refer to tables and columns by identity; see [ClusterNames].
 ///
-/// The replicated table has two more kinds of row for a table or column, which version 0.1.0
-/// ignores: its latest name if it was renamed, and a mark if it was dropped for good.
+/// The replicated table has two more kinds of row for a table or column: its latest name if it
+/// was renamed, and a mark if it was dropped for good.
 ///
 /// Versions can arrive in any order. A statement that reuses a name therefore also
 /// [restates][#restateFormerHolders] the drops and renames that have freed it.
@@ -71,11 +71,8 @@ final class ClusterTable {
 
   private final Engine engine;
   private final EngineSql sql;
-  private final boolean reusesIdentities;
 
-  /// @param reusesIdentities see [Namespace]
-  ClusterTable(Engine engine, boolean reusesIdentities) {
-    this.reusesIdentities = reusesIdentities;
+  ClusterTable(Engine engine) {
     this.engine = engine;
     this.sql = engine.sql();
   }
@@ -115,10 +112,10 @@ final class ClusterTable {
 
   /// Reads all elements, including dropped ones.
   ClusterElements elements() {
-    return read(sql, reusesIdentities).elements();
+    return read(sql).elements();
   }
 
-  static ClusterNames read(EngineSql sql, boolean reusesIdentities) {
+  static ClusterNames read(EngineSql sql) {
     var tables = new TreeMap<String, ClusterNames.Rows>();
     Statement rows =
         sql.get(
@@ -140,7 +137,7 @@ final class ClusterTable {
     }
     rows.reset();
     restatements.forEach(Runnable::run);
-    return new ClusterNames(tables, reusesIdentities);
+    return new ClusterNames(tables);
   }
 
   /// @param restatements receives the row's effect, which applies only if the original is missing
@@ -229,7 +226,7 @@ final class ClusterTable {
   void drop(Stored stored, ClusterElements elements) {
     SchemaElement row = stored.row();
     write(row.withDefinition(null), elements);
-    if (!reusesIdentities && row.kind() != SchemaElement.Kind.INDEX) {
+    if (row.kind() != SchemaElement.Kind.INDEX) {
       writeAttribute(row.table(), row.id(), RETIRED, "");
       tablesWithIdentity(row.table()).forEach(engine.replacedWrites()::addTable);
     }

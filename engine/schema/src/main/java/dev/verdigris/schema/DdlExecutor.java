@@ -3,7 +3,6 @@ package dev.verdigris.schema;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.crr.tables.UnwrittenCells;
 import dev.verdigris.schema.SchemaException.Code;
 import dev.verdigris.sql.AlterTable;
@@ -29,20 +28,17 @@ final class DdlExecutor {
   private final ClusterTable schemaTable;
   private final Predicate<String> isFileDefined;
   private final TableMaterializer materializer;
-  private final List<String> outdatedMembers;
 
   DdlExecutor(
       Engine engine,
       ClusterTable schemaTable,
       Predicate<String> isFileDefined,
-      TableMaterializer materializer,
-      List<String> outdatedMembers) {
+      TableMaterializer materializer) {
     this.engine = engine;
     this.connection = engine.sql().connection();
     this.schemaTable = schemaTable;
     this.isFileDefined = isFileDefined;
     this.materializer = materializer;
-    this.outdatedMembers = List.copyOf(outdatedMembers);
   }
 
   /// See [ClusterSchema#change].
@@ -56,13 +52,6 @@ final class DdlExecutor {
       }
       return List.of(statement.table());
     }
-    if (!outdatedMembers.isEmpty() && UniqueKeys.createsExtendedKey(statement.command())) {
-      throw new SchemaException(
-          Code.UNSUPPORTED_STATEMENT,
-          "cannot create a unique index with a condition or an expression because the member "
-              + outdatedMembers.getFirst()
-              + " runs Verdigris 0.1.0, which would ignore it; upgrade all nodes first");
-    }
     String table = statement.table();
     ParsedSchema.Table local = materializer.localDefinition(table);
     if (local == null && statement.command() instanceof AlterTable) {
@@ -75,7 +64,9 @@ final class DdlExecutor {
     if (local != null
         && statement.command() instanceof AlterTable alter
         && DeclaredKeys.isAddedBy(alter, local)) {
-      addDeclaredKey(table, alter, enforcesForeignKeys);
+      for (AlterTable step : DeclaredKeys.steps(alter)) {
+        change(new ClusterStatement(step, table), enforcesForeignKeys);
+      }
       return List.of(table);
     }
     schemaTable.createIfMissing();
@@ -118,20 +109,6 @@ final class DdlExecutor {
     duplicates.rejectNew();
     violations.rejectNew(List.of(table), _ -> null);
     return List.of(table);
-  }
-
-  private void addDeclaredKey(String table, AlterTable alter, boolean enforcesForeignKeys) {
-    if (!outdatedMembers.isEmpty()) {
-      throw new SchemaException(
-          Code.UNSUPPORTED_STATEMENT,
-          ("cannot add a primary key to table '%s' because the member %s runs Verdigris 0.1.0,"
-               + " which would misread foreign keys to it; upgrade all nodes first, or declare the"
-               + " key in CREATE TABLE")
-              .formatted(table, outdatedMembers.getFirst()));
-    }
-    for (AlterTable step : DeclaredKeys.steps(alter)) {
-      change(new ClusterStatement(step, table), enforcesForeignKeys);
-    }
   }
 
   /// Returns whether a statement drops a column and adds another of the same name, which comparing
@@ -226,13 +203,6 @@ final class DdlExecutor {
   ///
   /// @param id identifies the table or column in terms of identities
   private void rename(String table, SchemaElement.Id id, String name, ClusterElements elements) {
-    if (!outdatedMembers.isEmpty()) {
-      throw new SchemaException(
-          Code.UNSUPPORTED_STATEMENT,
-          "cannot rename a table or column because the member "
-              + outdatedMembers.getFirst()
-              + " runs Verdigris 0.1.0, which would keep the old name; upgrade all nodes first");
-    }
     bindForeignKeys(table, elements);
     schemaTable.rename(elements.identity(table), id, name);
     schemaTable.restateFormerHolders(elements.identity(table), id, name, elements);

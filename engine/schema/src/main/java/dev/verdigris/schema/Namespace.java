@@ -34,7 +34,7 @@ final class Namespace {
       return renamedTo == null ? Identities.initialName(identity) : renamedTo;
     }
 
-    /// Returns whether version 0.1.0, which knows only names, sees the entry as this version does.
+    /// Returns whether the entry has never been renamed, and its name is its identity.
     boolean isPlain() {
       return renamedTo == null && requestedName().equals(identity);
     }
@@ -45,7 +45,6 @@ final class Namespace {
           .thenComparingInt(entry -> entry.identity().length())
           .thenComparing(Entry::identity);
 
-  private final boolean reusesIdentities;
   private final Map<String, Entry> entries = new HashMap<>();
 
   /// The entries by folded identity, live ones first.
@@ -56,10 +55,7 @@ final class Namespace {
   private final Map<String, Entry> liveByFoldedName = new HashMap<>();
   private final SortedMap<String, String> displaced = new TreeMap<>();
 
-  /// @param reusesIdentities whether a new entry continues a dropped one of the same name, as it
-  ///     does on nodes of version 0.1.0
-  Namespace(Collection<Entry> all, boolean reusesIdentities) {
-    this.reusesIdentities = reusesIdentities;
+  Namespace(Collection<Entry> all) {
     List<Entry> ordered =
         all.stream()
             .sorted(
@@ -167,7 +163,7 @@ final class Namespace {
       return live.identity();
     }
     int generation = 1;
-    while (!isAvailable(Identities.ofGeneration(name, generation))) {
+    while (byFoldedIdentity.containsKey(Name.folded(Identities.ofGeneration(name, generation)))) {
       generation++;
     }
     String identity = Identities.ofGeneration(name, generation);
@@ -176,12 +172,6 @@ final class Namespace {
           Code.NAME_TOO_LONG, "the name " + name + " is too long to be reused; use another name");
     }
     return identity;
-  }
-
-  private boolean isAvailable(String identity) {
-    return byFoldedIdentity.getOrDefault(Name.folded(identity), List.of()).stream()
-        .allMatch(
-            entry -> reusesIdentities && entry.isPlain() && !entry.isLive() && !entry.isRetired());
   }
 
   /// Translates a name in a client's definition to an identity.

@@ -40,8 +40,7 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
     try {
       var replicated = new Tables(sql);
       replicated.refresh();
-      ClusterNames naming =
-          ClusterTable.isPresent(replicated) ? ClusterTable.read(sql, false) : null;
+      ClusterNames naming = ClusterTable.isPresent(replicated) ? ClusterTable.read(sql) : null;
       var tables = new ArrayList<Table>();
       ParsedSchema.of(
               sql.connection(), name -> !Names.isInternal(name) && replicated.find(name) != null)

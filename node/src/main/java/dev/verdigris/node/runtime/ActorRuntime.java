@@ -268,7 +268,6 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
           submit(new Input.Leave());
           loop.close();
         });
-    store().setOutdatedMembers(() -> OutdatedMembers.of(loop));
     resources.add(
         "record relay",
         scheduler.repeat(

@@ -173,8 +173,7 @@ public final class Positions implements AutoCloseable {
                 + result.replicas()
                 + " of "
                 + (replicas == ALL_LIVE ? "the live" : String.valueOf(replicas))
-                + " other nodes have confirmed it; check `verdigris cluster members`. Nodes that"
-                + " run 0.1.0 never confirm");
+                + " other nodes have confirmed it; check `verdigris cluster members`");
       }
     } catch (StoreException unavailable) {
       throw new WaitFailedException(false, committed + unavailable.getMessage());
@@ -201,7 +200,7 @@ public final class Positions implements AutoCloseable {
       for (var range : all.intersect(RangeSet.of(epoch.first(), epoch.last())).ranges()) {
         var last = new Position(epoch.actor(), epoch.id(), range.last());
         Position needed = range.first() == epoch.first() ? last : last.from(range.first());
-        goals.add(new WaitGoal.Replicated(needed, last, replicas));
+        goals.add(new WaitGoal.Replicated(needed, replicas));
       }
     }
     return goals;

@@ -26,8 +26,7 @@ final class PeerSession implements AutoCloseable {
 
   private static final VerifyResponse UNSUPPORTED =
       new VerifyResponse.Failed(
-          VerifyResponse.Cause.UNSUPPORTED,
-          "the peer runs a release without verification, such as 0.1.0");
+          VerifyResponse.Cause.UNSUPPORTED, "the peer runs a release without verification");
 
   private final QuicTransport transport;
   private final InetSocketAddress address;

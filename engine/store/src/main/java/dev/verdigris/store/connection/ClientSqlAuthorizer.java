@@ -11,7 +11,6 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ProtectedNames;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -103,7 +102,6 @@ public final class ClientSqlAuthorizer implements Authorizer {
   private boolean statementIsDdl;
   private boolean changesProtected;
   private @Nullable String schemaLockReason;
-  private Supplier<List<String>> outdatedMembers = List::of;
   private Ddl ddlMode = Ddl.LOCAL;
   private Map<String, SourceLocation> fileTables = Map.of();
   private @Nullable String insertTarget;
@@ -160,16 +158,6 @@ public final class ClientSqlAuthorizer implements Authorizer {
   /// Sets the effect of client DDL.
   public void setDdlMode(Ddl mode) {
     ddlMode = mode;
-  }
-
-  /// Sets the source of [#outdatedMembers].
-  public void setOutdatedMembers(Supplier<List<String>> source) {
-    outdatedMembers = source;
-  }
-
-  /// Returns the addresses of the members that run version 0.1.0, which restrict client DDL.
-  public List<String> outdatedMembers() {
-    return outdatedMembers.get();
   }
 
   /// Sets the tables that schema files define, with the location of each definition.

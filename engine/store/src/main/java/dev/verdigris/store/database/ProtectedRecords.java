@@ -15,7 +15,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Replicated strings that SQL clients can neither read nor write, such as credential hashes.
 ///
@@ -28,7 +27,6 @@ public final class ProtectedRecords {
   private final ClientSql writer;
   private final ReadService reads;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private volatile Supplier<List<String>> outdatedMembers = List::of;
 
   ProtectedRecords(ClientSql writer, ReadService reads) {
     this.writer = writer;
@@ -69,16 +67,6 @@ public final class ProtectedRecords {
   public Runnable onChange(Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
-  }
-
-  /// Returns the addresses of the members that run version 0.1.0. They keep the records in shadow
-  /// storage, where their SQL clients can read them, and do not act on them.
-  public List<String> outdatedMembers() {
-    return outdatedMembers.get();
-  }
-
-  void setOutdatedMembers(Supplier<List<String>> source) {
-    outdatedMembers = source;
   }
 
   void notifyListeners() {

@@ -426,12 +426,6 @@ public final class Store
     return clusterWrites.setDdlMode(deadline, mode);
   }
 
-  /// See [dev.verdigris.store.replica.SchemaManager#setOutdatedMembers].
-  public void setOutdatedMembers(Supplier<List<String>> source) {
-    protectedRecords.setOutdatedMembers(source);
-    writer.runLocal(replica -> replica.schema().setOutdatedMembers(source));
-  }
-
   /// Sets the size of the largest row that a client may write.
   public void limitRows(int bytes) {
     writer.runLocal(replica -> replica.localWrites().limitRows(bytes));

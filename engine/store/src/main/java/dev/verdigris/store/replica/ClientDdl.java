@@ -62,8 +62,7 @@ final class ClientDdl {
   }
 
   private static ClusterSchema schema(Engine engine, ClientSqlAuthorizer authorizer) {
-    return new ClusterSchema(
-        engine, table -> authorizer.locationOf(table) != null, authorizer.outdatedMembers());
+    return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null);
   }
 
   /// @param change receives whether foreign keys are enforced, and returns the tables that it

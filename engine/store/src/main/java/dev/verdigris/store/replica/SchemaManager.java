@@ -59,12 +59,6 @@ public final class SchemaManager {
     return reconcileWithCluster();
   }
 
-  /// Sets the source of the addresses of members that run version 0.1.0. While there are any,
-  /// clients cannot rename tables or columns. It is called on the writer's thread, for DDL only.
-  public void setOutdatedMembers(Supplier<List<String>> source) {
-    authorizer.setOutdatedMembers(source);
-  }
-
   /// In cluster mode, changes the local tables to match the cluster schema. Call this after the
   /// schema files change, because tables created with DDL may reference the tables in those files.
   public SchemaResult reconcileWithCluster() {
@@ -88,7 +82,7 @@ public final class SchemaManager {
   }
 
   private ClusterSchema clusterSchema() {
-    return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null, List.of());
+    return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null);
   }
 
   /// Creates the table of protected records, so that its rows are not kept in shadow storage,

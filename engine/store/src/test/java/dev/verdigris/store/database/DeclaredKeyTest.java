@@ -154,12 +154,6 @@ class DeclaredKeyTest {
   }
 
   @Test
-  void keyIsNotAddedWhileMemberIsOutdated() {
-    a.core().schema().setOutdatedMembers(() -> List.of("127.0.0.1:8787"));
-    assertThatThrownBy(() -> cluster.run(a, ADD_KEY)).hasMessageContaining("upgrade all nodes");
-  }
-
-  @Test
   @Tag("long")
   void foreignKeyReferencesTheDeclaredKeyInEveryOrder() {
     String child = "CREATE TABLE child(id int PRIMARY KEY, t int REFERENCES t)";

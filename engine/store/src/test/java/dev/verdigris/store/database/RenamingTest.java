@@ -427,28 +427,6 @@ class RenamingTest {
   }
 
   @Test
-  void outdatedMembersPreventRenamesAndKeepIdentitiesByName() {
-    a.core().schema().setOutdatedMembers(() -> List.of("192.0.2.1:8787"));
-    run(
-        a,
-        "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
-        "DROP TABLE t",
-        "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
-        "ALTER TABLE t DROP x",
-        "ALTER TABLE t ADD x",
-        "INSERT INTO t VALUES (1, 2)");
-    assertThat(rows(a, "SELECT DISTINCT tbl, kind, name FROM __vg_schema"))
-        .isEqualTo("t,COLUMN,id t,COLUMN,x t,TABLE,");
-    for (String statement : List.of("ALTER TABLE t RENAME TO u", "ALTER TABLE t RENAME x TO y")) {
-      assertThatThrownBy(() -> run(a, statement))
-          .hasMessageContaining("192.0.2.1:8787 runs Verdigris 0.1.0");
-    }
-    a.core().schema().setOutdatedMembers(List::of);
-    run(a, "ALTER TABLE t RENAME TO u");
-    assertOnBoth("SELECT * FROM u", "1,2");
-  }
-
-  @Test
   void schemaFileCannotDefineRenamedTableUntilItIsDropped() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "ALTER TABLE t RENAME TO u");
     for (String name : List.of("t", "u")) {

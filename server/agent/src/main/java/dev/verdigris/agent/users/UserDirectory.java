@@ -197,14 +197,12 @@ public final class UserDirectory implements AutoCloseable {
       case UserRequest.Add(var name, var fields) -> {
         requireAuthentication();
         requireNotConfigured(name);
-        requireCurrentMembers(fields);
         update(name, users -> users.add(name, fields));
         LOG.log(Level.INFO, "added a cluster user name={0}", name);
         warnAbout(name, fields, replies);
       }
       case UserRequest.Set(var name, var fields) -> {
         requireNotConfigured(name);
-        requireCurrentMembers(fields);
         update(name, users -> users.set(name, fields));
         LOG.log(Level.INFO, "changed a cluster user name={0}", name);
         if (fields.revoke() == null && fields.token() == null && fields.password() == null) {
@@ -323,16 +321,6 @@ public final class UserDirectory implements AutoCloseable {
     if (isConfigured(name)) {
       throw new IllegalArgumentException(
           "the user " + name + " is defined in this node's configuration; change it there");
-    }
-  }
-
-  private void requireCurrentMembers(UserRequest.Changes fields) {
-    List<String> outdated = records.outdatedMembers();
-    if (!outdated.isEmpty() && (fields.token() != null || fields.password() != null)) {
-      throw new IllegalArgumentException(
-          "the members at "
-              + String.join(", ", outdated)
-              + " run version 0.1.0, whose SQL clients could read the hashes; upgrade them first");
     }
   }
 
