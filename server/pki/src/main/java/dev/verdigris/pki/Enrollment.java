@@ -164,13 +164,14 @@ public final class Enrollment {
     if (!isSameCluster(files, token)) {
       throw new PkiException("the token belongs to another cluster than " + files.authority());
     }
-    var keys = NodeKeys.generate();
+    KeyPair keys = CertificateAuthority.newLeafKeys();
+    KeyPair signerKeys = CertificateAuthority.newKeys();
     SignerClient.Response response =
         clientOf(files, token)
             .send(
                 token.signers(),
                 new SignerProtocol.Request.Join(
-                    token.secret(), applicant, keys.p256().getPublic(), keys.p384().getPublic()));
+                    token.secret(), applicant, keys.getPublic(), signerKeys.getPublic()));
     Grant grant = response.grant();
     if (Files.exists(files.node())) {
       // The node retires the previous roots when it runs, after its database has seen the new ones.
@@ -185,9 +186,9 @@ public final class Enrollment {
     delete(files.signer());
     if (!grant.signerChain().isEmpty()) {
       CertificateFiles.writeChainAndKey(
-          files.signer(), grant.signerChain(), keys.p384().getPrivate());
+          files.signer(), grant.signerChain(), signerKeys.getPrivate());
     }
-    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.with(grant.chain()).key());
+    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.getPrivate());
     return new Admission(response.signer(), grant.peers(), grant.clusterId());
   }
 
@@ -199,16 +200,8 @@ public final class Enrollment {
 
   /// Checks that a database has the signer's cluster ID. Does not use the token.
   public static void requireClusterId(JoinToken token, Path database, int id) throws PkiException {
-    Grant status;
-    try {
-      status =
-          SignerClient.of(token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
-    } catch (PkiException failure) {
-      if (failure.isRejection()) {
-        return; // A signer of version 0.2.0 does not report its cluster ID.
-      }
-      throw failure;
-    }
+    Grant status =
+        SignerClient.of(token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
     if (status.clusterId() != id) {
       throw new PkiException(describeOtherClusterId(database, id, status.clusterId()));
     }

@@ -92,7 +92,7 @@ final class ManagedNode implements AutoCloseable {
       throw new PkiException(Enrollment.REVOKED);
     }
     if (config.get().bindAddress() != null
-        && !Files.exists(pki.files().signer())) { // a signer of version 0.2.0
+        && !Files.exists(pki.files().signer())) { // version 0.2.0 created no intermediate
       pki.keys()
           .createIntermediate(
               pki.keys()
@@ -298,8 +298,7 @@ final class ManagedNode implements AutoCloseable {
 
   private void compareClusterId(Grant status) {
     int id = pki.cluster().id();
-    boolean isLegacy = !status.chain().isEmpty(); // version 0.2.0 reports no cluster ID
-    if (isLegacy || status.clusterId() == id || pki.cluster().running().size() > 1) {
+    if (status.clusterId() == id || pki.cluster().running().size() > 1) {
       clusterIdProblem = List.of();
     } else if (clusterIdProblem.isEmpty()) {
       String message =
@@ -361,25 +360,23 @@ final class ManagedNode implements AutoCloseable {
       if (isRevoked()) {
         throw new PkiException(REVOKED);
       }
-      var keys = NodeKeys.generate();
+      KeyPair keys = CertificateAuthority.newLeafKeys();
       Optional<Signer> local = signer();
       boolean canSign =
           pki.keys().issuer().filter(each -> each.root().equals(pki.trust().current())).isPresent();
       Path tokenFile = config.get().joinTokenFile();
       List<X509Certificate> chain;
       if (local.isPresent() && canSign) {
-        chain = local.get().certifySelf(endpoint(), keys.p256().getPublic());
+        chain = local.get().certifySelf(endpoint(), keys.getPublic());
       } else if (tokenFile != null
           && signer == null
           && certificate().getNotAfter().toInstant().isBefore(Instant.now())) {
         chain = joinAgain(JoinToken.read(tokenFile), keys);
       } else {
-        var request =
-            new SignerProtocol.Request.Renew(
-                endpoint().port(), keys.p256().getPublic(), keys.p384().getPublic());
+        var request = new SignerProtocol.Request.Renew(endpoint().port(), keys.getPublic());
         chain = send(request, List.of()).chain();
       }
-      Credentials renewed = keys.with(chain);
+      Credentials renewed = new Credentials(keys.getPrivate(), chain);
       CertificateFiles.writeChainAndKey(pki.files().node(), chain, renewed.key());
       own = renewed;
       node.reloadCertificates();
@@ -392,7 +389,7 @@ final class ManagedNode implements AutoCloseable {
   }
 
   /// Replaces an expired certificate, unless a signer knows that this node was revoked.
-  private List<X509Certificate> joinAgain(JoinToken token, NodeKeys keys)
+  private List<X509Certificate> joinAgain(JoinToken token, KeyPair keys)
       throws PkiException, TlsException {
     send(new SignerProtocol.Request.Status(), token.signers());
     if (isRevoked()) {
@@ -401,7 +398,10 @@ final class ManagedNode implements AutoCloseable {
     var applicant = new Applicant(subject().name(), endpoint());
     return send(
             new SignerProtocol.Request.Join(
-                token.secret(), applicant, keys.p256().getPublic(), keys.p384().getPublic()),
+                token.secret(),
+                applicant,
+                keys.getPublic(),
+                CertificateAuthority.newKeys().getPublic()),
             token.signers())
         .chain();
   }

@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +98,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
   /// Revokes the nodes with this name, if there are any, and returns a line for the operator.
   Optional<String> remove(String name) throws IOException {
     try {
-      // A signer of version 0.2.0 publishes no nodes, so their absence proves nothing.
+      // Until a signer's record has arrived, the absence of a node proves nothing.
       return nodes().stream().anyMatch(each -> each.subject().name().equalsIgnoreCase(name))
               || pki.roster().signers("").isEmpty()
           ? Optional.of(revoke(name))
@@ -134,17 +133,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
               + "; confirm it with `verdigris node list` on another node",
           failure);
     }
-    Set<Endpoint> unreported = new HashSet<>(pki.roster().unreported());
-    unreported.removeAll(pki.roster().revokedMembers());
-    return "revoked "
-        + nameOrId
-        + "; each node disconnects it when the revocation arrives"
-        + (unreported.isEmpty()
-                || (pki.keys().root().isPresent() && pki.roster().signers("").size() < 2)
-            ? ""
-            : ", except that those of "
-                + unreported
-                + " which run version 0.2.0 may not until they are upgraded");
+    return "revoked " + nameOrId + "; each node disconnects it when the revocation arrives";
   }
 
   private void rotate(PkiRequest.Authority authority) throws Exception {
@@ -171,8 +160,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
           "the nodes at "
               + unreported
               + " have not reported their certificates, and could not follow a rotation: they have"
-              + " just started, cannot write to their disks, do not use [pki] or run version"
-              + " 0.2.0");
+              + " just started, cannot write to their disks, or do not use [pki]");
     }
     Issuer parent =
         isToken(authority)

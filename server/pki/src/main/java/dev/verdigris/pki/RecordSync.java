@@ -142,7 +142,7 @@ final class RecordSync {
   private void publish() throws PkiException, TlsException, GeneralSecurityException {
     Signer signer = owner.signer().orElse(null);
     try {
-      exchange.prune(exchange.obsoleteIds(), signer != null && pki.roster().unreported().isEmpty());
+      exchange.prune(exchange.obsoleteIds(), signer != null);
     } finally { // a full disk must not keep a revocation from the peers
       exchange.publish(signer == null ? null : signer.issuer());
     }

@@ -67,8 +67,7 @@ final class RevocationExchange {
   /// Discards the revocations that are no longer needed.
   ///
   /// @param obsolete see [#obsoleteIds]
-  /// @param deletesRecords false unless this is a signer and no member runs version 0.2.0, which
-  ///     would restore them
+  /// @param deletesRecords whether this is a signer
   void prune(Set<String> obsolete, boolean deletesRecords) throws TlsException {
     if (deletesRecords) {
       Instant limit = clock.instant().minus(RECORD_MARGIN);

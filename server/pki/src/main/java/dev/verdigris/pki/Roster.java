@@ -65,7 +65,7 @@ final class Roster {
   }
 
   /// Returns the addresses of the running members that have not reported their certificates, because
-  /// they run version 0.2.0 or have just started.
+  /// they have just started or cannot write.
   Set<Endpoint> unreported() {
     return unreported;
   }

@@ -94,13 +94,13 @@ final class Signer {
   }
 
   /// @param client the chain whose key the client has proven to have; not yet validated
-  Grant respond(SignerProtocol.Request request, List<X509Certificate> client, boolean isLegacy)
+  Grant respond(SignerProtocol.Request request, List<X509Certificate> client)
       throws PkiException, TlsException {
     return switch (request) {
       case SignerProtocol.Request.Join join -> join(join, client);
-      case SignerProtocol.Request.Renew(int port, PublicKey key, _) ->
-          grant(renew(client, port, key, isLegacy), List.of(), List.of(), List.of());
-      case SignerProtocol.Request.Status _ -> status(client, isLegacy);
+      case SignerProtocol.Request.Renew(int port, PublicKey key) ->
+          grant(renew(client, port, key), List.of(), List.of(), List.of());
+      case SignerProtocol.Request.Status _ -> status(client);
       case SignerProtocol.Request.Promote promote ->
           grant(List.of(), List.of(), List.of(), promote(authenticate(client), promote));
       case SignerProtocol.Request.Revoke(String nameOrId) ->
@@ -128,14 +128,10 @@ final class Signer {
   }
 
   /// Needs no certificate, because the response has only public information.
-  private Grant status(List<X509Certificate> client, boolean isLegacy) throws PkiException {
-    if (isLegacy && client.isEmpty()) {
-      throw new PkiException("this request requires the node's current certificate");
-    }
-    var ids = new ArrayList<>(isLegacy ? List.<String>of() : List.of(pki.trust().retirementId()));
+  private Grant status(List<X509Certificate> client) {
+    var ids = new ArrayList<>(List.of(pki.trust().retirementId()));
     client.stream().findFirst().flatMap(NodeSubject::of).ifPresent(node -> ids.add(node.id()));
-    return grant(
-        isLegacy ? client : List.of(), pki.revocations().listsFor(ids), List.of(), List.of());
+    return grant(List.of(), pki.revocations().listsFor(ids), List.of(), List.of());
   }
 
   /// Returns the node that a chain identifies. A certificate under a retired root counts only if it
@@ -265,12 +261,8 @@ final class Signer {
     var subject = new NodeSubject(applicant.name(), Lifetimes.newNodeId(isUnattended));
     List<X509Certificate> signerChain = List.of();
     if (!token.authority().isEmpty()) {
-      PublicKey key = request.signerKey();
-      if (key == null) {
-        throw new PkiException(
-            "this token adds signers, which needs a later version on the new host");
-      }
-      signerChain = pki.keys().certifySigner(tokenAuthority(request.secret()), subject, key);
+      signerChain =
+          pki.keys().certifySigner(tokenAuthority(request.secret()), subject, request.signerKey());
     }
     Roster roster = registry.roster();
     claimName(applicant, token.replaces() || hasMoved(applicant, client, roster), roster);
@@ -327,15 +319,9 @@ final class Signer {
 
   /// Certifies a new key for the same node and host. The signer need not know the node.
   private synchronized List<X509Certificate> renew(
-      List<X509Certificate> current, int port, PublicKey key, boolean isLegacy)
-      throws PkiException, TlsException {
-    List<X509Certificate> chain =
-        certify(
-            authenticate(current), Endpoint.of(CertificateNames.of(current.getFirst()), port), key);
-    if (isLegacy) { // later versions report their certificates themselves
-      registry.add(entry(chain, port));
-    }
-    return chain;
+      List<X509Certificate> current, int port, PublicKey key) throws PkiException, TlsException {
+    return certify(
+        authenticate(current), Endpoint.of(CertificateNames.of(current.getFirst()), port), key);
   }
 
   /// Certifies a key for the signer's own node, even if its certificate has expired.

@@ -91,14 +91,11 @@ record SignerClient(
       tls.startHandshake();
       var chain = tls.getSession().getPeerCertificates();
       requireValidNow((X509Certificate) chain[0], signer);
-      boolean isLegacy = !SignerProtocol.CURRENT.equals(tls.getApplicationProtocol());
+      SignerProtocol.requireCurrent(tls, "the signer at " + signer);
       SignerProtocol.writeRequest(
-          new DataOutputStream(new BufferedOutputStream(tls.getOutputStream())), request, isLegacy);
-      Grant grant =
-          SignerProtocol.readGrant(
-              new DataInputStream(tls.getInputStream()),
-              isLegacy ? (X509Certificate) chain[1] : null);
-      if (!grant.chain().isEmpty() && !(request instanceof SignerProtocol.Request.Status)) {
+          new DataOutputStream(new BufferedOutputStream(tls.getOutputStream())), request);
+      Grant grant = SignerProtocol.readGrant(new DataInputStream(tls.getInputStream()));
+      if (!grant.chain().isEmpty()) {
         requireValidNow(grant.chain().getFirst(), signer);
       }
       return grant;

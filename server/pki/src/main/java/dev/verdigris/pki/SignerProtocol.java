@@ -16,29 +16,26 @@ import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// The messages between a node and a signer: one request and one response per TLS connection.
 /// `docs/internals/wire.md` describes them.
 final class SignerProtocol {
-  /// The ALPN name of the current protocol. If either side omits it, both use that of version 0.2.0,
-  /// called *legacy* here.
+  /// The ALPN name of the protocol. Version 0.2.0 sends none, and shares only the form of a rejection.
   static final String CURRENT = "verdigris-signer/2";
 
   /// Except in a join, the connection's client certificate identifies the node.
   sealed interface Request {
-    /// @param signerKey is certified as an intermediate CA if the token allows it. It has the curve
-    ///     P-384, so a legacy signer gets it instead of `key`
-    record Join(String secret, Applicant applicant, PublicKey key, @Nullable PublicKey signerKey)
+    /// @param signerKey is certified as an intermediate CA if the token allows it
+    record Join(String secret, Applicant applicant, PublicKey key, PublicKey signerKey)
         implements Request {}
 
-    /// @param legacyKey a P-384 key, which a legacy signer gets instead of `key`
-    record Renew(int port, PublicKey key, @Nullable PublicKey legacyKey) implements Request {}
+    record Renew(int port, PublicKey key) implements Request {}
 
     /// Asks for the CA's rotations, and whether the node was revoked.
     record Status() implements Request {}
@@ -64,6 +61,14 @@ final class SignerProtocol {
 
   private SignerProtocol() {}
 
+  /// @param other the other side, as the subject of the message
+  /// @throws PkiException if the handshake has not negotiated [#CURRENT]
+  static void requireCurrent(SSLSocket connection, String other) throws PkiException {
+    if (!CURRENT.equals(connection.getApplicationProtocol())) {
+      throw new PkiException(other + " runs Verdigris 0.2.0; upgrade all nodes to 0.3.0 first");
+    }
+  }
+
   /// Returns a TLS 1.3 context.
   ///
   /// @param own null to present no certificate
@@ -80,23 +85,20 @@ final class SignerProtocol {
     }
   }
 
-  static void writeRequest(DataOutputStream out, Request request, boolean isLegacy)
-      throws IOException {
+  static void writeRequest(DataOutputStream out, Request request) throws IOException {
     switch (request) {
       case Request.Join join -> {
         out.writeByte(JOIN);
         out.writeUTF(join.secret());
         out.writeUTF(join.applicant().name());
         out.writeUTF(join.applicant().endpoint().toString());
-        if (!isLegacy) {
-          writeBytes(out, join.key().getEncoded());
-        }
-        writeBytes(out, Objects.requireNonNull(join.signerKey()).getEncoded());
+        writeBytes(out, join.key().getEncoded());
+        writeBytes(out, join.signerKey().getEncoded());
       }
-      case Request.Renew(int port, PublicKey key, PublicKey legacyKey) -> {
+      case Request.Renew(int port, PublicKey key) -> {
         out.writeByte(RENEW);
         out.writeShort(port);
-        writeBytes(out, (isLegacy ? Objects.requireNonNull(legacyKey) : key).getEncoded());
+        writeBytes(out, key.getEncoded());
       }
       case Request.Status _ -> out.writeByte(STATUS);
       case Request.Promote(String secret, String proof, PublicKey key) -> {
@@ -114,8 +116,7 @@ final class SignerProtocol {
   }
 
   /// @throws PkiException if the request is malformed; the message quotes none of it
-  static Request readRequest(DataInputStream in, boolean isLegacy)
-      throws IOException, PkiException {
+  static Request readRequest(DataInputStream in) throws IOException, PkiException {
     try {
       return switch (in.readUnsignedByte()) {
         case JOIN ->
@@ -123,13 +124,13 @@ final class SignerProtocol {
                 in.readUTF(),
                 new Applicant(in.readUTF(), Endpoint.parse(in.readUTF())),
                 readKey(in),
-                isLegacy ? null : readKey(in));
+                readKey(in));
         case PROMOTE -> new Request.Promote(in.readUTF(), in.readUTF(), readKey(in));
         case REVOKE ->
             new Request.Revoke(new Applicant(in.readUTF(), Endpoint.parse("localhost")).name());
         case RENEW ->
             new Request.Renew(
-                new Endpoint("localhost", in.readUnsignedShort()).port(), readKey(in), null);
+                new Endpoint("localhost", in.readUnsignedShort()).port(), readKey(in));
         case STATUS -> new Request.Status();
         default ->
             throw new PkiException("the signer does not know this kind of request; upgrade it");
@@ -150,40 +151,33 @@ final class SignerProtocol {
     return key;
   }
 
-  static void writeRejection(DataOutputStream out, Exception rejection, boolean isLegacy)
-      throws IOException {
+  static void writeRejection(DataOutputStream out, Exception rejection) throws IOException {
     boolean isDeferred =
         rejection instanceof PkiException known && known.kind() == PkiException.Kind.DEFERRED;
-    out.writeByte(isDeferred && !isLegacy ? DEFERRED : REJECTED);
+    out.writeByte(isDeferred ? DEFERRED : REJECTED);
     out.writeUTF(String.valueOf(rejection.getMessage()));
     out.flush();
   }
 
-  static void writeGrant(DataOutputStream out, Grant grant, boolean isLegacy)
+  static void writeGrant(DataOutputStream out, Grant grant)
       throws IOException, GeneralSecurityException {
     out.writeByte(GRANTED);
-    if (isLegacy) {
-      writeBytes(out, grant.chain().getFirst().getEncoded());
-    } else {
-      out.writeUTF(Chains.encode(grant.chain()));
-    }
+    out.writeUTF(Chains.encode(grant.chain()));
     out.writeShort(grant.revocations().size());
     for (X509CRL list : grant.revocations()) {
       writeBytes(out, list.getEncoded());
     }
     writeStrings(out, grant.peers());
-    if (!isLegacy) {
-      out.writeUTF(Chains.encode(grant.signerChain()));
-      out.writeUTF(Chains.encode(grant.roots()));
-      writeStrings(out, grant.rotations());
-      out.writeShort(grant.clusterId());
-    }
+
+    out.writeUTF(Chains.encode(grant.signerChain()));
+    out.writeUTF(Chains.encode(grant.roots()));
+    writeStrings(out, grant.rotations());
+    out.writeShort(grant.clusterId());
     out.flush();
   }
 
-  /// @param legacyRoot the CA of a signer that uses the legacy protocol; null for any other signer
   /// @throws PkiException if the signer rejected the request
-  static Grant readGrant(DataInputStream in, @Nullable X509Certificate legacyRoot)
+  static Grant readGrant(DataInputStream in)
       throws IOException, GeneralSecurityException, PkiException {
     int outcome = in.readUnsignedByte();
     if (outcome != GRANTED) {
@@ -192,23 +186,20 @@ final class SignerProtocol {
           "the signer rejected the request: " + in.readUTF(),
           null);
     }
-    List<X509Certificate> chain =
-        legacyRoot == null ? Chains.decode(in.readUTF()) : List.of(Chains.parse(readBytes(in)));
+    List<X509Certificate> chain = Chains.decode(in.readUTF());
     var lists = new ArrayList<X509CRL>();
     for (int left = in.readUnsignedShort(); left > 0; left--) {
       lists.add(revocationList(readBytes(in)));
     }
     List<Endpoint> peers = readStrings(in).stream().map(Endpoint::parse).toList();
-    return legacyRoot != null
-        ? new Grant(chain, lists, peers, List.of(), List.of(legacyRoot), List.of(), 0)
-        : new Grant(
-            chain,
-            lists,
-            peers,
-            Chains.decode(in.readUTF()),
-            Chains.decode(in.readUTF()),
-            readStrings(in),
-            in.readUnsignedShort());
+    return new Grant(
+        chain,
+        lists,
+        peers,
+        Chains.decode(in.readUTF()),
+        Chains.decode(in.readUTF()),
+        readStrings(in),
+        in.readUnsignedShort());
   }
 
   private static void writeStrings(DataOutputStream out, List<?> values) throws IOException {

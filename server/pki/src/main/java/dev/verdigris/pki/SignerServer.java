@@ -111,21 +111,19 @@ final class SignerServer implements AutoCloseable {
       connection.setHandshakeApplicationProtocolSelector(
           (_, offered) -> offered.contains(SignerProtocol.CURRENT) ? SignerProtocol.CURRENT : "");
       connection.startHandshake();
-      boolean isLegacy = !SignerProtocol.CURRENT.equals(connection.getApplicationProtocol());
       var out = new DataOutputStream(new BufferedOutputStream(connection.getOutputStream()));
       try {
+        SignerProtocol.requireCurrent(connection, "the requesting host");
         SignerProtocol.Request request =
-            SignerProtocol.readRequest(new DataInputStream(connection.getInputStream()), isLegacy);
-        List<X509Certificate> presented = clientChain(connection);
-        Grant grant = signer.respond(request, presented, isLegacy);
-        if (!(request instanceof SignerProtocol.Request.Status)) {
-          logIssued(grant.chain(), "a node", client);
-          logIssued(grant.signerChain(), "an intermediate", client);
-        }
-        SignerProtocol.writeGrant(out, grant, isLegacy);
+            SignerProtocol.readRequest(new DataInputStream(connection.getInputStream()));
+        Grant grant = signer.respond(request, clientChain(connection));
+
+        logIssued(grant.chain(), "a node", client);
+        logIssued(grant.signerChain(), "an intermediate", client);
+        SignerProtocol.writeGrant(out, grant);
       } catch (PkiException | TlsException rejection) {
         recordRejection(client, String.valueOf(rejection.getMessage()));
-        SignerProtocol.writeRejection(out, rejection, isLegacy);
+        SignerProtocol.writeRejection(out, rejection);
       }
     } catch (IOException | GeneralSecurityException | PkiException | TlsException failure) {
       recordRejection(client, "the connection failed: " + failure.getClass().getSimpleName());

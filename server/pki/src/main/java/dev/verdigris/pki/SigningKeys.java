@@ -29,7 +29,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// The CA keys of a signer. Thread-safe.
 ///
 /// A signer has an intermediate CA that can certify only nodes. While the root's key is in its
-/// directory it signs with that instead, because nodes of version 0.2.0 accept nothing else.
+/// directory it signs with that instead.
 final class SigningKeys {
   /// @param credentials its chain also has the cross-certificate of `root`, and never lacks a CA
   record Issuer(Credentials credentials, X509Certificate root) {

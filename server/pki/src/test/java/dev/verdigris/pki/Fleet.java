@@ -111,14 +111,13 @@ final class Fleet implements Cluster {
     }
 
     Grant ask(Host other, SignerProtocol.Request request) throws Exception {
-      return other.signer.respond(request, chain(), false);
+      return other.signer.respond(request, chain());
     }
 
     X509Certificate renewAt(Host other) throws Exception {
       KeyPair keys = CertificateAuthority.newLeafKeys();
       List<X509Certificate> chain =
-          ask(other, new SignerProtocol.Request.Renew(endpoint.port(), keys.getPublic(), null))
-              .chain();
+          ask(other, new SignerProtocol.Request.Renew(endpoint.port(), keys.getPublic())).chain();
       CertificateFiles.writeChainAndKey(files.node(), chain, keys.getPrivate());
       return chain.getFirst();
     }
@@ -136,20 +135,20 @@ final class Fleet implements Cluster {
   Host join(String name, JoinToken token, @Nullable Endpoint at) throws Exception {
     hosts++;
     var applicant = new Applicant(name, at == null ? endpoint(hosts) : at);
-    var keys = NodeKeys.generate();
+    KeyPair keys = CertificateAuthority.newLeafKeys();
+    KeyPair signerKeys = CertificateAuthority.newKeys();
     Grant grant =
         first.signer.respond(
             new SignerProtocol.Request.Join(
-                token.secret(), applicant, keys.p256().getPublic(), keys.p384().getPublic()),
-            List.of(),
-            false);
+                token.secret(), applicant, keys.getPublic(), signerKeys.getPublic()),
+            List.of());
     var files = new PkiFiles(Files.createDirectories(directory.resolve(String.valueOf(hosts))));
     TrustStore.create(files, grant.roots(), grant.rotations());
     CertificateFiles.writeRevocations(files.revocations(), grant.revocations());
-    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.p256().getPrivate());
+    CertificateFiles.writeChainAndKey(files.node(), grant.chain(), keys.getPrivate());
     if (!grant.signerChain().isEmpty()) {
       CertificateFiles.writeChainAndKey(
-          files.signer(), grant.signerChain(), keys.p384().getPrivate());
+          files.signer(), grant.signerChain(), signerKeys.getPrivate());
     }
     return new Host(files, applicant.endpoint());
   }

@@ -71,7 +71,7 @@ class JoinTokenTest {
   @Test
   void runningMemberThatHasNotReportedKeepsItsName() throws Exception {
     Host old = fleet.join("web", ONCE);
-    fleet.members.add(new Cluster.Member("of version 0.2.0", old.endpoint));
+    fleet.members.add(new Cluster.Member("unreported", old.endpoint));
     assertThatThrownBy(() -> fleet.join("web", UNATTENDED)).hasMessageContaining("is not down");
     assertThat(first.sync()).isEmpty();
   }
@@ -96,18 +96,6 @@ class JoinTokenTest {
     assertThat(SigningKeys.ownerOf(member.ask(first, request).signerChain().getFirst()))
         .contains(member.subject.id());
     assertThatThrownBy(() -> member.ask(first, request)).hasMessageContaining("is used up");
-  }
-
-  @Test
-  void signerTokenIsNotUsedByAHostOfThePreviousRelease() throws Exception {
-    JoinToken token = fleet.token(SIGNER);
-    var applicant = new Applicant("old", Endpoint.parse("127.0.0.2"));
-    var request =
-        new Request.Join(
-            token.secret(), applicant, CertificateAuthority.newKeys().getPublic(), null);
-    assertThatThrownBy(() -> first.signer.respond(request, List.of(), true))
-        .hasMessageContaining("needs a later version");
-    assertThat(fleet.join("new", token, null).files.signer()).exists();
   }
 
   @Test

@@ -183,7 +183,7 @@ class RevocationTest {
     first.revoke("web");
     first.sync();
     fleet.advanceDays(20);
-    first.exchange.prune(Set.of(), false); // as while a member runs version 0.2.0
+    first.exchange.prune(Set.of(), false); // as on a node that is not a signer
     first.exchange.receive();
     assertThat(first.pki.revocations().byId()).isEmpty();
     assertThat(fleet.read(Cluster.REVOCATIONS)).hasSize(1);

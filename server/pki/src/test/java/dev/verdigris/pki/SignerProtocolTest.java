@@ -3,6 +3,7 @@ package dev.verdigris.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.pki.PkiException.Kind;
 import dev.verdigris.pki.SignerProtocol.Request;
 import java.io.ByteArrayInputStream;
@@ -19,9 +20,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SignerProtocolTest {
-  private static final NodeKeys KEYS = NodeKeys.generate();
-  private static final PublicKey P256 = KEYS.p256().getPublic();
-  private static final PublicKey P384 = KEYS.p384().getPublic();
+  private static final PublicKey P256 = CertificateAuthority.newLeafKeys().getPublic();
+  private static final PublicKey P384 = CertificateAuthority.newKeys().getPublic();
   private static final Applicant WEB = new Applicant("web", Endpoint.parse("[fd00::7]:99"));
 
   @Test
@@ -29,23 +29,15 @@ class SignerProtocolTest {
     for (Request request :
         List.of(
             new Request.Join("secret", WEB, P256, P384),
-            new Request.Renew(99, P256, null),
+            new Request.Renew(99, P256),
             new Request.Status(),
             new Request.Promote("secret", "proof", P384),
             new Request.Revoke("web"))) {
-      byte[] bytes = encode(request, false);
-      assertThat(decode(bytes, false)).isEqualTo(request);
-      assertThatThrownBy(() -> decode(Arrays.copyOf(bytes, bytes.length - 1), false))
+      byte[] bytes = encode(request);
+      assertThat(decode(bytes)).isEqualTo(request);
+      assertThatThrownBy(() -> decode(Arrays.copyOf(bytes, bytes.length - 1)))
           .isInstanceOf(EOFException.class);
     }
-  }
-
-  @Test
-  void legacySignerGetsOnlyTheP384Key() throws Exception {
-    assertThat(decode(encode(new Request.Join("secret", WEB, P256, P384), true), true))
-        .isEqualTo(new Request.Join("secret", WEB, P384, null));
-    assertThat(decode(encode(new Request.Renew(99, P256, P384), true), true))
-        .isEqualTo(new Request.Renew(99, P384, null));
   }
 
   @Test
@@ -54,27 +46,26 @@ class SignerProtocolTest {
     generator.initialize(521);
     for (Request request :
         List.of(
-            new Request.Renew(99, generator.generateKeyPair().getPublic(), null),
+            new Request.Renew(99, generator.generateKeyPair().getPublic()),
             new Request.Renew(
-                99, KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPublic(), null),
-            new Request.Renew(0, P256, null),
+                99, KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPublic()),
+            new Request.Renew(0, P256),
             new Request.Revoke("web\nforged log line"))) {
-      assertThatThrownBy(() -> decode(encode(request, false), false))
+      assertThatThrownBy(() -> decode(encode(request)))
           .hasMessage("the request has an invalid name, address or key");
     }
-    assertThatThrownBy(() -> decode(new byte[] {99}, false)).hasMessageContaining("upgrade it");
+    assertThatThrownBy(() -> decode(new byte[] {99})).hasMessageContaining("upgrade it");
   }
 
   @Test
-  void onlyACurrentClientLearnsThatARejectionIsTemporary() throws Exception {
-    for (boolean isLegacy : List.of(false, true)) {
-      var bytes = new ByteArrayOutputStream();
-      SignerProtocol.writeRejection(
-          new DataOutputStream(bytes), new PkiException(Kind.DEFERRED, "later", null), isLegacy);
-      assertThatThrownBy(() -> SignerProtocol.readGrant(input(bytes.toByteArray()), null))
-          .hasMessageEndingWith("later")
-          .matches(failure -> ((PkiException) failure).isRejection() == isLegacy);
-    }
+  void clientLearnsThatARejectionIsTemporary() throws Exception {
+
+    var bytes = new ByteArrayOutputStream();
+    SignerProtocol.writeRejection(
+        new DataOutputStream(bytes), new PkiException(Kind.DEFERRED, "later", null));
+    assertThatThrownBy(() -> SignerProtocol.readGrant(input(bytes.toByteArray())))
+        .hasMessageEndingWith("later")
+        .matches(failure -> !((PkiException) failure).isRejection());
   }
 
   @Test
@@ -110,14 +101,14 @@ class SignerProtocolTest {
     assertThat(Endpoint.parse("fd00::7")).hasToString("[fd00:0:0:0:0:0:0:7]:8787");
   }
 
-  private static byte[] encode(Request request, boolean isLegacy) throws IOException {
+  private static byte[] encode(Request request) throws IOException {
     var bytes = new ByteArrayOutputStream();
-    SignerProtocol.writeRequest(new DataOutputStream(bytes), request, isLegacy);
+    SignerProtocol.writeRequest(new DataOutputStream(bytes), request);
     return bytes.toByteArray();
   }
 
-  private static Request decode(byte[] bytes, boolean isLegacy) throws Exception {
-    return SignerProtocol.readRequest(input(bytes), isLegacy);
+  private static Request decode(byte[] bytes) throws Exception {
+    return SignerProtocol.readRequest(input(bytes));
   }
 
   private static DataInputStream input(byte[] bytes) {

@@ -436,8 +436,7 @@ class SignerTest {
 
   private X509Certificate renew(@Nullable Credentials own) throws Exception {
     var request =
-        new SignerProtocol.Request.Renew(
-            8787, CertificateAuthority.newLeafKeys().getPublic(), null);
+        new SignerProtocol.Request.Renew(8787, CertificateAuthority.newLeafKeys().getPublic());
     return send(own, request).chain().getFirst();
   }
 
