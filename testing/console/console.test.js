@@ -204,7 +204,6 @@ browserTest("the cluster view handles 1,000 members", async (page) => {
     actor_id: `${String(i).padStart(8, "0")}-0000-4000-8000-000000000000`,
     address: `10.0.${i >> 8}.${i & 255}:8787`,
     state: i === 900 ? "down" : i % 400 === 7 ? "suspect" : "alive",
-    outdated: i === 7,
     rtt_ms: i === 555 ? 480 : 1 + (i % 90),
     head: i * 13,
     missing_versions: i === 407 ? 5 : 0,

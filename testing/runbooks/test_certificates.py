@@ -143,26 +143,18 @@ def contains(hosts: list[Host], rows: list[int]) -> bool:
     return all(set(rows) <= set(host.column(IDS)) for host in hosts)
 
 
-def test_replace_the_signer_of_the_previous_release(cluster: Cluster) -> None:
+def test_replace_a_signer_that_0_2_0_has_set_up(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.release("0.2.0"))
-    early = cluster.new_host("early")  # A new host works with the previous signer.
-    early.set_up("join", cluster.token)
-    early.start()
-    early.run("node", "renew")
-    early.stop()
+    early = cluster.new_host("early")
+    assert "to 0.3.0 first" in early.run_rejected("join", cluster.token, *early.setup_options())
 
-    a.stop()
-    a.launcher = launchers.current()
-    cluster.start(a)
-    b.run("node", "renew")
-    assert "version 0.2.0" in a.run_rejected("ca", "rotate")
+    cluster.stop()
+    a.launcher = b.launcher = launchers.current()
+    cluster.start(a, b)
     for_signers = token_file(cluster, "signers", a.run("join-token", "create", "--signer"))
     c = join(cluster, "c", for_signers)
     cluster.await_healthy()
 
-    b.stop()
-    b.launcher = launchers.current()
-    cluster.start(b)
     key = take_key_offline(cluster, a)
     a.kill()
     b.run("node", "renew")  # Its configuration lists only the lost signer.

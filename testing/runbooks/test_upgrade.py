@@ -11,7 +11,7 @@ from threading import Event, Thread
 from harness import launchers
 from harness.cluster import Cluster
 from harness.host import Host
-from harness.waiting import await_equal
+from harness.waiting import await_equal, await_true
 
 COUNT = "SELECT count(*) FROM items"
 
@@ -96,6 +96,20 @@ def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
     for host in b, a:
         switch(cluster, host, launchers.previous())
         await_equal(partial(host.accepts, token), True)
+    b.run("node", "renew")
+
+
+def test_peer_of_0_2_0_is_reported_until_it_is_upgraded_to_0_3_0(cluster: Cluster) -> None:
+    a, b = cluster.create("a", "b", launcher=launchers.release("0.2.0"))
+    a.stop()
+    a.launcher = launchers.current()
+    a.start()
+    message = f"upgrade them to 0.3.0 first: [{b.address}]"
+    await_true(message, lambda: any(message in each["message"] for each in a.health()["problems"]))
+    await_true("the warning", lambda: message in a.log.read_text())
+    assert "to 0.3.0 first" in b.run_rejected("node", "renew")
+
+    switch(cluster, b, launchers.previous())
     b.run("node", "renew")
 
 

@@ -226,6 +226,9 @@ public final class NodeStateMachine {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first, now, out);
+          if (first.recordsHash() == 0) { // releases up to 0.3.0 send none
+            waits.checkRelease(first.from(), now);
+          }
           if (!syncServer.comparesGroups(first)) {
             forks.sendEpochs(id, first.epochDigest(), out);
           }
@@ -580,6 +583,11 @@ public final class NodeStateMachine {
   /// Returns all other known members, including those that are down, ordered by actor ID.
   public List<MemberView> members() {
     return swim.members();
+  }
+
+  /// See [PositionWaits#outdatedMembers].
+  public List<Identity> outdatedMembers() {
+    return waits.outdatedMembers();
   }
 
   /// Returns the [#members] without those that an operator has removed, unless they have returned.

@@ -150,6 +150,45 @@ class PositionWaitsTest {
   }
 
   @Test
+  void memberThatConfirmsAPositionButNotItsRangeIsOutdatedUntilItRestarts() {
+    learn(new Epoch(WRITER, EPOCH, 1, 5));
+    var whole = new Position(WRITER, EPOCH, 2);
+    checkRelease(Moment.START);
+    assertThat(sent()).containsExactly(new ProgressBody.AckRequest(List.of(whole.from(2), whole)));
+    assertThat(waits.outdatedMembers()).isEmpty();
+
+    receive(1, new ProgressBody.Ack(List.of(whole)));
+    assertThat(waits.outdatedMembers()).containsExactly(identity(1));
+
+    Identity old = members.getFirst();
+    members.set(0, old.withGeneration(ReleaseMark.after(old.generation()), old.cluster()));
+    assertThat(waits.outdatedMembers()).isEmpty();
+  }
+
+  @Test
+  void releaseIsCheckedPeriodicallyUntilTheRangeIsConfirmed() {
+    learn(new Epoch(WRITER, EPOCH, 1, 5));
+    var whole = new Position(WRITER, EPOCH, 2);
+    checkRelease(Moment.START);
+    checkRelease(Moment.START);
+    assertThat(sent()).hasSize(1);
+    checkRelease(Moment.START.plus(ReleaseCheck.REPEAT_PERIOD));
+    assertThat(sent()).hasSize(2);
+
+    receive(1, new ProgressBody.Ack(List.of(whole.from(2))));
+    receive(1, new ProgressBody.Ack(List.of(whole)));
+    checkRelease(Moment.START.plus(ReleaseCheck.REPEAT_PERIOD.multipliedBy(2)));
+    assertThat(sent()).hasSize(2);
+    assertThat(waits.outdatedMembers()).isEmpty();
+  }
+
+  @Test
+  void memberWithoutTheReleaseMarkIsOutdated() {
+    members.set(0, identity(1).withGeneration(new Timestamp(1), ClusterId.DEFAULT));
+    assertThat(waits.outdatedMembers()).containsExactly(members.getFirst());
+  }
+
+  @Test
   void nodeWithoutWaitsHasNoEffects() {
     store(WRITER, 1, RangeSet.EMPTY);
     assertThat(effects).isEmpty();
@@ -170,6 +209,11 @@ class PositionWaitsTest {
 
   private void learn(Epoch epoch) {
     forks.onEpochs(List.of(epoch), Moment.START, _ -> {});
+    waits.flush(effects::add);
+  }
+
+  private void checkRelease(Moment now) {
+    waits.checkRelease(WRITER, now);
     waits.flush(effects::add);
   }
 

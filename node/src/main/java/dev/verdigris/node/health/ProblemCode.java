@@ -57,6 +57,8 @@ public enum ProblemCode {
   CLUSTER_ID_MISMATCH(false),
   /// Tombstone GC cannot tell whether the hosts that are down are gone or partitioned.
   NO_QUORUM(false),
+  /// A live member runs a release that is older than the previous one.
+  OUTDATED_PEER(false),
 
   /// This node may still be missing data that its peers had when it started.
   NOT_CAUGHT_UP(false),

@@ -6,6 +6,7 @@ import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.health.Sampler;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.StatementInfo;
@@ -28,6 +29,7 @@ final class HealthMonitor {
   static final int WRITER_STALL_POLLS = 30;
 
   private static final int LIMIT_CHECK_POLLS = 600;
+  private static final int ADDRESSES_SHOWN_MAX = 10;
 
   private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
 
@@ -139,11 +141,22 @@ final class HealthMonitor {
           "tombstone GC has had no quorum for a day problem={0}",
           ProblemCode.NO_QUORUM.code());
     }
+    reportOutdated(sample.outdatedMembers());
     // A schema change applies parked versions without notifying the event loop.
     if (sample.mayHaveParked() || problems.has(ProblemCode.PARKED_VERSIONS)) {
       var _ = parked.refresh();
     }
     return sample;
+  }
+
+  private void reportOutdated(List<Identity> members) {
+    String message =
+        "members run a Verdigris release before 0.3.0, which cannot share a cluster with this one;"
+            + " upgrade them to 0.3.0 first: "
+            + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
+    if (report(ProblemCode.OUTDATED_PEER, !members.isEmpty(), message) && !members.isEmpty()) {
+      LOG.log(Level.WARNING, "{0} problem={1}", message, ProblemCode.OUTDATED_PEER.code());
+    }
   }
 
   private boolean checkLimits() {

@@ -1,6 +1,7 @@
 package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.swim.MemberView;
@@ -17,6 +18,7 @@ import java.util.Set;
 /// @param isIsolated whether the node has no live peer although it knows of some or looks for them
 /// @param mayHaveParked whether the last merge left parked versions
 /// @param needsQuorum whether tombstone GC waits for an operator to decide on its quorum
+/// @param outdatedMembers the live members whose release is too old to share a cluster with this one
 public record ProtocolSample(
     ProtocolStats stats,
     LagView lag,
@@ -24,9 +26,11 @@ public record ProtocolSample(
     long missingMembers,
     boolean isIsolated,
     boolean mayHaveParked,
-    boolean needsQuorum) {
+    boolean needsQuorum,
+    List<Identity> outdatedMembers) {
   public ProtocolSample {
     peersBehind = List.copyOf(peersBehind);
+    outdatedMembers = List.copyOf(outdatedMembers);
   }
 
   /// Must be called on the event loop, or before it starts.
@@ -48,7 +52,8 @@ public record ProtocolSample(
         missingMembers(machine, members),
         machine.isIsolated(),
         machine.stability().hasParkedVersions(),
-        machine.stability().needsDecision());
+        machine.stability().needsDecision(),
+        machine.outdatedMembers());
   }
 
   private static long missingMembers(NodeStateMachine machine, List<MemberView> members) {

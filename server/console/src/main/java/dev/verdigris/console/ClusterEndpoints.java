@@ -8,7 +8,6 @@ import dev.verdigris.node.runtime.MergeListener;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.ProtocolSample;
 import dev.verdigris.node.transport.Addresses;
-import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.swim.MemberView;
@@ -108,7 +107,6 @@ final class ClusterEndpoints {
       json.put("actor_id", actor.toUuidString());
       json.put("address", member.identity().address().toString());
       json.put("state", member.liveness().name().toLowerCase(Locale.ROOT));
-      json.put("outdated", !ReleaseMark.isOn(member.identity().generation()));
       json.put("rtt_ms", median(member.roundTrips()));
       json.put("head", head(versions, actor));
       json.put("missing_versions", missing.getOrDefault(actor, 0L));

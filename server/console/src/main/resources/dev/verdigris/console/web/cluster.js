@@ -30,7 +30,6 @@ import {
  * @property {string} actor_id
  * @property {string} address
  * @property {State} state
- * @property {boolean} outdated whether it runs 0.1.0, which is all that gossip reveals of a release
  * @property {number | null} rtt_ms
  * @property {number} head
  * @property {number} missing_versions
@@ -38,7 +37,7 @@ import {
  * @property {number | null} report_age_ms
  */
 /** @typedef {{ address: string, reason: string, ms: number }} Unreachable */
-/** @typedef {Omit<Peer, "outdated"> & { name: string, release: string, isLocal?: boolean }} Member */
+/** @typedef {Peer & { name: string, isLocal?: boolean }} Member */
 
 const POLL_PAUSE_MS = 2000;
 const UNREACHABLE_SHOWN_MAX = 5;
@@ -87,7 +86,6 @@ const COLUMNS = [
   },
   { name: "Address", sortKey: (member) => member.address, cell: (member) => span("mono", member.address) },
   { name: "Actor ID", cell: (member) => span("mono muted", member.actor_id) },
-  { name: "Release", sortKey: (member) => member.release, cell: (member) => member.release },
   {
     name: "Version",
     kind: "number",
@@ -119,8 +117,8 @@ const COLUMNS = [
   },
 ];
 
-/** @param {{ status: import("./status.js").StatusHistory, session: import("./api.js").Session }} props */
-export function ClusterView({ status: { data: status, error, samples }, session }) {
+/** @param {{ status: import("./status.js").StatusHistory }} props */
+export function ClusterView({ status: { data: status, error, samples } }) {
   /** @type {import("./hooks.js").Polled<{ members: Peer[], unreachable: Unreachable[] }>} */
   const peers = usePolled("members", POLL_PAUSE_MS);
   const nameOf = useNodeNames();
@@ -131,12 +129,8 @@ export function ClusterView({ status: { data: status, error, samples }, session 
   const name = ({ actor_id: actor }) => nameOf(actor) ?? actor.slice(0, 8);
   /** @type {Member[] | undefined} */
   const members = peers.data && [
-    { ...localMember(status), name: name(status), release: session.version },
-    ...peers.data.members.map((peer) => ({
-      ...peer,
-      name: name(peer),
-      release: peer.outdated ? "0.1.0" : "≥ 0.2.0",
-    })),
+    { ...localMember(status), name: name(status) },
+    ...peers.data.members.map((peer) => ({ ...peer, name: name(peer) })),
   ];
   return div(
     "stack",
@@ -237,9 +231,7 @@ function Members({ members }) {
   const byName = members.toSorted((a, b) => compareText(a.name, b.name));
   const shown = byName
     .filter(
-      (member) =>
-        (!state || member.state === state) &&
-        matches(filter, member.name, member.address, member.actor_id, member.release),
+      (member) => (!state || member.state === state) && matches(filter, member.name, member.address, member.actor_id),
     )
     .sort((a, b) => RANKS[a.state] - RANKS[b.state]);
   return card(

@@ -70,7 +70,7 @@ function Console({ session, signOut }) {
   }, [title]);
 
   const content = {
-    cluster: () => h(ClusterView, { status, session }),
+    cluster: () => h(ClusterView, { status }),
     services: () => h(ServicesView, { service: path[0] ?? "" }),
     data: () => h(DataView, { path, session, draft, setDraft }),
     activity: () => h(ActivityView, { session }),
