@@ -6,7 +6,7 @@ from functools import cache
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[3]
-_COMMITS = {"0.2.0": "f242e8e4", "0.3.0": "f63b2a88"}
+COMMITS = {"0.1.0": "88a1a334", "0.2.0": "f242e8e4", "0.3.0": "f63b2a88"}
 
 
 def current() -> Path:
@@ -28,4 +28,4 @@ def previous() -> Path:
 def release(version: str) -> Path:
     """Builds a release from the Git history, and returns its launcher."""
     build = REPOSITORY / "testing/upgrade/build-release"
-    return Path(subprocess.check_output([build, _COMMITS[version]], text=True).strip())
+    return Path(subprocess.check_output([build, COMMITS[version]], text=True).strip())

@@ -136,11 +136,10 @@ public final class Chaos {
     convergence.await(nodes, settings.previousRelease() == null);
   }
 
-  /// Upgrades one node after another under load. Renames are left out, because the previous release
-  /// loses writes that are concurrent with them.
+  /// Upgrades one node after another under load.
   private void runUpgradeRound() throws IOException, InterruptedException {
     round++;
-    nodes.forEach(node -> startClient(node, false));
+    nodes.forEach(node -> startClient(node));
     for (ChaosNode node : nodes) {
       injector.runFor(5, 8);
       progress.accept("round " + round + ": upgrade " + node.name());
@@ -158,7 +157,7 @@ public final class Chaos {
     ChaosNode altered = null;
     for (Fault fault : drawFaults()) {
       if (!fault.destroysData() && clients.isEmpty()) {
-        nodes.forEach(node -> startClient(node, true));
+        nodes.forEach(node -> startClient(node));
       }
       if (!clients.isEmpty()) {
         injector.runFor(1, 4);
@@ -174,11 +173,11 @@ public final class Chaos {
       injector.inject(fault, victim, spare);
       injected.merge(fault, 1, Integer::sum);
       if (fault == Fault.CLONE) {
-        startClient(spare, true);
+        startClient(spare);
       }
     }
     if (clients.isEmpty()) {
-      nodes.forEach(node -> startClient(node, true));
+      nodes.forEach(node -> startClient(node));
     }
     finishRound();
   }
@@ -205,8 +204,8 @@ public final class Chaos {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  private void startClient(ChaosNode node, boolean renames) {
-    var client = new Client(node, history, round, random.nextLong(), renames);
+  private void startClient(ChaosNode node) {
+    var client = new Client(node, history, round, random.nextLong());
     clients.put(node, client);
     client.start();
   }

@@ -23,7 +23,6 @@ final class Client {
   private final History history;
   private final Random random;
   private final String tokenPrefix;
-  private final boolean renames;
   private final Session session;
   private final List<String> deletable = new ArrayList<>();
   private final Thread thread;
@@ -31,13 +30,11 @@ final class Client {
   private long tokens;
   private long acknowledged;
 
-  /// @param renames whether to rename tables and columns
-  Client(ChaosNode node, History history, int round, long seed, boolean renames) {
+  Client(ChaosNode node, History history, int round, long seed) {
     this.node = node;
     this.history = history;
     this.random = new Random(seed);
     this.tokenPrefix = node.name() + "_" + round + "_";
-    this.renames = renames;
     this.session = new Session(node);
     this.thread = Thread.ofPlatform().daemon().name(node.name() + "-client").unstarted(this::run);
   }
@@ -178,7 +175,7 @@ final class Client {
     }
     int n = random.nextInt(3);
     String sql =
-        switch (random.nextInt(renames ? 8 : 6)) {
+        switch (random.nextInt(8)) {
           case 0 -> "ALTER TABLE booking ADD COLUMN extra_" + n + " INTEGER DEFAULT " + n;
           case 1 -> "ALTER TABLE booking DROP COLUMN extra_" + n;
           case 2 ->
