@@ -106,9 +106,7 @@ public final class AgeingFleet {
             ProtocolConfig.DEFAULT.with(
                 new StabilityConfig(true, RETENTION, StabilityConfig.DEFAULT.slack())),
             ServiceTimes.MEASURED,
-            (_, actor) -> new SqliteStore(actor, ClientDdl.NONE, false).forLongRuns(),
-            false,
-            false,
+            (_, actor) -> new SqliteStore(actor, ClientDdl.NONE).forLongRuns(),
             new SyncCounter(),
             BugInjection.NONE);
     world = new World(config, new SeededRandom(seed), SIGNERS);

@@ -95,8 +95,6 @@ public final class Fleet {
             config.node(),
             ServiceTimes.MEASURED,
             (_, actor) -> new ModelStore(actor, archive, List.of()),
-            false,
-            false,
             observer,
             BugInjection.NONE);
     world = new World(worldConfig, seededRandom);
@@ -167,7 +165,7 @@ public final class Fleet {
         recovery,
         world.schedule.elapsed(),
         cpuTime,
-        world.trace.events());
+        world.events);
   }
 
   /// Returns whether a node is expected to receive every transaction.
@@ -351,7 +349,7 @@ public final class Fleet {
   }
 
   private void injectFaults(Duration workloadDuration) {
-    var hosts = new HostFaults(world, this::crash, this::restart, _ -> {});
+    var hosts = new HostFaults(world, this::crash, this::restart);
     var faultInjector = new FaultInjector(world.schedule, world.network, hosts, workloadDuration);
     config
         .faultConfig()

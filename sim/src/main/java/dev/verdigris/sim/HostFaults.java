@@ -5,21 +5,15 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /// Applies faults to the hosts of a [World].
-final class HostFaults implements FaultyHosts {
+class HostFaults implements FaultyHosts {
   private final World world;
   private final Consumer<SimHost> crash;
   private final Consumer<SimHost> restart;
-  private final Consumer<SimHost> changed;
 
-  /// Creates the adapter.
-  ///
-  /// @param changed called after a host's schema has changed
-  HostFaults(
-      World world, Consumer<SimHost> crash, Consumer<SimHost> restart, Consumer<SimHost> changed) {
+  HostFaults(World world, Consumer<SimHost> crash, Consumer<SimHost> restart) {
     this.world = world;
     this.crash = crash;
     this.restart = restart;
-    this.changed = changed;
   }
 
   @Override
@@ -35,33 +29,6 @@ final class HostFaults implements FaultyHosts {
   @Override
   public void crash(int host) {
     crash.accept(world.hosts.get(host));
-  }
-
-  @Override
-  public void losePower(int host) {
-    world.losePower(world.hosts.get(host));
-  }
-
-  @Override
-  public void rejectChanges(int host, boolean rejects) {
-    world.hosts.get(host).store.rejectChanges(rejects);
-  }
-
-  @Override
-  public void changeSchema(int host) {
-    world.schemaChanged = true;
-    world.hosts.get(host).store.changeSchema();
-    changed.accept(world.hosts.get(host));
-  }
-
-  @Override
-  public DiskImage copyDisk(int host) {
-    return world.diskCopies.copy(world.hosts.get(host));
-  }
-
-  @Override
-  public DiskImage copyMemory(int host, Duration clockDelay) {
-    return world.diskCopies.copyWithMemory(world.hosts.get(host), clockDelay);
   }
 
   @Override

@@ -9,13 +9,11 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SeqRange;
-import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncState;
-import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.time.HybridClock;
@@ -174,11 +172,6 @@ final class ModelStore implements HostStore {
   @Override
   public List<PersistedMember> loadMembers() {
     return savedMembers;
-  }
-
-  @Override
-  public SortedMap<RowKey, SortedMap<String, SqlValue>> rows() {
-    return new TreeMap<>();
   }
 
   @Override

@@ -99,16 +99,6 @@ final class SimHost {
     }
   }
 
-  /// Like [#crash], but also loses everything merged since the last local transaction.
-  void losePower() {
-    if (process != null) {
-      process.kill();
-      process = null;
-      store.losePower();
-      checker.onDataLoss();
-    }
-  }
-
   /// Retires the database and creates an empty one for a new actor. The host must be down.
   void restartAsNewActor(ActorId newActor, long gcWatermark) {
     actor = newActor;
@@ -125,14 +115,6 @@ final class SimHost {
       actorEndsAfter = null;
       checker.onDataLoss();
     }
-  }
-
-  /// Overwrites the disk with an image of `owner`. The host must be down.
-  void replaceDisk(HostStore.Image image, ActorId owner) {
-    actor = owner;
-    actorEndsAfter = null;
-    store.replaceDisk(image);
-    checker.onDataLoss();
   }
 
   void close() {

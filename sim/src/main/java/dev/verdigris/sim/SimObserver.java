@@ -2,15 +2,30 @@ package dev.verdigris.sim;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.store.Commit;
+import dev.verdigris.time.HybridClock;
+import java.util.List;
 import java.util.SortedMap;
 
 /// Observes a simulation without affecting it. The default methods do nothing.
 interface SimObserver {
-  SimObserver NONE = new SimObserver() {};
+  /// Called when a process has handled its start.
+  default void started(SimProcess process, HybridClock clock) {}
+
+  /// Called before a process handles an input.
+  default void onInput(SimHost host, Input input) {}
+
+  /// Called before a process performs an effect.
+  default void onEffect(SimHost host, Effect effect) {}
+
+  /// Called with the whole of a local transaction, before [#committed].
+  default void produced(SimHost host, Commit commit, List<Changeset.Full> chunks) {}
 
   /// Called when a local transaction has committed.
   default void committed(SimHost host, Commit commit) {}

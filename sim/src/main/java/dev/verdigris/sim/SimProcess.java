@@ -1,6 +1,5 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -13,14 +12,12 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
-import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
-import dev.verdigris.sim.check.CatchUpCheck;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.SimStream;
 import dev.verdigris.sim.schedule.Schedule;
@@ -29,16 +26,14 @@ import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Commit;
 import dev.verdigris.swim.MemberView;
-import dev.verdigris.sync.SyncStats;
-import dev.verdigris.time.PauseDetector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a node's process: the simulated counterpart of the agent's event loop, with all state
@@ -56,16 +51,11 @@ final class SimProcess {
   /// full socket buffer.
   private static final int DATAGRAMS_BUFFERED_MAX = 256;
 
-  /// On average, one in this many applied batches is followed by a check of the version vector
-  /// against the rows.
-  private static final int BATCHES_PER_REPLICA_CHECK = 24;
-
   private final World world;
   private final SimHost host;
   private final Schedule schedule;
   private final NodeStateMachine node;
   private final ServiceTimes times;
-  private final CatchUpCheck catchUp;
   private final LinkedHashMap<TimerKey, Schedule.Entry> timers = new LinkedHashMap<>();
   private final LinkedHashMap<SyncId, Session> sessions = new LinkedHashMap<>();
   private long acceptedCount;
@@ -108,22 +98,10 @@ final class SimProcess {
     this.node = node;
     schedule = world.schedule;
     times = world.worldConfig.times();
-    catchUp =
-        new CatchUpCheck(host.toString(), !world.bootstrapOf(host).isEmpty(), host::versionVector);
   }
 
   void start() {
     decide(() -> node.start(schedule.now(), this::perform));
-  }
-
-  /// Reads the clock regularly, as the agent's health monitor does.
-  void tickPeriodically(PauseDetector pauses) {
-    later(
-        PauseDetector.TICK_PERIOD,
-        () -> {
-          pauses.tick();
-          tickPeriodically(pauses);
-        });
   }
 
   void kill() {
@@ -156,10 +134,6 @@ final class SimProcess {
     return node;
   }
 
-  ForkDetector forks() {
-    return node.forks();
-  }
-
   /// Returns the node's current identity.
   Identity self() {
     return node.self();
@@ -167,14 +141,6 @@ final class SimProcess {
 
   List<MemberView> members() {
     return node.members();
-  }
-
-  /// Returns the state of every other member, as this node sees it.
-  Map<ActorId, Liveness> memberStates() {
-    var memberStates = new LinkedHashMap<ActorId, Liveness>();
-    node.members()
-        .forEach(member -> memberStates.put(member.identity().actor(), member.liveness()));
-    return memberStates;
   }
 
   /// Returns whether a transaction or a batch is waiting for the writer.
@@ -193,12 +159,6 @@ final class SimProcess {
   /// Returns the number of open sync streams.
   int sessionCount() {
     return sessions.size();
-  }
-
-  /// Returns the number of syncs that the node has open as a client or as a server.
-  int openSyncs() {
-    SyncStats stats = node.stats().sync();
-    return stats.clientOpen() + stats.serverOpen();
   }
 
   /// Returns the age of the oldest open sync session.
@@ -225,9 +185,7 @@ final class SimProcess {
       defer(() -> handle(input));
     } else {
       world.recordInput(host, input);
-      if (world.worldConfig.fullChecks()) {
-        catchUp.input(input);
-      }
+
       decide(() -> node.handle(input, schedule.now(), this::perform));
     }
   }
@@ -268,7 +226,8 @@ final class SimProcess {
     world.send(host, to, message, loopBusyUntilNanos - schedule.elapsedNanos());
   }
 
-  private void later(Duration delay, Runnable action) {
+  /// Runs an action after a delay, unless the process has ended by then.
+  void later(Duration delay, Runnable action) {
     schedule.after(
         delay,
         () -> {
@@ -289,9 +248,7 @@ final class SimProcess {
 
   private void execute(Effect effect) {
     host.checker.effect(effect);
-    if (world.worldConfig.fullChecks()) {
-      catchUp.effect(effect);
-    }
+    world.worldConfig.observer().onEffect(host, effect);
     switch (effect) {
       case Effect.Send(var to, var message) -> send(to, message);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
@@ -417,11 +374,6 @@ final class SimProcess {
           updated.forEach(host.checker::updated);
           host.store.takeOrphanCommits().forEach(this::committed);
           world.worldConfig.observer().applied(host, updated);
-          if (world.worldConfig.fullChecks()
-              && host.store.isComparable(world.schemaChanged)
-              && world.sampling.nextInt(BATCHES_PER_REPLICA_CHECK) == 0) {
-            world.ledger.checkInvariants(host);
-          }
           handle(
               new Input.Applied(
                   world.worldConfig.bugInjection().filterVersions(host.index, updated),
@@ -438,43 +390,23 @@ final class SimProcess {
 
   /// Queues a transaction for the writer. The process may crash before it commits.
   void transact(List<Workload.Sql> statements) {
-    write(
+    transact(
         statements.size(),
-        () -> {
-          @Nullable Commit commit =
-              host.store.transact(
-                  world.worldConfig.bugInjection().filterStatements(host.index, statements));
-          if (commit != null) {
-            committed(commit);
-          }
-        });
+        () ->
+            host.store.transact(
+                world.worldConfig.bugInjection().filterStatements(host.index, statements)));
   }
 
-  void loadSchemaFiles(List<String> tables) {
-    write(
-        0,
-        () -> Optional.ofNullable(host.store.loadSchemaFiles(tables)).ifPresent(this::committed));
-  }
-
-  /// Applies the foreign key actions to rows that other nodes left without a parent.
-  void resolveOrphans(Duration gracePeriod) {
-    write(
-        0,
-        () -> {
-          @Nullable Commit commit = host.store.resolveOrphans(gracePeriod);
-          if (commit != null) {
-            committed(commit);
-          }
-        });
+  /// Queues work for the writer that returns its commit, if it has made one.
+  void transact(int rows, Supplier<@Nullable Commit> work) {
+    write(rows, () -> Optional.ofNullable(work.get()).ifPresent(this::committed));
   }
 
   private void committed(Commit commit) {
     host.checker.committed(commit.timestamp());
     host.checker.updated(host.actor, commit.actorVersions());
     List<Changeset.Full> chunks = host.store.read(commit.version());
-    if (world.worldConfig.fullChecks()) {
-      world.ledger.committed(host.actor, commit.actorVersions(), chunks);
-    }
+    world.worldConfig.observer().produced(host, commit, chunks);
     world.worldConfig.observer().committed(host, commit);
     EpochState.Current epoch = commit.renewedEpoch();
     if (epoch != null) {
@@ -536,7 +468,7 @@ final class SimProcess {
 
   private void send(SimStream.End end, SyncMessage message) {
     world.worldConfig.observer().sent(host, message);
-    end.send(world.roundTrip(message));
+    end.send(message);
   }
 
   private void sendSync(SyncId id, SyncMessage message) {

@@ -8,9 +8,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
-import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.check.InvariantChecker;
-import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.SimNetwork;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sim.schedule.SeededRandom;
@@ -23,7 +21,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The environment shared by all simulated processes: virtual time, the network, the hosts, and the
-/// simulator's trace and counters.
+/// simulator's counters.
 final class World {
   /// The Unix time at which virtual time starts.
   private static final long EPOCH_SECONDS = 1_800_000_000L;
@@ -39,20 +37,14 @@ final class World {
   final SeededRandom seededRandom;
   final Schedule schedule = new Schedule();
   final SimNetwork network;
-  final Trace trace = new Trace();
-  final CommitLedger ledger = new CommitLedger();
   final EventCounters counters = new EventCounters();
   final List<SimHost> hosts = new ArrayList<>();
-  final DiskCopies diskCopies = new DiskCopies(this);
 
-  /// Whether any host has migrated to the newer schema.
-  boolean schemaChanged;
+  /// The number of inputs, starts and crashes so far.
+  long events;
 
   /// Decides whether an apply fails on a faulty host.
   final RandomGenerator failures;
-
-  /// Decides which expensive checks run.
-  final RandomGenerator sampling;
 
   /// Generates the IDs of nodes that restart as a new actor.
   private final RandomGenerator newActorIds;
@@ -69,7 +61,6 @@ final class World {
     this.seededRandom = seededRandom;
     network = new SimNetwork(worldConfig.latencyModel(), schedule, seededRandom.of("network"));
     failures = seededRandom.stream("failures");
-    sampling = seededRandom.stream("sampling");
     newActorIds = seededRandom.stream("new actors");
     actors = seededRandom.stream("actors");
     for (int i = 0; i < initialHosts; i++) {
@@ -86,7 +77,7 @@ final class World {
             index,
             actor,
             worldConfig.stores().of(index, actor),
-            new InvariantChecker("node " + index, worldConfig.fullChecks()),
+            new InvariantChecker("node " + index),
             this::trueUnixNanos));
     return hosts.getLast();
   }
@@ -96,7 +87,8 @@ final class World {
   }
 
   void recordInput(SimHost host, Input input) {
-    trace.add(schedule.elapsedNanos(), host.index, InputCodes.of(input));
+    events++;
+    worldConfig.observer().onInput(host, input);
   }
 
   void onEvent(SimHost host, Event event) {
@@ -121,8 +113,6 @@ final class World {
 
   /// Restarts a forked node as a new actor, as the agent does. It keeps writing until then.
   private void endActor(SimHost host, long lastVersion) {
-    LazyAssert.check(
-        ledger.isForked(host.actor), () -> host + " reports a fork, but its disk was never copied");
     host.actorEndsAfter = lastVersion;
     @Nullable SimProcess ending = host.process();
     schedule.after(
@@ -165,7 +155,7 @@ final class World {
   }
 
   void start(SimHost host) {
-    trace.add(schedule.elapsedNanos(), host.index, InputCodes.START);
+    events++;
     var clock = new HybridClock(host::unixNanos);
     if (host.actorEndsAfter != null) {
       recordActorChange(host);
@@ -191,12 +181,7 @@ final class World {
     var process = new SimProcess(this, host, node);
     host.setProcess(process);
     process.start();
-    if (worldConfig.fullChecks()) {
-      clock
-          .pauses()
-          .start(seededRandom.stream("entropy " + host.index + " " + host.processCount)::nextLong);
-      process.tickPeriodically(clock.pauses());
-    }
+    worldConfig.observer().started(process, clock);
   }
 
   void recordActorChange(SimHost host) {
@@ -204,18 +189,11 @@ final class World {
   }
 
   void crash(SimHost host) {
-    end(host, host::crash);
-  }
 
-  void losePower(SimHost host) {
-    end(host, host::losePower);
-  }
-
-  private void end(SimHost host, Runnable stop) {
     if (host.isUp()) {
-      trace.add(schedule.elapsedNanos(), host.index, InputCodes.CRASH);
+      events++;
       counters.crashes++;
-      stop.run();
+      host.crash();
       network.hostDown(host.index);
     }
   }
@@ -235,22 +213,12 @@ final class World {
     if (receiver == null) {
       return;
     }
-    Message carried = roundTrip(message);
-    Runnable deliver = () -> receiver.receive(carried);
+    Runnable deliver = () -> receiver.receive(message);
     int receiving = receiver.host().index;
     switch (message) {
       case Message.SwimPacket _ -> network.datagram(from.index, receiving, afterNanos, deliver);
       case Message.Push _, Message.Progress _ ->
           network.oneWay(from.index, receiving, afterNanos, deliver);
     }
-  }
-
-  private Message roundTrip(Message message) {
-    return worldConfig.encoded() ? CodecRoundTrip.roundTrip(message) : message;
-  }
-
-  /// Returns the message as the receiver decodes it.
-  SyncMessage roundTrip(SyncMessage message) {
-    return worldConfig.encoded() ? CodecRoundTrip.roundTrip(message) : message;
   }
 }

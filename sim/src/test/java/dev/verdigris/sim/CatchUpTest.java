@@ -62,8 +62,6 @@ class CatchUpTest {
                 ProtocolConfig.DEFAULT,
                 NO_TIME,
                 (_, actor) -> new ModelStore(actor, archive, Collections.emptyList()),
-                false,
-                false,
                 observer,
                 BugInjection.NONE),
             new SeededRandom(1));

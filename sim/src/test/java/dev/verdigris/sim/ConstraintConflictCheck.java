@@ -91,7 +91,10 @@ final class ConstraintConflictCheck {
     }
     assertThat(rows(0, "verdigris_conflicts", ORPHANS)).as("unresolved orphaned rows").isEmpty();
     assertThat(
-            rows(0, "journal", "SELECT id FROM journal WHERE entry = '" + Workload.STALE_ROW + "'"))
+            rows(
+                0,
+                "journal",
+                "SELECT id FROM journal WHERE entry = '" + RandomWorkload.STALE_ROW + "'"))
         .as("rows of dropped tables in recreated tables")
         .isEmpty();
     assertThat(rows(0, "toy", ROWS_WITHOUT_PARENT))
@@ -117,7 +120,8 @@ final class ConstraintConflictCheck {
             rows(
                 0,
                 "pet",
-                "SELECT id FROM toy WHERE pet IS NULL AND id >= " + Workload.FIRST_PERMANENT_OWNER))
+                "SELECT id FROM toy WHERE pet IS NULL AND id >= "
+                    + RandomWorkload.FIRST_PERMANENT_OWNER))
         .as("lost pets")
         .isEmpty();
   }

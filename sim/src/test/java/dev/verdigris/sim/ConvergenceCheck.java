@@ -6,8 +6,10 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.store.ContentDigest;
+import dev.verdigris.sync.SyncStats;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,12 +39,14 @@ final class ConvergenceCheck {
 
   private static final Duration SESSION_AGE_MAX = Duration.ofMinutes(2);
 
+  private final FullChecks checks;
   private final World world;
   private final Duration max;
 
   /// Creates a check that requires convergence within `max` of virtual time.
-  ConvergenceCheck(World world, Duration max) {
-    this.world = world;
+  ConvergenceCheck(FullChecks checks, Duration max) {
+    this.checks = checks;
+    world = checks.world;
     this.max = max;
   }
 
@@ -98,7 +102,9 @@ final class ConvergenceCheck {
         return host + " is writing";
       }
       @Nullable String missing =
-          world.ledger.hasForks() ? DiskCopies.unrecovered(host, up.getFirst()) : missing(host, up);
+          checks.ledger.hasForks()
+              ? DiskCopies.unrecovered(host, up.getFirst())
+              : missing(host, up);
       if (missing != null) {
         return missing;
       }
@@ -126,7 +132,7 @@ final class ConvergenceCheck {
       // with each other.
       ActorVersions expected =
           writer.isUp()
-              ? world.ledger.expected(writer.actor)
+              ? checks.ledger.expected(writer.actor)
               : up.getFirst().versionVector().getOrDefault(writer.actor, ActorVersions.EMPTY);
       if (!actual.equals(expected) || !actual.isComplete()) {
         return host
@@ -146,7 +152,7 @@ final class ConvergenceCheck {
     if (process == null) {
       return null;
     }
-    Map<ActorId, Liveness> memberStates = process.memberStates();
+    Map<ActorId, Liveness> memberStates = memberStates(process);
     for (SimHost other : world.hosts) {
       @Nullable Liveness memberState = memberStates.get(other.actor);
       boolean correct =
@@ -166,9 +172,9 @@ final class ConvergenceCheck {
     boolean allHostsUp = up.size() == world.hosts.size();
     for (SimHost host : sample(up)) {
       if (allHostsUp) {
-        world.ledger.checkConverged(host);
+        checks.ledger.checkConverged(host);
       } else {
-        world.ledger.checkInvariants(host);
+        checks.ledger.checkInvariants(host);
       }
     }
     ContentDigest first = up.getFirst().store.digest();
@@ -191,7 +197,7 @@ final class ConvergenceCheck {
   private List<SimHost> sample(List<SimHost> up) {
     var sample = new ArrayList<SimHost>();
     for (int i = 0; i < Math.min(NODES_READ, up.size()); i++) {
-      sample.add(up.get(world.sampling.nextInt(up.size())));
+      sample.add(up.get(checks.sampling.nextInt(up.size())));
     }
     return sample;
   }
@@ -204,13 +210,13 @@ final class ConvergenceCheck {
           process.timerCount() <= timersMax,
           () -> host + " runs " + process.timerCount() + " timers");
       LazyAssert.check(
-          process.sessionCount() == process.openSyncs(),
+          process.sessionCount() == openSyncs(process),
           () ->
               host
                   + " keeps "
                   + process.sessionCount()
                   + " streams for "
-                  + process.openSyncs()
+                  + openSyncs(process)
                   + " syncs");
       QueueLengths queues = process.queues();
       LazyAssert.check(queues.equals(QueueLengths.EMPTY), () -> host + " still queues " + queues);
@@ -218,5 +224,18 @@ final class ConvergenceCheck {
           process.oldestSession().compareTo(SESSION_AGE_MAX) < 0,
           () -> host + " has had a session open for " + process.oldestSession().toSeconds() + " s");
     }
+  }
+
+  /// Returns the state of every other member, as a node sees it.
+  static Map<ActorId, Liveness> memberStates(SimProcess process) {
+    var states = new LinkedHashMap<ActorId, Liveness>();
+    process.members().forEach(member -> states.put(member.identity().actor(), member.liveness()));
+    return states;
+  }
+
+  /// Returns the number of syncs that a node has open as a client or as a server.
+  private static int openSyncs(SimProcess process) {
+    SyncStats stats = process.stats().sync();
+    return stats.clientOpen() + stats.serverOpen();
   }
 }

@@ -99,7 +99,7 @@ class DiscardSimulationTest {
     RandomGenerator random = seeded.stream("writes");
     Duration pause = Duration.ofMillis(100);
     FaultInjector faults = sim.faultInjector(pause.multipliedBy(WRITES));
-    Fault.swarm(seeded.stream("config")).stream()
+    SimConfig.randomFaults(seeded.stream("config")).stream()
         .filter(
             fault -> !fault.copiesDisks() && fault != Fault.ABSENCE && fault != Fault.SCHEMA_CHANGE)
         .forEach(fault -> faults.begin(fault, seeded.of("faults")));

@@ -56,6 +56,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
       String text) {}
 
   final World world;
+  final Trace trace = new Trace();
   final List<DiscoveryHost> hosts = new ArrayList<>();
 
   /// Every instance that has ever existed.
@@ -104,8 +105,6 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
                 ProtocolConfig.DEFAULT,
                 ServiceTimes.MEASURED,
                 stores,
-                false,
-                false,
                 this,
                 this),
             new SeededRandom(seed));
@@ -317,7 +316,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     if (encoded.length > WireFormat.DATAGRAM_BYTES_SAFE) {
       bugs.add(new AssertionError("a datagram has " + encoded.length + " bytes"));
     }
-    world.trace.add(now(), from.index, Arrays.hashCode(encoded));
+    trace.add(now(), from.index, Arrays.hashCode(encoded));
     DiscoveryHost to = hosts.get(SimHost.indexOf(address));
     DiscoveryAgent agent = to.agent;
     if (agent != null && !isLost(from, to)) {
@@ -340,6 +339,11 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
             && isLost(hosts.get(host), hosts.get(SimHost.indexOf(to)))
         ? List.of()
         : List.of(effect);
+  }
+
+  @Override
+  public void onInput(SimHost machine, Input input) {
+    trace.add(now(), machine, input);
   }
 
   @Override

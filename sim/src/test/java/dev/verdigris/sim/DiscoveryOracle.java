@@ -129,7 +129,7 @@ final class DiscoveryOracle {
               instance,
               asker,
               asker + (isReturned ? " returns it" : " leaves it out")));
-      cluster.world.trace.add(cluster.now(), asker.index, instance.endpoint().hashCode());
+      cluster.trace.add(cluster.now(), asker.index, instance.endpoint().hashCode());
     }
     if (reason != null) {
       forbidden++;

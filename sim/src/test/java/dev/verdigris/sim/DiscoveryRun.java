@@ -55,7 +55,7 @@ final class DiscoveryRun {
       await(cluster, () -> findWrongCatalog(cluster), oracle::observe, history);
       await(cluster, () -> findWrongRows(cluster), oracle::observe, history);
       return new Result(
-          cluster.world.trace.hash(),
+          cluster.trace.hash(),
           cluster.world.schedule.elapsed(),
           oracle.required,
           oracle.forbidden,

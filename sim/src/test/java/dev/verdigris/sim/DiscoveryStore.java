@@ -17,7 +17,6 @@ import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
@@ -329,11 +328,6 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   @Override
   public TombstoneGcState loadGcState() {
     return replica().loadGcState();
-  }
-
-  @Override
-  public SortedMap<RowKey, SortedMap<String, SqlValue>> rows() {
-    throw new UnsupportedOperationException("this store lacks the tables of the workload");
   }
 
   @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.sim.fault.Fault;
-import dev.verdigris.sim.fault.FaultyHosts;
+import dev.verdigris.sim.fault.FaultyStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ class ForkSimulationTest {
 
   /// Both branches insert, update and delete. The restored one writes more than was lost.
   private static void restoreInIsolation(SimCluster cluster) {
-    FaultyHosts.DiskImage image = cluster.hostFaults().copyDisk(WRITER);
+    FaultyStores.DiskImage image = cluster.hostFaults().copyDisk(WRITER);
     insert(cluster, WRITER, 10);
     run(cluster, WRITER, "UPDATE service SET name = 'lost branch' WHERE id = 3");
     run(cluster, WRITER, "DELETE FROM service WHERE id = 4");
@@ -139,7 +139,7 @@ class ForkSimulationTest {
   @Test
   void verificationDoesNotOutvoteABranchThatWroteTheSameCell() {
     try (SimCluster cluster = started(BugInjection.NONE)) {
-      FaultyHosts.DiskImage image =
+      FaultyStores.DiskImage image =
           cluster.hostFaults().copyMemory(WRITER, SECOND.multipliedBy(10));
       run(cluster, WRITER, "UPDATE service SET name = 'first' WHERE id = 2");
       cluster.run(SECOND.multipliedBy(10));
@@ -157,7 +157,7 @@ class ForkSimulationTest {
   }
 
   private static void resumeInIsolation(SimCluster cluster, Duration clockDelay) {
-    FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, clockDelay);
+    FaultyStores.DiskImage image = cluster.hostFaults().copyMemory(WRITER, clockDelay);
     insert(cluster, WRITER, 10);
     run(cluster, WRITER, "DELETE FROM service WHERE id = 4");
     cluster.run(SECOND.multipliedBy(10));
@@ -172,7 +172,7 @@ class ForkSimulationTest {
   @Test
   void copyOfARunningHostGeneratesOtherKeysInTheSameSecond() {
     try (SimCluster cluster = started(BugInjection.NONE)) {
-      FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, Duration.ZERO);
+      FaultyStores.DiskImage image = cluster.hostFaults().copyMemory(WRITER, Duration.ZERO);
       cluster.run(SECOND.multipliedBy(10));
       assertThat(image.restoreTo(3)).isTrue();
       cluster.write(WRITER, "INSERT INTO service (name) VALUES ('original')");
@@ -207,7 +207,7 @@ class ForkSimulationTest {
           "CREATE TABLE t (id INTEGER PRIMARY KEY CONSTRAINT __vg_32_bits, v NOT NULL)");
       run(cluster, WRITER, "INSERT INTO t (v) VALUES ('shared')");
       cluster.awaitConvergence();
-      FaultyHosts.DiskImage image = cluster.hostFaults().copyMemory(WRITER, SECOND);
+      FaultyStores.DiskImage image = cluster.hostFaults().copyMemory(WRITER, SECOND);
       // A rejected insert gives both copies the same position in memory, as in a later snapshot.
       String rejected = "INSERT INTO t (v) VALUES (NULL)";
       run(cluster, WRITER, rejected);
@@ -227,7 +227,7 @@ class ForkSimulationTest {
   @Test
   void resumedSnapshotInTheSharedEpochNoticesThatAPeerIsAhead() {
     try (SimCluster cluster = started(BugInjection.NONE)) {
-      FaultyHosts.DiskImage image =
+      FaultyStores.DiskImage image =
           cluster.hostFaults().copyMemory(WRITER, SECOND.multipliedBy(10));
       insert(cluster, WRITER, 10);
       insert(cluster, WRITER, 11);

@@ -56,7 +56,7 @@ final class RenameWorkload {
     List<String> tables = node.column(LEDGERS);
     if (tables.isEmpty() || tables.size() == 1 && random.nextInt(4) == 0) {
       return List.of(
-          Sql.of(Workload.JOURNAL),
+          Sql.of(RandomWorkload.JOURNAL),
           Sql.of(
               "CREATE TABLE "
                   + name("ledger")

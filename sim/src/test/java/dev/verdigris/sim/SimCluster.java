@@ -4,7 +4,8 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.fault.FaultInjector;
-import dev.verdigris.sim.fault.FaultyHosts;
+import dev.verdigris.sim.fault.FaultyStores;
+import dev.verdigris.sim.fault.StoreFaultInjector;
 import dev.verdigris.sim.network.RegionLatency;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sim.schedule.SeededRandom;
@@ -34,10 +35,12 @@ public final class SimCluster implements AutoCloseable {
 
   private final SimConfig config;
   private final long seed;
+  private final FullChecks checks;
+  private final StoreFaults faults;
   private final World world;
   private final Schedule schedule;
   private final ConvergenceCheck convergence;
-  private final Workload workload;
+  private final RandomWorkload workload;
   private final VerificationCheck verification;
   private final RenameWorkload renames;
   private final List<Schedule.Entry> starts = new ArrayList<>();
@@ -57,27 +60,34 @@ public final class SimCluster implements AutoCloseable {
     var seededRandom = new SeededRandom(seed);
     var latencyModel =
         new RegionLatency(config.nodes(), seededRandom.of("network").stream("places"));
-    world =
-        new World(
-            new WorldConfig(
-                latencyModel,
-                nodes,
-                ServiceTimes.COARSE,
-                (host, actor) ->
-                    new SqliteStore(
-                        actor,
-                        config.clientDdl(),
-                        config.usesClientDdl() && host == config.nodes() - 1),
-                config.encoded(),
-                true,
-                SimObserver.NONE,
-                bugInjection),
+    checks =
+        new FullChecks(
+            config.encoded(),
+            observer ->
+                new WorldConfig(
+                    latencyModel,
+                    nodes,
+                    ServiceTimes.COARSE,
+                    (host, actor) ->
+                        new FaultyStore(
+                            actor,
+                            config.clientDdl(),
+                            config.usesClientDdl() && host == config.nodes() - 1),
+                    observer,
+                    bugInjection),
             seededRandom);
+    world = checks.world;
     schedule = world.schedule;
-    convergence = new ConvergenceCheck(world, config.convergenceTimeout());
-    workload = new Workload(world.seededRandom.stream("workload"));
+    convergence = new ConvergenceCheck(checks, config.convergenceTimeout());
+    workload = new RandomWorkload(world.seededRandom.stream("workload"));
+    faults =
+        new StoreFaults(
+            checks,
+            host -> crash(host.index),
+            this::start,
+            host -> write(host.index, workload.forMigratedSchema()));
     renames = new RenameWorkload(world.seededRandom.stream("renames"));
-    verification = new VerificationCheck(world, config.largeRows() > 0);
+    verification = new VerificationCheck(checks, config.largeRows() > 0);
     RandomGenerator delays = world.seededRandom.stream("starts");
     for (SimHost host : world.hosts) {
       starts.add(
@@ -93,7 +103,8 @@ public final class SimCluster implements AutoCloseable {
     for (SimHost host : world.hosts) {
       SimProcess process = host.process();
       if (process != null) {
-        process.resolveOrphans(ORPHAN_SCAN_INTERVAL.multipliedBy(1 + host.index));
+        Duration gracePeriod = ORPHAN_SCAN_INTERVAL.multipliedBy(1 + host.index);
+        process.transact(0, () -> FaultyStore.of(host).resolveOrphans(gracePeriod));
       }
     }
     schedule.after(ORPHAN_SCAN_INTERVAL, this::resolveOrphans);
@@ -183,15 +194,15 @@ public final class SimCluster implements AutoCloseable {
   public SimStats stats() {
     EventCounters counters = world.counters;
     return new SimStats(
-        world.trace.events(),
+        world.events,
         world.network.packets(),
         schedule.elapsed().toMillis(),
-        world.ledger.commits(),
+        checks.ledger.commits(),
         counters.batches,
         counters.suspicions,
         counters.syncs,
         counters.crashes,
-        world.trace.hash());
+        checks.trace.hash());
   }
 
   // Operations for tests.
@@ -235,7 +246,8 @@ public final class SimCluster implements AutoCloseable {
 
   /// Makes a running node load schema files that define these tables in addition to the workload's.
   void loadSchemaFiles(int host, String... tables) {
-    Objects.requireNonNull(world.hosts.get(host).process()).loadSchemaFiles(List.of(tables));
+    Objects.requireNonNull(world.hosts.get(host).process())
+        .transact(0, () -> FaultyStore.of(world.hosts.get(host)).loadSchemaFiles(List.of(tables)));
   }
 
   /// Restarts a node with a database that `sql` has changed without the replication engine. Its rows
@@ -303,7 +315,7 @@ public final class SimCluster implements AutoCloseable {
     if (process == null) {
       throw new IllegalStateException("node " + host + " is down");
     }
-    return process.memberStates().get(world.hosts.get(other).actor);
+    return ConvergenceCheck.memberStates(process).get(world.hosts.get(other).actor);
   }
 
   /// Makes a running node record that an operator has removed `member`.
@@ -328,16 +340,12 @@ public final class SimCluster implements AutoCloseable {
 
   /// Returns an injector for individual faults, all of which end after `duration`.
   public FaultInjector faultInjector(Duration duration) {
-    return new FaultInjector(schedule, world.network, hostFaults(), duration);
+    return new StoreFaultInjector(schedule, world.network, hostFaults(), duration);
   }
 
   /// Returns the controls for faults on individual hosts.
-  public FaultyHosts hostFaults() {
-    return new HostFaults(
-        world,
-        host -> crash(host.index),
-        this::start,
-        host -> write(host.index, workload.forMigratedSchema()));
+  public FaultyStores hostFaults() {
+    return faults;
   }
 
   private void start(SimHost host) {

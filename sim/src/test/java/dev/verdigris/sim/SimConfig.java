@@ -4,6 +4,7 @@ import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -48,7 +49,7 @@ public record SimConfig(
   /// messages.
   public static SimConfig swarm(int nodes, long seed) {
     RandomGenerator random = new SeededRandom(seed).stream("config");
-    Set<Fault> faults = Fault.swarm(random);
+    Set<Fault> faults = randomFaults(random);
     RandomGenerator copies = new SeededRandom(seed).stream("disk copies");
     for (Fault fault : Fault.values()) {
       if (fault.copiesDisks() && copies.nextInt(RUNS_PER_DISK_COPY) == 0) {
@@ -110,5 +111,31 @@ public record SimConfig(
       throw new IllegalArgumentException(
           "nodes must be between 1 and " + NODES_MAX + ", but is " + nodes);
     }
+  }
+
+  /// Only one in this many runs changes its schema, because that costs about as much as the rest of
+  /// a run.
+  private static final int RUNS_PER_SCHEMA_CHANGE = 8;
+
+  /// Only one in this many runs alters rows, because the cluster must then converge a second time.
+  private static final int RUNS_PER_ALTERATION = 4;
+
+  /// Picks a random half of the faults. If all were always enabled, some would mask the bugs that
+  /// others expose. Those that copy disks are omitted, because they relax the checks during a run.
+  static Set<Fault> randomFaults(RandomGenerator random) {
+    var set = EnumSet.noneOf(Fault.class);
+    for (Fault fault : Fault.values()) {
+      if (!fault.copiesDisks() && random.nextInt(runsPerOccurrence(fault)) == 0) {
+        set.add(fault);
+      }
+    }
+    return set;
+  }
+
+  private static int runsPerOccurrence(Fault fault) {
+    if (fault == Fault.SCHEMA_CHANGE) {
+      return RUNS_PER_SCHEMA_CHANGE;
+    }
+    return fault == Fault.ALTERED_ROWS ? RUNS_PER_ALTERATION : 2;
   }
 }

@@ -44,13 +44,15 @@ final class VerificationCheck {
           "DELETE FROM tag; DELETE FROM tag__vg_clock");
 
   private final World world;
+  private final CommitLedger ledger;
   private final RandomGenerator random;
   private final int rangeRows;
   private @Nullable SimHost damaged;
 
   /// @param hasManyRows whether to use large key ranges, which keeps a pass short
-  VerificationCheck(World world, boolean hasManyRows) {
-    this.world = world;
+  VerificationCheck(FullChecks checks, boolean hasManyRows) {
+    world = checks.world;
+    ledger = checks.ledger;
     random = world.seededRandom.stream("verification");
     rangeRows = hasManyRows ? 512 : 4 << random.nextInt(4);
   }
@@ -61,7 +63,7 @@ final class VerificationCheck {
     long end = world.schedule.elapsedNanos() + duration.toNanos();
     for (int left = PASSES_PER_WORKLOAD; left > 0; left--) {
       world.run(SeededRandom.between(Duration.ZERO, untilNanos(end).dividedBy(left), random));
-      if (!world.ledger.hasForks()) { // an undetected fork is a real difference
+      if (!ledger.hasForks()) { // an undetected fork is a real difference
         checkNoFalseAlarm();
       }
     }
@@ -98,7 +100,7 @@ final class VerificationCheck {
   /// @param write submits a random transaction to a host
   void damageAndRepair(Consumer<SimHost> write) {
     List<SimHost> up = upHosts();
-    if (up.size() < 3 || world.ledger.hasForks()) {
+    if (up.size() < 3 || ledger.hasForks()) {
       return; // there would be no majority, or the rows might be contested
     }
     SimHost victim = up.get(random.nextInt(up.size()));
@@ -121,7 +123,7 @@ final class VerificationCheck {
   void alter(SimHost victim, String sql) {
     world.crash(victim);
     damage(victim.store, sql);
-    world.ledger.setDamaged(true);
+    ledger.setDamaged(true);
     damaged = victim;
     world.start(victim);
   }
@@ -131,7 +133,7 @@ final class VerificationCheck {
     List<SimHost> up = upHosts();
     up.subList(1, up.size())
         .forEach(host -> new Pass(up.getFirst()).run(host, VerifyOptions.Repair.ALL));
-    world.ledger.setDamaged(false);
+    ledger.setDamaged(false);
   }
 
   /// Gives the rows that were in flight during the first pass a second one, once all hosts have the
@@ -148,7 +150,7 @@ final class VerificationCheck {
         }
       }
     }
-    world.ledger.setDamaged(false);
+    ledger.setDamaged(false);
   }
 
   /// Changes a stopped host's database behind the back of the replication engine.
@@ -241,7 +243,7 @@ final class VerificationCheck {
               && world.worldConfig.bugInjection().dropsRepairs()) {
         return new VerifyResponse.Accepted();
       }
-      return target.store.verify(request);
+      return FaultyStore.of(target).verify(request);
     }
 
     @Override

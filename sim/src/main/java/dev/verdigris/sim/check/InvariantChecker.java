@@ -24,7 +24,7 @@ public final class InvariantChecker {
   public static final int HOPS_MAX = 64;
 
   private final String node;
-  private final boolean checkEverySend;
+  private boolean checkEverySend;
   private final TreeMap<ActorId, ActorVersions> versionVector = new TreeMap<>();
   private final HashMap<ChunkSend, Integer> sendCounts = new HashMap<>();
 
@@ -39,12 +39,13 @@ public final class InvariantChecker {
 
   private record ChunkSend(long to, ActorId actor, long version, long firstSeq) {}
 
-  /// Creates the checker.
-  ///
-  /// @param checkEverySend whether to track and check every send of every chunk
-  public InvariantChecker(String node, boolean checkEverySend) {
+  public InvariantChecker(String node) {
     this.node = node;
-    this.checkEverySend = checkEverySend;
+  }
+
+  /// Also tracks and checks every send of every chunk, which costs memory.
+  public void checkEverySend() {
+    checkEverySend = true;
   }
 
   /// Records a process start and checks that no versions were lost. The new hybrid clock may be

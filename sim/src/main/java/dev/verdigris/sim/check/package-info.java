@@ -1,8 +1,5 @@
-/// The simulator's correctness checks and the independent reference model that they compare nodes
-/// with. Start with `ModelReplica.merge`, then `ReplicaCheck`. Everything runs on the simulation's
-/// thread.
-///
-/// Source: Yu, Rostad, A low-cost set CRDT based on causal lengths, PaPoC 2020.
+/// The cheap checks that every simulation runs on its thread. Start with `InvariantChecker`. The tests
+/// add an independent reference model, `ModelReplica`, with which `ReplicaCheck` compares nodes.
 @NullMarked
 package dev.verdigris.sim.check;
 

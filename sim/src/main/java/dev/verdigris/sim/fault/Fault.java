@@ -1,8 +1,5 @@
 package dev.verdigris.sim.fault;
 
-import java.util.EnumSet;
-import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /// A kind of fault. A run may enable any combination.
 public enum Fault {
@@ -51,34 +48,7 @@ public enum Fault {
   /// A host is rolled back to a snapshot of its memory and disk, or replaced by one of another host.
   RESUMED_SNAPSHOT;
 
-  /// Only one in this many runs changes its schema, because that costs about as much as the rest of
-  /// a run.
-  private static final int RUNS_PER_SCHEMA_CHANGE = 8;
-
-  /// Only one in this many runs alters rows, because the cluster must then converge a second time.
-  private static final int RUNS_PER_ALTERATION = 4;
-
-  /// Picks a random half of the faults. If all were always enabled, some would mask the bugs that
-  /// others expose.
-  public static Set<Fault> swarm(RandomGenerator random) {
-    var set = EnumSet.noneOf(Fault.class);
-    for (Fault fault : values()) {
-      if (!fault.copiesDisks() && random.nextInt(fault.runsPerOccurrence()) == 0) {
-        set.add(fault);
-      }
-    }
-    return set;
-  }
-
-  private int runsPerOccurrence() {
-    if (this == SCHEMA_CHANGE) {
-      return RUNS_PER_SCHEMA_CHANGE;
-    }
-    return this == ALTERED_ROWS ? RUNS_PER_ALTERATION : 2;
-  }
-
-  /// Returns whether the fault forks an actor. [#swarm] omits these, because they relax the checks
-  /// that apply during a run.
+  /// Returns whether the fault forks an actor.
   public boolean copiesDisks() {
     return this == RESTORED_DISK || this == CLONED_HOST || this == RESUMED_SNAPSHOT;
   }

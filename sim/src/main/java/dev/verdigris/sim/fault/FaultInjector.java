@@ -7,14 +7,12 @@ import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /// Injects faults until a deadline, by which all of them have been reverted. Clock offsets remain,
 /// because the protocols never assume synchronized clocks.
-public final class FaultInjector {
+public class FaultInjector {
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(8);
   private static final Duration FAULT_DURATION_MIN = Duration.ofMillis(500);
@@ -28,12 +26,11 @@ public final class FaultInjector {
   private static final Duration SLOW_MAX = Duration.ofMillis(400);
   private static final Duration SKEW_MAX = Duration.ofMillis(140);
   private static final Duration JUMP_MAX = Duration.ofSeconds(5);
-  private static final Duration RESTORE_RETRY_DELAY = Duration.ofMillis(200);
 
-  private final Schedule schedule;
+  final Schedule schedule;
   private final SimNetwork network;
   private final FaultyHosts hosts;
-  private final long endNanos;
+  final long endNanos;
 
   public FaultInjector(
       Schedule schedule, SimNetwork network, FaultyHosts hosts, Duration duration) {
@@ -57,26 +54,17 @@ public final class FaultInjector {
       case CLOGGED_LINKS -> repeat(random, () -> clog(random));
       case CRASH -> repeat(random, () -> crash(random, faultDuration(random)));
       case MASS_CRASH -> schedule.at(between(random), () -> massCrash(random));
-      case POWER_LOSS -> repeat(random, () -> losePower(random));
-      case ALTERED_ROWS -> {} // the cluster injects it once it has converged
       case ABSENCE -> crash(random, endNanos - schedule.elapsedNanos());
       case SLOW_DISK -> repeat(random, () -> slowDisk(random));
       case FAILED_APPLY -> repeat(random, () -> failedApplies(random));
-      case POISONED_CHANGE -> repeat(random, () -> rejectChanges(random));
-      case SCHEMA_CHANGE -> {
-        for (int host = 0; host < hosts.count(); host++) {
-          int changing = host;
-          schedule.at(between(random), () -> hosts.changeSchema(changing));
-        }
-      }
-      case RESTORED_DISK -> schedule.at(early(random), () -> copy(hosts::copyDisk, random, false));
-      case CLONED_HOST -> schedule.at(early(random), () -> copy(hosts::copyDisk, random, true));
-      case RESUMED_SNAPSHOT ->
-          schedule.at(
-              early(random),
-              () ->
-                  copy(
-                      host -> hosts.copyMemory(host, Duration.ZERO), random, random.nextBoolean()));
+      case POWER_LOSS,
+          ALTERED_ROWS,
+          POISONED_CHANGE,
+          SCHEMA_CHANGE,
+          RESTORED_DISK,
+          CLONED_HOST,
+          RESUMED_SNAPSHOT ->
+          throw new IllegalArgumentException(fault + " needs hosts with databases");
       case CLOCK_SKEW -> skewClocks(random);
       case CLOCK_JUMP ->
           repeat(
@@ -103,7 +91,7 @@ public final class FaultInjector {
   }
 
   /// Repeats a fault at random intervals until the deadline.
-  private void repeat(RandomGenerator random, Runnable fault) {
+  void repeat(RandomGenerator random, Runnable fault) {
     long at =
         schedule.elapsedNanos() + SeededRandom.between(PAUSE_MIN, PAUSE_MAX, random).toNanos();
     if (at < endNanos) {
@@ -117,20 +105,20 @@ public final class FaultInjector {
   }
 
   /// Returns a random fault duration in nanoseconds.
-  private long faultDuration(RandomGenerator random) {
+  long faultDuration(RandomGenerator random) {
     return SeededRandom.between(FAULT_DURATION_MIN, FAULT_DURATION_MAX, random).toNanos();
   }
 
   /// Returns a random moment between now and the deadline.
-  private long between(RandomGenerator random) {
+  long between(RandomGenerator random) {
     return random.nextLong(schedule.elapsedNanos(), endNanos);
   }
 
-  private void undoAfter(long nanos, Runnable undo) {
+  void undoAfter(long nanos, Runnable undo) {
     schedule.at(Math.min(schedule.elapsedNanos() + nanos, endNanos), undo);
   }
 
-  private int anyHost(RandomGenerator random) {
+  int anyHost(RandomGenerator random) {
     return random.nextInt(hosts.count());
   }
 
@@ -168,7 +156,7 @@ public final class FaultInjector {
     cut(links, faultDuration(random));
   }
 
-  private void cut(List<int[]> links, long nanos) {
+  void cut(List<int[]> links, long nanos) {
     links.forEach(link -> network.cut(link[0], link[1]));
     undoAfter(nanos, () -> links.forEach(link -> network.restore(link[0], link[1])));
   }
@@ -198,57 +186,6 @@ public final class FaultInjector {
       }
     }
     undoAfter(faultDuration(random), () -> crashed.forEach(hosts::restart));
-  }
-
-  private void losePower(RandomGenerator random) {
-    int host = anyHost(random);
-    if (hosts.isUp(host)) {
-      hosts.losePower(host);
-      undoAfter(faultDuration(random), () -> hosts.restart(host));
-    }
-  }
-
-  /// Returns a random moment in the first quarter of the remaining time.
-  private long early(RandomGenerator random) {
-    long now = schedule.elapsedNanos();
-    return now + (between(random) - now) / 4;
-  }
-
-  /// Copies a host, and later starts the same host or another one on the copy.
-  private void copy(
-      IntFunction<FaultyHosts.DiskImage> images, RandomGenerator random, boolean clones) {
-    int source = anyHost(random);
-    FaultyHosts.DiskImage image = images.apply(source);
-    schedule.at(
-        (early(random) + between(random)) / 2,
-        () -> restoreWhenPossible(image, () -> clones ? anyHost(random) : source, random));
-  }
-
-  /// Half of the restored hosts are isolated for a while, so that they write before they can know.
-  private void restoreWhenPossible(
-      FaultyHosts.DiskImage image, IntSupplier target, RandomGenerator random) {
-    int host = target.getAsInt();
-    if (!image.restoreTo(host)) {
-      long retryAt = schedule.elapsedNanos() + RESTORE_RETRY_DELAY.toNanos();
-      if (retryAt < endNanos) {
-        schedule.at(retryAt, () -> restoreWhenPossible(image, target, random));
-      }
-    } else if (random.nextBoolean()) {
-      var links = new ArrayList<int[]>();
-      for (int other = 0; other < hosts.count(); other++) {
-        if (other != host) {
-          links.add(new int[] {host, other});
-          links.add(new int[] {other, host});
-        }
-      }
-      cut(links, faultDuration(random));
-    }
-  }
-
-  private void rejectChanges(RandomGenerator random) {
-    int host = anyHost(random);
-    hosts.rejectChanges(host, true);
-    undoAfter(faultDuration(random), () -> hosts.rejectChanges(host, false));
   }
 
   private void crash(RandomGenerator random, long nanos) {

@@ -2,7 +2,7 @@ package dev.verdigris.sim;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.sim.fault.FaultyHosts;
+import dev.verdigris.sim.fault.FaultyStores;
 import dev.verdigris.time.PauseDetector;
 import java.time.Duration;
 import java.util.List;
@@ -19,20 +19,22 @@ import org.jspecify.annotations.Nullable;
 /// written on it. That host is never overwritten, and may be their only holder.
 final class DiskCopies {
   private final World world;
+  private final CommitLedger ledger;
 
   /// The hosts whose disks must survive.
   private final TreeSet<Integer> protectedHosts = new TreeSet<>();
 
-  DiskCopies(World world) {
+  DiskCopies(World world, CommitLedger ledger) {
+    this.ledger = ledger;
     this.world = world;
   }
 
-  FaultyHosts.DiskImage copy(SimHost source) {
+  FaultyStores.DiskImage copy(SimHost source) {
     return restorable(source, source.store.copyDisk(), world::start);
   }
 
-  /// See [FaultyHosts#copyMemory].
-  FaultyHosts.DiskImage copyWithMemory(SimHost source, Duration clockDelay) {
+  /// See [FaultyStores#copyMemory].
+  FaultyStores.DiskImage copyWithMemory(SimHost source, Duration clockDelay) {
     if (!source.isUp() || source.actorEndsAfter != null) {
       return copy(source);
     }
@@ -40,14 +42,14 @@ final class DiskCopies {
     HostStore.Image image = source.store.copyDisk();
     long copiedAt = source.unixNanos();
     world.start(source);
-    FaultyHosts.DiskImage resumable =
+    FaultyStores.DiskImage resumable =
         restorable(
             source,
             image,
             host -> {
               Duration age = Duration.ofNanos(host.unixNanos() - copiedAt);
               host.shiftClock(age.negated());
-              host.store.shareSeedWith(source.store);
+              FaultyStore.of(host).shareSeedWith(FaultyStore.of(source));
               world.start(host);
               world.schedule.after(clockDelay, () -> host.shiftClock(age));
             });
@@ -56,7 +58,7 @@ final class DiskCopies {
             && resumable.restoreTo(target);
   }
 
-  private FaultyHosts.DiskImage restorable(
+  private FaultyStores.DiskImage restorable(
       SimHost source, HostStore.Image image, Consumer<SimHost> start) {
     ActorId actor = source.actor;
     return target -> {
@@ -67,19 +69,22 @@ final class DiskCopies {
       }
       holder.store.syncDisk();
       protectedHosts.addAll(List.of(source.index, target, holder.index));
-      world.ledger.forked(actor);
+      ledger.forked(actor);
       world.crash(host);
       if (!actor.equals(host.actor)) {
         world.recordActorChange(host);
       }
-      host.replaceDisk(image, actor);
+      host.actor = actor;
+      host.actorEndsAfter = null;
+      host.store.replaceDisk(image);
+      host.checker.onDataLoss();
       start.accept(host);
       return true;
     };
   }
 
   private @Nullable SimHost holderOfWrites(SimHost host) {
-    if (!host.isUp() || world.ledger.isForked(host.actor)) {
+    if (!host.isUp() || ledger.isForked(host.actor)) {
       return null;
     }
     for (SimHost other : world.hosts) {
@@ -95,7 +100,7 @@ final class DiskCopies {
     SortedMap<ActorId, ActorVersions> held = holder.versionVector();
     for (Map.Entry<ActorId, ActorVersions> entry : host.versionVector().entrySet()) {
       ActorId actor = entry.getKey();
-      boolean isReissued = world.ledger.expected(actor).equals(ActorVersions.EMPTY);
+      boolean isReissued = ledger.expected(actor).equals(ActorVersions.EMPTY);
       if ((actor.equals(host.actor) || isReissued)
           && !held.getOrDefault(actor, ActorVersions.EMPTY)
               .completeVersions()
@@ -117,10 +122,10 @@ final class DiskCopies {
     if (host.actorEndsAfter != null) {
       return host + " has yet to restart as a new actor";
     }
-    if (!process.forks().stats().unresolved().isEmpty()) {
-      return host + " has unresolved forks: " + process.forks().stats();
+    if (!process.node().forks().stats().unresolved().isEmpty()) {
+      return host + " has unresolved forks: " + process.node().forks().stats();
     }
-    if (!process.forks().digest().equals(referenceProcess.forks().digest())) {
+    if (!process.node().forks().digest().equals(referenceProcess.node().forks().digest())) {
       return host + " and " + reference + " know different epochs";
     }
     SortedMap<ActorId, ActorVersions> versions = host.versionVector();

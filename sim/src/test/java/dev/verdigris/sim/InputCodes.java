@@ -7,9 +7,6 @@ import dev.verdigris.protocol.SyncMessage;
 
 /// Encodes the kind and size of an input as a number for the [Trace].
 final class InputCodes {
-  static final long START = -1;
-  static final long CRASH = -2;
-
   private static final int KIND_STRIDE = 1 << 20;
 
   private InputCodes() {}

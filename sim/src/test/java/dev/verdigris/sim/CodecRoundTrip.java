@@ -13,30 +13,29 @@ import dev.verdigris.wire.SyncCodec;
 final class CodecRoundTrip {
   private CodecRoundTrip() {}
 
-  static Message roundTrip(Message message) {
+  static void check(Message message) {
     try {
-      return requireUnchanged(message, MessageCodec.decode(MessageCodec.encode(message)));
+      requireUnchanged(message, MessageCodec.decode(MessageCodec.encode(message)));
     } catch (MalformedMessageException e) {
       throw new InvariantViolationError("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
-  static SyncMessage roundTrip(SyncMessage message) {
+  static void check(SyncMessage message) {
     try {
-      return requireUnchanged(message, SyncCodec.decode(SyncCodec.encode(message)));
+      requireUnchanged(message, SyncCodec.decode(SyncCodec.encode(message)));
     } catch (MalformedMessageException e) {
       throw new InvariantViolationError("an encoded message cannot be decoded: " + e.getMessage());
     }
   }
 
-  private static <T> T requireUnchanged(T sent, Decoded<T> decoded) {
-    return switch (decoded) {
-      case Decoded.Known<T>(var received, _) -> {
-        LazyAssert.check(received.equals(sent), () -> "sent " + sent + ", received " + received);
-        yield received;
-      }
+  private static <T> void requireUnchanged(T sent, Decoded<T> decoded) {
+    switch (decoded) {
+      case Decoded.Known<T>(var received, _) ->
+          LazyAssert.check(received.equals(sent), () -> "sent " + sent + ", received " + received);
+
       case Decoded.Unknown<T>(var kind) ->
           throw new InvariantViolationError("an encoded message has the unknown kind " + kind);
-    };
+    }
   }
 }

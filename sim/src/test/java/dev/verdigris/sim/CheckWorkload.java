@@ -24,7 +24,7 @@ final class CheckWorkload {
   /// a new stay past each other, which no later transaction corrects.
   ///
   /// @param partition the number of the partition, from 1
-  /// @param entry an unused key of [Workload#JOURNAL]
+  /// @param entry an unused key of [RandomWorkload#JOURNAL]
   static List<Sql> transaction(RandomGenerator random, int partition, int node, int entry) {
     int id = random.nextInt(STAYS);
     int day = 1 + random.nextInt(DAYS / 2);
@@ -43,7 +43,7 @@ final class CheckWorkload {
         };
     String insert = "INSERT OR IGNORE INTO stay (id, lo, hi, doc) VALUES (?, 1, ?, ?)";
     return List.of(
-        Sql.of(Workload.JOURNAL),
+        Sql.of(RandomWorkload.JOURNAL),
         Sql.of(STAY),
         Sql.of("INSERT INTO journal (id, entry) VALUES (?, 'stay')", entry),
         Sql.of(insert, id, DAYS, doc),

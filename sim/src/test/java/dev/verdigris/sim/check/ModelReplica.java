@@ -17,6 +17,8 @@ import java.util.TreeMap;
 /// columns written under the previous one. At equal causal length, a column is won by the greater
 /// column version, then the greater value, then the greater actor ID. The result is independent of
 /// merge order.
+///
+/// Source: Yu, Rostad, A low-cost set CRDT based on causal lengths, PaPoC 2020.
 public final class ModelReplica {
   /// The winning value of a column.
   ///

@@ -31,7 +31,7 @@ final class CommitLedger {
                     chunk.actor(),
                     chunk.version(),
                     chunk.changes().stream()
-                        .filter(change -> SqlAccess.isCompared(change.table()))
+                        .filter(change -> ComparedRows.isCompared(change.table()))
                         .toList(),
                     chunk.seqs(),
                     chunk.lastSeq(),
@@ -82,6 +82,7 @@ final class CommitLedger {
   }
 
   private ReplicaState replicaState(SimHost host) {
-    return new ReplicaState(host.toString(), host.versionVector(), host.store.rows(), forked);
+    return new ReplicaState(
+        host.toString(), host.versionVector(), FaultyStore.of(host).rows(), forked);
   }
 }
