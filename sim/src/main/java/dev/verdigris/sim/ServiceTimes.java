@@ -19,17 +19,6 @@ record ServiceTimes(
     Duration readPerRow,
     Duration handle,
     Duration send) {
-  /// Coarse times that keep the writer busy, so that faults often overlap with writes.
-  static final ServiceTimes COARSE =
-      new ServiceTimes(
-          Duration.ofMillis(1),
-          Duration.ZERO,
-          Duration.ofMillis(1),
-          Duration.ofMillis(1),
-          Duration.ZERO,
-          Duration.ZERO,
-          Duration.ZERO);
-
   /// Times measured on real nodes; see `docs/internals/simulator.md`.
   static final ServiceTimes MEASURED =
       new ServiceTimes(

@@ -157,9 +157,6 @@ final class World {
   void start(SimHost host) {
     events++;
     var clock = new HybridClock(host::unixNanos);
-    if (host.actorEndsAfter != null) {
-      recordActorChange(host);
-    }
     host.renewActorIfEnded(() -> new ActorId(newActorIds.nextLong(), newActorIds.nextLong()));
     host.open(clock);
     host.initialHead =
@@ -182,10 +179,6 @@ final class World {
     host.setProcess(process);
     process.start();
     worldConfig.observer().started(process, clock);
-  }
-
-  void recordActorChange(SimHost host) {
-    hosts.forEach(other -> other.checker.onActorChangedAt(host.address));
   }
 
   void crash(SimHost host) {

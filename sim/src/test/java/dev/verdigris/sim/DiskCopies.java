@@ -71,9 +71,6 @@ final class DiskCopies {
       protectedHosts.addAll(List.of(source.index, target, holder.index));
       ledger.forked(actor);
       world.crash(host);
-      if (!actor.equals(host.actor)) {
-        world.recordActorChange(host);
-      }
       host.actor = actor;
       host.actorEndsAfter = null;
       host.store.replaceDisk(image);

@@ -10,10 +10,12 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.check.CatchUpCheck;
 import dev.verdigris.sim.check.LazyAssert;
+import dev.verdigris.sim.check.SendCheck;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.store.Commit;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.PauseDetector;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ final class FullChecks implements SimObserver {
 
   private final boolean encoded;
   private final Map<@Nullable SimProcess, CatchUpCheck> catchUps = new IdentityHashMap<>();
+  private final Map<@Nullable SimProcess, SendCheck> sends = new IdentityHashMap<>();
+  private final Map<Integer, ActorId> actors = new HashMap<>();
+  private final Map<Long, Integer> actorChanges = new HashMap<>();
 
   /// @param encoded whether every message must survive encoding and decoding
   /// @param config configures the world, given its observer
@@ -47,12 +52,15 @@ final class FullChecks implements SimObserver {
     this.encoded = encoded;
     sampling = random.stream("sampling");
     world = new World(config.apply(this), random);
-    world.hosts.forEach(host -> host.checker.checkEverySend());
   }
 
   @Override
   public void started(SimProcess process, HybridClock clock) {
     SimHost host = process.host();
+    ActorId previous = actors.put(host.index, host.actor);
+    if (previous != null && !previous.equals(host.actor)) {
+      actorChanges.merge(host.address.low(), 1, Integer::sum);
+    }
     clock
         .pauses()
         .start(
@@ -79,6 +87,9 @@ final class FullChecks implements SimObserver {
   @Override
   public void onEffect(SimHost host, Effect effect) {
     catchUp(host).effect(effect);
+    sends
+        .computeIfAbsent(host.process(), _ -> new SendCheck(host.toString(), actorChanges))
+        .effect(effect);
   }
 
   private CatchUpCheck catchUp(SimHost host) {

@@ -33,6 +33,17 @@ public final class SimCluster implements AutoCloseable {
   /// How long nodes stay partitioned while their clients run DDL.
   private static final Duration PARTITION_DURATION = Duration.ofMillis(500);
 
+  /// Coarse times that keep the writer busy, so that faults often overlap with writes.
+  private static final ServiceTimes COARSE =
+      new ServiceTimes(
+          Duration.ofMillis(1),
+          Duration.ZERO,
+          Duration.ofMillis(1),
+          Duration.ofMillis(1),
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO);
+
   private final SimConfig config;
   private final long seed;
   private final FullChecks checks;
@@ -67,7 +78,7 @@ public final class SimCluster implements AutoCloseable {
                 new WorldConfig(
                     latencyModel,
                     nodes,
-                    ServiceTimes.COARSE,
+                    COARSE,
                     (host, actor) ->
                         new FaultyStore(
                             actor,

@@ -1,6 +1,5 @@
 package dev.verdigris.sim.fault;
 
-
 /// A kind of fault. A run may enable any combination.
 public enum Fault {
   /// Packets are lost.
