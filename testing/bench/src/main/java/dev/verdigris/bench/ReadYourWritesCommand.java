@@ -1,12 +1,9 @@
 package dev.verdigris.bench;
 
-import dev.verdigris.bench.harness.Json;
-import dev.verdigris.bench.harness.ScenarioReport;
 import dev.verdigris.bench.positions.ReadYourWritesBench;
 import dev.verdigris.cli.nodes.Link;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -52,11 +49,9 @@ final class ReadYourWritesCommand extends ReportCommand {
         writes >= 1 && restarts >= 0 && delayMillis >= 0 && lossPercent >= 0 && lossPercent < 100,
         "--writes must be at least 1, --loss below 100, and no value may be negative");
     var network = new Link(Duration.ofMillis(delayMillis), lossPercent / 100);
-    ScenarioReport report =
-        run(
-            Json.object("writes", writes),
-            List.of(new ReadYourWritesBench(writes, restarts, network)));
-    deliver(report);
-    return report.missesAGoal() ? 1 : 0;
+    ReadYourWritesBench.Result result =
+        new ReadYourWritesBench(writes, restarts, network).run(this::progress);
+    deliver(result);
+    return result.missesWithTokens() > 0 ? 1 : 0;
   }
 }

@@ -1,13 +1,9 @@
 package dev.verdigris.bench;
 
 import dev.verdigris.bench.harness.Report;
-import dev.verdigris.bench.harness.Scenario;
-import dev.verdigris.bench.harness.ScenarioReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,11 +28,5 @@ abstract class ReportCommand extends BenchCommand {
     Files.writeString(file, report.json());
     print(report.table());
     return report.isComplete() ? 0 : 1;
-  }
-
-  /// @param settings the options of the run, for the report
-  final ScenarioReport run(Map<String, Object> settings, List<Scenario> scenarios)
-      throws IOException, InterruptedException {
-    return ScenarioReport.run(spec.name(), settings, scenarios, this::progress);
   }
 }

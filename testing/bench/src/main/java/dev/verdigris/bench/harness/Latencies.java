@@ -1,7 +1,6 @@
 package dev.verdigris.bench.harness;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A sample of durations that provides percentiles.
@@ -27,13 +26,5 @@ public final class Latencies {
     }
     int rank = (int) Math.ceil(share * sortedNanos.length);
     return sortedNanos[Math.max(1, rank) - 1] / (double) TimeUnit.MILLISECONDS.toNanos(1);
-  }
-
-  /// Returns the p50, p99 and maximum.
-  public List<Measurement> measurements(String of) {
-    return List.of(
-        Measurement.of(of + " p50", millis(0.5), "ms"),
-        Measurement.of(of + " p99", millis(0.99), "ms"),
-        Measurement.of(of + " max", millis(1), "ms"));
   }
 }

@@ -1,8 +1,9 @@
 package dev.verdigris.bench.positions;
 
 import dev.verdigris.bench.harness.Latencies;
-import dev.verdigris.bench.harness.Measurement;
-import dev.verdigris.bench.harness.Scenario;
+import dev.verdigris.bench.harness.Report;
+import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Rounds;
 import dev.verdigris.cli.nodes.Link;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
@@ -14,9 +15,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -29,7 +31,7 @@ import java.util.function.Consumer;
 /// latency of a write.
 ///
 /// @param restarts how often a node is killed and started again during the writes with tokens
-public record ReadYourWritesBench(int writes, int restarts, Link network) implements Scenario {
+public record ReadYourWritesBench(int writes, int restarts, Link network) {
   private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);";
   private static final int NODES = 3;
   private static final int CLIENTS = 4;
@@ -39,38 +41,56 @@ public record ReadYourWritesBench(int writes, int restarts, Link network) implem
   /// How long a request is repeated while its node is down or cannot serve it.
   private static final Duration RETRY_LIMIT = Duration.ofMinutes(3);
 
-  @Override
-  public String name() {
-    return "read-your-writes";
+  /// @param figures all measurements by name
+  public record Result(
+      ReportHeader header, String description, Map<String, Number> figures, int missesWithTokens)
+      implements Report {
+    @Override
+    public String table() {
+      var text = new StringBuilder(header.machine().summary() + "\n" + description + "\n");
+      figures.forEach(
+          (name, value) ->
+              text.append("  %-40s %10s%n".formatted(name, Rounds.format(value.doubleValue()))));
+      return text.toString();
+    }
+
+    @Override
+    public String json() {
+      return header.json("description", description, "figures", figures);
+    }
   }
 
-  @Override
-  public String description() {
+  private String description() {
     return "%d writes on %d nodes, each read on another node; %d ms one way, %.1f%% loss, %d restarts"
         .formatted(writes, NODES, network.delay().toMillis(), 100 * network.loss(), restarts);
   }
 
-  @Override
-  public List<Measurement> run(Consumer<String> progress) throws IOException, InterruptedException {
+  public Result run(Consumer<String> progress) throws IOException, InterruptedException {
+    ReportHeader header = ReportHeader.begin("read-your-writes");
     try (LocalCluster cluster =
             LocalCluster.prepare(Topology.complete(NODES, network), SCHEMA, false, 1);
         var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       cluster.start();
       List<URI> nodes = cluster.nodes().stream().map(NodeProcess::api).toList();
       var api = new Api(http, nodes, cluster.token(), new AtomicInteger(), new AtomicInteger());
-      var results = new ArrayList<Measurement>();
+      var results = new LinkedHashMap<String, Number>();
       progress.accept("reading without tokens");
-      results.add(Measurement.of("misses without tokens", countMisses(api, false, List.of()), ""));
+      results.put("misses without tokens", countMisses(api, false, List.of()));
       for (String replicas : List.of("0", "1", "all")) {
         progress.accept("writing with replicas=" + replicas);
-        results.addAll(latencies(api, replicas).measurements("write with replicas=" + replicas));
+        Latencies latencies = latencies(api, replicas);
+        for (int percentile : List.of(50, 99, 100)) {
+          results.put(
+              "write with replicas=%s, p%d, ms".formatted(replicas, percentile),
+              latencies.millis(percentile / 100.0));
+        }
       }
       progress.accept("reading with tokens");
       api.retries().set(0);
-      results.add(
-          new Measurement("misses with tokens", countMisses(api, true, cluster.nodes()), "", 0.0));
-      results.add(Measurement.of("requests repeated during restarts", api.retries().get(), ""));
-      return results;
+      int misses = countMisses(api, true, cluster.nodes());
+      results.put("misses with tokens", misses);
+      results.put("requests repeated during restarts", api.retries().get());
+      return new Result(header.finish(), description(), results, misses);
     } catch (TlsException failure) {
       throw new IOException("cannot generate certificates", failure);
     }
