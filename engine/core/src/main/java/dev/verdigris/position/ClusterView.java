@@ -1,11 +1,9 @@
 package dev.verdigris.position;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Peer;
 import java.util.List;
-import java.util.SortedMap;
 
 /// What the waits need to know about this node and the other members.
 public interface ClusterView {
@@ -25,7 +23,4 @@ public interface ClusterView {
 
   /// Returns whether this node has no live peer although it knows of some.
   boolean isIsolated();
-
-  /// Returns the stored versions of all actors.
-  SortedMap<ActorId, ActorVersions> versionVector();
 }

@@ -1,7 +1,6 @@
 package dev.verdigris.statemachine;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.position.ClusterView;
 import dev.verdigris.protocol.Identity;
@@ -9,14 +8,11 @@ import dev.verdigris.protocol.Peer;
 import dev.verdigris.stability.Stability;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
-import dev.verdigris.sync.CachedSyncState;
 import dev.verdigris.sync.CatchUpTracker;
 import java.util.List;
-import java.util.SortedMap;
 
 /// Gives the position waits access to the membership, which they must not depend on.
-record MembershipView(
-    Swim swim, Stability stability, CatchUpTracker catchUp, CachedSyncState localState)
+record MembershipView(Swim swim, Stability stability, CatchUpTracker catchUp)
     implements ClusterView {
   @Override
   public Identity self() {
@@ -60,10 +56,5 @@ record MembershipView(
         && (catchUp.expectsPeers()
             || swim.members().stream()
                 .anyMatch(member -> !stability.isRemoved(member.identity().actor())));
-  }
-
-  @Override
-  public SortedMap<ActorId, ActorVersions> versionVector() {
-    return localState.state().actors();
   }
 }

@@ -88,24 +88,6 @@ public final class NodeStateMachine {
   private long otherClusterPushes;
   private long stalePushes;
 
-  public NodeStateMachine(
-      ProtocolConfig config,
-      Identity self,
-      SortedMap<ActorId, ActorVersions> versionsByActor,
-      List<PersistedMember> persistedMembers,
-      HybridClock clock,
-      RandomGenerator random) {
-    this(
-        config,
-        self,
-        versionsByActor,
-        persistedMembers,
-        TombstoneGcState.NEW,
-        EpochState.NONE,
-        clock,
-        random);
-  }
-
   /// @param self a new identity for this start
   /// @param versionsByActor the version vector stored in the database
   /// @param persistedMembers the last persisted member list
@@ -148,7 +130,7 @@ public final class NodeStateMachine {
         new SyncClient(config.sync(), self, localState, lag, stability, catchUp, clock, random);
     syncServer =
         new SyncServer(config.sync(), self.actor(), self.cluster(), localState, stability, clock);
-    membership = new MembershipView(swim, stability, catchUp, localState);
+    membership = new MembershipView(swim, stability, catchUp);
     waits = new PositionWaits(membership, this.versionVector, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);

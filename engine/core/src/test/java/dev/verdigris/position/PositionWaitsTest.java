@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -285,11 +284,6 @@ class PositionWaitsTest {
     @Override
     public boolean isIsolated() {
       return false;
-    }
-
-    @Override
-    public SortedMap<ActorId, ActorVersions> versionVector() {
-      return new TreeMap<>();
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Samples;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Need;
@@ -16,6 +17,7 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sync.SyncStats;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -94,6 +96,8 @@ class HostilePeerTest {
               self,
               versionVector.snapshot(),
               List.of(),
+              TombstoneGcState.NEW,
+              EpochState.NONE,
               clock,
               random.split());
     }

@@ -9,6 +9,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Samples;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
@@ -18,6 +19,7 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -91,7 +93,16 @@ final class TestCluster {
     void start() {
       var clock = new HybridClock(() -> 1_000_000_000_000L + now.nanos());
       var self = new Identity(actor, address(index), clock.now(), ClusterId.DEFAULT);
-      node = new NodeStateMachine(config, self, store.versions(), List.of(), clock, random.split());
+      node =
+          new NodeStateMachine(
+              config,
+              self,
+              store.versions(),
+              List.of(),
+              TombstoneGcState.NEW,
+              EpochState.NONE,
+              clock,
+              random.split());
       node.start(now, this::perform);
     }
 

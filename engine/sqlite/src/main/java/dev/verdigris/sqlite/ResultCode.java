@@ -16,7 +16,6 @@ public final class ResultCode {
   public static final int INTERRUPT = 9;
   public static final int IOERR = 10;
   public static final int CORRUPT = 11;
-  public static final int NOTFOUND = 12;
   public static final int FULL = 13;
   public static final int CANTOPEN = 14;
   public static final int PROTOCOL = 15;

@@ -38,12 +38,6 @@ public interface LocalSession {
   /// @param reason the message that [#denialReason] returns for a rejected statement
   void forbidSchemaChanges(String reason);
 
-  /// Compiles the first statement of `sql` and leaves the rest as its [Statement#tail].
-  ///
-  /// @return null if `sql` contains no statement
-  /// @throws TransactionRolledBackException if an earlier statement rolled back the transaction
-  @Nullable Statement prepareFirst(String sql);
-
   /// Compiles exactly one statement, which is cached for reuse when it is closed. Cluster-wide DDL
   /// is executed immediately, and the returned statement is a no-op.
   Statement prepare(String sql);

@@ -12,6 +12,7 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
@@ -19,6 +20,7 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.RelayInstruction;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.time.HybridClock;
@@ -61,6 +63,8 @@ class LoopTest {
         self,
         new TreeMap<>(),
         List.of(members),
+        TombstoneGcState.NEW,
+        EpochState.NONE,
         clock,
         new SplittableRandom(1));
   }

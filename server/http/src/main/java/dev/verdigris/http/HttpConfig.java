@@ -28,24 +28,6 @@ public record HttpConfig(
     @Nullable ListenerTls tls,
     OriginPolicy origins,
     List<WebRoute> componentRoutes) {
-  /// Creates the configuration of a server without TLS that allows no web page.
-  public HttpConfig(
-      List<InetSocketAddress> bindAddresses,
-      @Nullable String endpointName,
-      Identities identities,
-      Path spillDirectory,
-      HttpLimits limits) {
-    this(
-        bindAddresses,
-        endpointName,
-        identities,
-        spillDirectory,
-        limits,
-        null,
-        new OriginPolicy(),
-        List.of());
-  }
-
   public HttpConfig {
     bindAddresses = List.copyOf(bindAddresses);
     if (bindAddresses.isEmpty()) {

@@ -13,10 +13,8 @@ import dev.verdigris.http.transport.TransportLimits;
 import dev.verdigris.http.transport.WriteBacklog;
 import dev.verdigris.listener.HttpListener;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.ClientSql;
-import dev.verdigris.store.database.Store;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -55,14 +53,6 @@ public final class HttpServer implements AutoCloseable {
     this.exchanges = exchanges;
     this.routes = routes;
     this.listener = listener;
-  }
-
-  /// Starts a server for a store that has no peers, without a [ClientObserver].
-  public static HttpServer start(
-      HttpConfig config, Store store, LiveQueries live, HealthStatus.Source healthSource)
-      throws IOException {
-    return start(
-        config, store, live, new Positions(store, new Inbox()), healthSource, ClientObserver.NONE);
   }
 
   /// Starts a server that listens on all addresses in `config`. `store`, `live` and `healthSource`

@@ -2,9 +2,13 @@ package dev.verdigris.http;
 
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.User;
+import dev.verdigris.component.ClientObserver;
+import dev.verdigris.http.transport.OriginPolicy;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.ReplicaConfig;
@@ -89,10 +93,15 @@ final class HttpNode implements AutoCloseable {
                 endpointName,
                 identities,
                 directory.resolve("spill"),
-                limits),
+                limits,
+                null,
+                new OriginPolicy(),
+                List.of()),
             store,
             live,
-            () -> healthStatus);
+            new Positions(store, new Inbox()),
+            () -> healthStatus,
+            ClientObserver.NONE);
   }
 
   /// Returns a wait with a timeout long enough for a heavily loaded machine. A passing test does

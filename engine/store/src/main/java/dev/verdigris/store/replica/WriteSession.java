@@ -52,26 +52,6 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
-  public @Nullable Statement prepareFirst(String sql) {
-    beginStatement();
-    loadOwnersFor(sql);
-    Statement statement = authorizer.statements(connection).prepareFirst(sql, policy);
-    if (statement != null) {
-      try {
-        checkReplicated(statement.sql());
-      } catch (RuntimeException denied) {
-        statement.close();
-        throw denied;
-      }
-      statement = withGeneratedKeys(statement);
-    }
-    if (authorizer.takeNeedsClocks()) {
-      privileged.writeClocksAtOnce();
-    }
-    return statement;
-  }
-
-  @Override
   public Statement prepare(String sql) {
     beginStatement();
     loadOwnersFor(sql);

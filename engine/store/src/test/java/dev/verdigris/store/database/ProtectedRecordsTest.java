@@ -143,7 +143,7 @@ final class ProtectedRecordsTest {
             "PRAGMA writable_schema = ON")) {
       assertDenied(sql, () -> store.transact(Deadline.NONE, session -> session.execute(sql)));
       assertDenied(
-          sql, () -> store.transact(Deadline.NONE, session -> session.prepareFirst(sql) != null));
+          sql, () -> store.transact(Deadline.NONE, session -> session.prepare(sql) != null));
       assertDenied(sql, () -> store.query(Deadline.NONE, session -> session.prepare(sql)));
       try (ClientReader reader = store.openClientReader("test", () -> false)) {
         assertDenied(sql, () -> reader.prepare(sql));

@@ -47,26 +47,6 @@ public record DiscoveryConfig(
     public static final Duration UNSUPERVISED_DEFAULT = Duration.ofMinutes(10);
 
     public static final Duration RESTART_DEFAULT = Duration.ofSeconds(30);
-
-    public Limits(
-        int servicesMax,
-        int checksMax,
-        Duration removeAfter,
-        Duration deregisterAfterMin,
-        Duration unsupervisedMax) {
-      this(
-          servicesMax,
-          checksMax,
-          removeAfter,
-          deregisterAfterMin,
-          unsupervisedMax,
-          RESTART_DEFAULT);
-    }
-
-    public Limits(
-        int servicesMax, int checksMax, Duration removeAfter, Duration deregisterAfterMin) {
-      this(servicesMax, checksMax, removeAfter, deregisterAfterMin, UNSUPERVISED_DEFAULT);
-    }
   }
 
   /// Returns the record of a front end.
