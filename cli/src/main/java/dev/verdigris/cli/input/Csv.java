@@ -41,14 +41,14 @@ final class Csv {
 
   private static Table table(List<CsvRecord> records, String source) {
     List<String> header = records.getFirst().getFields();
-    int width = records.stream().mapToInt(Csv::usedFieldCount).max().orElse(0);
+    int width = records.stream().mapToInt(CsvDialect::width).max().orElse(0);
     List<Column> columns =
         ColumnNames.of(header.subList(0, Math.min(width, header.size()))).stream()
             .map(name -> Column.of(name, "TEXT"))
             .toList();
     var rows = new ArrayList<List<@Nullable Object>>();
     for (CsvRecord record : records.subList(1, records.size())) {
-      if (usedFieldCount(record) > columns.size() || record.getFieldCount() < columns.size()) {
+      if (CsvDialect.width(record) > columns.size() || record.getFieldCount() < columns.size()) {
         throw new InputException(
             source
                 + " is not CSV: line "
@@ -66,14 +66,5 @@ final class Csv {
       rows.add(row);
     }
     return new Table("input", source, ColumnNames.withGeneratedKey(columns), rows);
-  }
-
-  /// Returns the number of fields up to and including the last non-blank one.
-  private static int usedFieldCount(CsvRecord record) {
-    int count = record.getFieldCount();
-    while (count > 0 && record.getField(count - 1).isBlank()) {
-      count--;
-    }
-    return count;
   }
 }

@@ -61,6 +61,15 @@ public record CsvDialect(String separator, long headerLine) {
         .ofCsvRecord(text);
   }
 
+  /// Returns the number of fields up to and including the last one with a value.
+  public static int width(CsvRecord record) {
+    int width = record.getFieldCount();
+    while (width > 0 && record.getField(width - 1).isBlank()) {
+      width--;
+    }
+    return width;
+  }
+
   static boolean isBlank(CsvRecord record) {
     return record.getFields().stream().allMatch(String::isBlank);
   }

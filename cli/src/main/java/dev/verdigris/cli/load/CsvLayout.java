@@ -1,5 +1,7 @@
 package dev.verdigris.cli.load;
 
+import static dev.verdigris.cli.input.CsvDialect.width;
+
 import de.siegmar.fastcsv.reader.CsvRecord;
 import dev.verdigris.cli.input.CsvDialect;
 import java.io.IOException;
@@ -194,15 +196,6 @@ record CsvLayout(
   private static boolean hasTwoParts(CsvRecord record) {
     return !record.getField(0).isBlank()
         && record.getFields().stream().filter(field -> !field.isBlank()).count() == 2;
-  }
-
-  /// Returns the number of fields up to and including the last one with a value.
-  private static int width(CsvRecord record) {
-    int width = record.getFieldCount();
-    while (width > 0 && record.getField(width - 1).isBlank()) {
-      width--;
-    }
-    return width;
   }
 
   private static boolean hasNumber(CsvRecord record) {

@@ -1,5 +1,7 @@
 package dev.verdigris.cli.nodes;
 
+import static dev.verdigris.cli.output.Toml.quote;
+
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import java.io.IOException;
@@ -133,22 +135,5 @@ final class NodeConfigFile {
 
   private static String address(int port) {
     return quote(Ports.HOST + ":" + port);
-  }
-
-  private static String quote(Object value) {
-    var quoted = new StringBuilder("\"");
-    for (char c : value.toString().toCharArray()) {
-      switch (c) {
-        case '"', '\\' -> quoted.append('\\').append(c);
-        default -> {
-          if (c < ' ' || c == 0x7f) {
-            quoted.append("\\u%04x".formatted((int) c));
-          } else {
-            quoted.append(c);
-          }
-        }
-      }
-    }
-    return quoted.append('"').toString();
   }
 }

@@ -1,5 +1,8 @@
 package dev.verdigris.cli.setup;
 
+import static dev.verdigris.cli.output.Toml.quote;
+
+import dev.verdigris.cli.output.Toml;
 import dev.verdigris.config.DefaultPaths;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Endpoint;
@@ -67,7 +70,7 @@ record ConfigText(
     String list = present.find() && present.group(1).startsWith("[") ? present.group(1) : "[]";
     String added =
         bootstrap.stream()
-            .map(ConfigText::quote)
+            .map(Toml::quote)
             .filter(peer -> !list.contains(peer))
             .collect(Collectors.joining(", "));
     String result =
@@ -195,20 +198,5 @@ record ConfigText(
             [reaper]
             retention = "7d"
             """;
-  }
-
-  /// Returns a TOML basic string.
-  static String quote(Object value) {
-    var quoted = new StringBuilder("\"");
-    for (char each : value.toString().toCharArray()) {
-      if (each == '"' || each == '\\') {
-        quoted.append('\\').append(each);
-      } else if (Character.isISOControl(each)) {
-        quoted.append('\\').append("u%04x".formatted((int) each));
-      } else {
-        quoted.append(each);
-      }
-    }
-    return quoted.append('"').toString();
   }
 }

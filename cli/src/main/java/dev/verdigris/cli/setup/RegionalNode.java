@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.cli.output.Toml;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.config.Config;
@@ -59,7 +60,7 @@ record RegionalNode(Config config, PkiFiles pki, Applicant node, URI api) {
                     gateway.apiUrl(),
                     gateway.layout().adminToken(),
                     gateway.layout().pki().authority())
-                .map(ConfigText::quote)
+                .map(Toml::quote)
                 .toArray());
   }
 }

@@ -82,7 +82,10 @@ public final class DiscardLog {
     long lastId = lastId();
     idBefore = idBefore < 0 ? lastId : Math.min(idBefore, lastId);
     long bytes =
-        ROW_BYTES + 3L * row.key().bytes().length + sizeOf(lost.value()) + sizeOf(winner.value());
+        ROW_BYTES
+            + 3L * row.key().bytes().length
+            + SqlValue.contentBytes(lost.value())
+            + SqlValue.contentBytes(winner.value());
     Statement insert =
         sql.get(INSERT)
             .bindLong(1, lastId + bytes)
@@ -101,14 +104,6 @@ public final class DiscardLog {
         .bindText(first + 1, sites.actor(side.site()).toUuidString())
         .bindLong(first + 2, side.version())
         .bindLong(first + 3, side.time().unixMillis());
-  }
-
-  private static int sizeOf(SqlValue value) {
-    return switch (value) {
-      case SqlValue.Text(var utf8) -> utf8.length;
-      case SqlValue.Blob(var bytes) -> bytes.length;
-      case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> 0;
-    };
   }
 
   private long lastId() {
