@@ -3,16 +3,7 @@ package dev.verdigris.swim;
 import dev.verdigris.model.ActorId;
 
 /// Maintains the latency zones of this node and its members, and queues changes for gossip.
-final class LatencyZones {
-  private final LocalMember self;
-  private final Members members;
-  private final LocalityUpdateQueue pending;
-
-  LatencyZones(LocalMember self, Members members, LocalityUpdateQueue pending) {
-    this.self = self;
-    this.members = members;
-    this.pending = pending;
-  }
+record LatencyZones(LocalMember self, Members members, LocalityUpdateQueue pending) {
 
   /// Recomputes the zone of this node and its nearest members from the round-trip times.
   void recompute() {

@@ -4,15 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Prints statements other than queries.
-final class CommandPrinter {
-  private final Printer printer;
-  private final StringBuilder out;
-
-  /// @param out the output buffer of `printer`
-  CommandPrinter(Printer printer, StringBuilder out) {
-    this.printer = printer;
-    this.out = out;
-  }
+///
+/// @param out the output buffer of `printer`
+record CommandPrinter(Printer printer, StringBuilder out) {
 
   void command(Command command) {
     switch (command) {

@@ -12,16 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Parses column and table constraints.
-final class ConstraintParser {
-  private final Tokens tokens;
-  private final SelectParser selects;
-  private final DmlParser dml;
-
-  ConstraintParser(Tokens tokens, SelectParser selects, DmlParser dml) {
-    this.tokens = tokens;
-    this.selects = selects;
-    this.dml = dml;
-  }
+record ConstraintParser(Tokens tokens, SelectParser selects, DmlParser dml) {
 
   /// Parses the constraints that follow a column's type.
   List<Constraint> columnConstraints() {

@@ -20,14 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `INSERT`, `UPDATE` and `DELETE`, and queries that start with `WITH`.
-final class DmlParser {
-  private final Tokens tokens;
-  private final SelectParser selects;
-
-  DmlParser(Tokens tokens, SelectParser selects) {
-    this.tokens = tokens;
-    this.selects = selects;
-  }
+record DmlParser(Tokens tokens, SelectParser selects) {
 
   Command statement() {
     int start = tokens.start();

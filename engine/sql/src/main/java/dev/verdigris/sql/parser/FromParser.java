@@ -14,14 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `FROM` clauses.
-final class FromParser {
-  private final Tokens tokens;
-  private final SelectParser selects;
-
-  FromParser(Tokens tokens, SelectParser selects) {
-    this.tokens = tokens;
-    this.selects = selects;
-  }
+record FromParser(Tokens tokens, SelectParser selects) {
 
   From from() {
     int outer = tokens.enter();

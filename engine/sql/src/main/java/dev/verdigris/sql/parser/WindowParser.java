@@ -12,14 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Parses window definitions.
-final class WindowParser {
-  private final Tokens tokens;
-  private final SelectParser selects;
-
-  WindowParser(Tokens tokens, SelectParser selects) {
-    this.tokens = tokens;
-    this.selects = selects;
-  }
+record WindowParser(Tokens tokens, SelectParser selects) {
 
   /// Parses `OVER ...`.
   Over over() {

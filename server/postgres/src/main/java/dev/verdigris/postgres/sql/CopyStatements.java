@@ -26,14 +26,7 @@ import java.util.stream.Collectors;
 /// Parses `COPY`.
 ///
 /// Sources: postgresql.org/docs/current/sql-copy.html.
-final class CopyStatements {
-  private final PostgresScript script;
-  private final TranslationContext context;
-
-  CopyStatements(PostgresScript script, TranslationContext context) {
-    this.script = script;
-    this.context = context;
-  }
+record CopyStatements(PostgresScript script, TranslationContext context) {
 
   PostgresCommand copy() {
     script.skip(1);
