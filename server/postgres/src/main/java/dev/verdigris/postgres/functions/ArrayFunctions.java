@@ -2,6 +2,7 @@ package dev.verdigris.postgres.functions;
 
 import static dev.verdigris.postgres.functions.Registrar.string;
 
+import dev.verdigris.postgres.types.ArrayLiteral;
 import dev.verdigris.sqlite.Arguments;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -208,19 +209,9 @@ final class ArrayFunctions {
       if (element instanceof List<?> inner) {
         text.add(literal(inner));
       } else {
-        text.add(element == null ? "NULL" : quoted(elementText(element)));
+        text.add(element == null ? "NULL" : ArrayLiteral.quoted(elementText(element)));
       }
     }
     return text.toString();
-  }
-
-  private static String quoted(String element) {
-    boolean plain =
-        !element.isEmpty()
-            && !element.equalsIgnoreCase("null")
-            && element
-                .chars()
-                .noneMatch(c -> "{},\"\\".indexOf(c) >= 0 || Character.isWhitespace(c));
-    return plain ? element : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 }

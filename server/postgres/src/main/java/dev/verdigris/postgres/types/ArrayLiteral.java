@@ -3,7 +3,7 @@ package dev.verdigris.postgres.types;
 /// Parses and quotes PostgreSQL array literals: `{1,NULL,"a b"}`, `{{1,2},{3,4}}`.
 ///
 /// Sources: `array_in` and `array_out` in PostgreSQL's `src/backend/utils/adt/arrayfuncs.c`.
-final class ArrayLiteral {
+public final class ArrayLiteral {
   private static final String NULL = "NULL";
 
   private final PgType element;
@@ -119,7 +119,7 @@ final class ArrayLiteral {
   }
 
   /// Formats an array element, with quotes if it would otherwise be ambiguous.
-  static String quoted(String element) {
+  public static String quoted(String element) {
     boolean isPlain =
         !element.isEmpty()
             && !element.equalsIgnoreCase(NULL)
