@@ -12,7 +12,6 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
-import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
@@ -44,9 +43,6 @@ class SqliteStore implements HostStore {
   /// A template with the schema and no rows. Opening it takes 20 % of the time needed to create a
   /// database.
   static final Template WITHOUT_ROWS = Template.of(schemaOnly());
-
-  /// The only column that simulations add with a random default.
-  static final String RANDOM_COLUMN = "token";
 
   final ActorId firstActor;
   private final Template template;
@@ -205,12 +201,13 @@ class SqliteStore implements HostStore {
 
   @Override
   public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
-    RemoteResult result = replica().apply(batch, epochs);
+    return record(replica().apply(batch, epochs));
+  }
+
+  /// Keeps the local commits that a merge has caused, and returns the entries that it has changed.
+  SortedMap<ActorId, ActorVersions> record(RemoteResult result) {
     hasParked = result.hasParked();
     Commit schemaCommit = result.schema() == null ? null : result.schema().commit();
-    LazyAssert.check(
-        schemaCommit == null || writesOnlyRandomDefaults(schemaCommit),
-        () -> "applying the replicated schema unexpectedly wrote rows");
     Stream.of(schemaCommit, result.orphanCommit())
         .filter(Objects::nonNull)
         .forEach(this::addOrphanCommit);
@@ -220,12 +217,6 @@ class SqliteStore implements HostStore {
   void addOrphanCommit(Commit commit) {
     orphanCommits.add(commit);
     syncDisk();
-  }
-
-  private boolean writesOnlyRandomDefaults(Commit commit) {
-    return read(commit.version()).stream()
-        .flatMap(chunk -> chunk.changes().stream())
-        .allMatch(change -> change.column().equals(RANDOM_COLUMN));
   }
 
   @Override

@@ -92,7 +92,6 @@ final class World {
   }
 
   void onEvent(SimHost host, Event event) {
-    counters.count(event);
     worldConfig.observer().onEvent(host, event);
     if (event instanceof Event.HistoryLost) {
       endActor(host, host.initialHead);

@@ -67,7 +67,7 @@ class DeclaredKeySimulationTest {
       cluster.write(node, ADD_KEY);
       cluster.write(node, "ALTER TABLE narrowed ADD PRIMARY KEY (id)");
       cluster.write(
-          node, "ALTER TABLE numbered ADD " + SqliteStore.RANDOM_COLUMN + " INTEGER PRIMARY KEY");
+          node, "ALTER TABLE numbered ADD " + FaultyStore.RANDOM_COLUMN + " INTEGER PRIMARY KEY");
     } else if (node == 1) {
       cluster.write(node, "ALTER TABLE narrowed DROP id");
     } else if (cluster.random.nextBoolean()) {
@@ -113,7 +113,7 @@ class DeclaredKeySimulationTest {
     cluster.assertEmptyOnAllNodes(ORPHANS + " EXCEPT " + LISTED);
     cluster.assertEmptyOnAllNodes(LISTED + " EXCEPT " + ORPHANS);
     assertThat(cluster.column(0, ORPHANS)).containsExactlyInAnyOrder("-1", "-2");
-    String tokens = "SELECT DISTINCT " + SqliteStore.RANDOM_COLUMN + " FROM numbered ORDER BY 1";
+    String tokens = "SELECT DISTINCT " + FaultyStore.RANDOM_COLUMN + " FROM numbered ORDER BY 1";
     cluster.assertSameOnAllNodes(tokens);
     assertThat(cluster.column(0, tokens)).hasSize(2 * NODES).doesNotContain("0");
   }

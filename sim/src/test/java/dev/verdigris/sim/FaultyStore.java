@@ -11,6 +11,7 @@ import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
+import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.database.Replica;
@@ -42,6 +43,9 @@ final class FaultyStore extends SqliteStore {
 
   private static final List<String> ACCEPTING =
       List.of("DROP TRIGGER IF EXISTS no_insert", "DROP TRIGGER IF EXISTS no_update");
+
+  /// The only column that simulations add with a random default.
+  static final String RANDOM_COLUMN = "token";
 
   private final boolean resolvesOrphansEagerly;
 
@@ -147,12 +151,23 @@ final class FaultyStore extends SqliteStore {
 
   @Override
   public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
-    SortedMap<ActorId, ActorVersions> updated = super.apply(batch, epochs);
+    RemoteResult result = replica().apply(batch, epochs);
+    Commit schemaCommit = result.schema() == null ? null : result.schema().commit();
+    LazyAssert.check(
+        schemaCommit == null || writesOnlyRandomDefaults(schemaCommit),
+        () -> "applying the replicated schema unexpectedly wrote rows");
+    SortedMap<ActorId, ActorVersions> updated = record(result);
     Commit eager = resolvesOrphansEagerly ? replica().resolveOrphans(Duration.ZERO) : null;
     if (eager != null) {
       addOrphanCommit(eager);
     }
     return updated;
+  }
+
+  private boolean writesOnlyRandomDefaults(Commit commit) {
+    return read(commit.version()).stream()
+        .flatMap(chunk -> chunk.changes().stream())
+        .allMatch(change -> change.column().equals(RANDOM_COLUMN));
   }
 
   /// Sets whether the database rejects certain changes. May be called while the host is down.

@@ -40,6 +40,10 @@ final class FullChecks implements SimObserver {
   /// Whether any host has migrated to the newer schema.
   boolean schemaChanged;
 
+  long suspicions;
+  long syncs;
+  long dropped;
+
   private final boolean encoded;
   private final Map<@Nullable SimProcess, CatchUpCheck> catchUps = new IdentityHashMap<>();
   private final Map<@Nullable SimProcess, SendCheck> sends = new IdentityHashMap<>();
@@ -129,7 +133,13 @@ final class FullChecks implements SimObserver {
 
   @Override
   public void onEvent(SimHost host, Event event) {
-    if (event instanceof Event.HistoryLost
+    if (event instanceof Event.MemberSuspected) {
+      suspicions++;
+    } else if (event instanceof Event.SyncStarted) {
+      syncs++;
+    } else if (event instanceof Event.ChangesDropped(_, var count)) {
+      dropped += count;
+    } else if (event instanceof Event.HistoryLost
         || event instanceof Event.DuplicateActorId
         || (event instanceof Event.ActorForked(_, var isSelf) && isSelf)) {
       LazyAssert.check(

@@ -210,8 +210,8 @@ public final class SimCluster implements AutoCloseable {
         schedule.elapsed().toMillis(),
         checks.ledger.commits(),
         counters.batches,
-        counters.suspicions,
-        counters.syncs,
+        checks.suspicions,
+        checks.syncs,
         counters.crashes,
         checks.trace.hash());
   }

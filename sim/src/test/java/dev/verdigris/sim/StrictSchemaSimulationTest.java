@@ -233,7 +233,7 @@ class StrictSchemaSimulationTest {
               List.of(
                   "ALTER TABLE ticket ADD created timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP",
                   "ALTER TABLE ticket ADD "
-                      + SqliteStore.RANDOM_COLUMN
+                      + FaultyStore.RANDOM_COLUMN
                       + " TEXT NOT NULL DEFAULT (hex(randomblob(16)))",
                   "ALTER TABLE typed ALTER COLUMN v TYPE INT",
                   "CREATE INDEX by_zone ON indexed_later (doc ->> 'zone')",
