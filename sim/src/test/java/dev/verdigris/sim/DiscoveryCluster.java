@@ -59,6 +59,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
       String text) {}
 
   final World world;
+  final Trace trace = new Trace();
   final List<DiscoveryHost> hosts = new ArrayList<>();
 
   /// Every instance that has ever existed.
@@ -110,8 +111,6 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
                 ProtocolConfig.DEFAULT,
                 ServiceTimes.MEASURED,
                 stores,
-                false,
-                false,
                 this,
                 this),
             new SeededRandom(seed));
@@ -335,7 +334,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     if (encoded.length > WireFormat.DATAGRAM_BYTES_SAFE) {
       bugs.add(new AssertionError("a datagram has " + encoded.length + " bytes"));
     }
-    world.trace.add(now(), from.index, Arrays.hashCode(encoded));
+    trace.add(now(), from.index, Arrays.hashCode(encoded));
     DiscoveryHost to = hostAt(address);
     if (traffic != null) {
       traffic.onMessage(from, to, encoded.length);
@@ -382,6 +381,11 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     return effect instanceof Effect.Send(var to, Message.SwimPacket _) && isLost(from, hostAt(to))
         ? List.of()
         : List.of(effect);
+  }
+
+  @Override
+  public void onInput(SimHost machine, Input input) {
+    trace.add(now(), machine, input);
   }
 
   @Override

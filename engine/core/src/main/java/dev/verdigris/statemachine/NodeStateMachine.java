@@ -88,24 +88,6 @@ public final class NodeStateMachine {
   private long otherClusterPushes;
   private long stalePushes;
 
-  public NodeStateMachine(
-      ProtocolConfig config,
-      Identity self,
-      SortedMap<ActorId, ActorVersions> versionsByActor,
-      List<PersistedMember> persistedMembers,
-      HybridClock clock,
-      RandomGenerator random) {
-    this(
-        config,
-        self,
-        versionsByActor,
-        persistedMembers,
-        TombstoneGcState.NEW,
-        EpochState.NONE,
-        clock,
-        random);
-  }
-
   /// @param self a new identity for this start
   /// @param versionsByActor the version vector stored in the database
   /// @param persistedMembers the last persisted member list
@@ -148,7 +130,7 @@ public final class NodeStateMachine {
         new SyncClient(config.sync(), self, localState, lag, stability, catchUp, clock, random);
     syncServer =
         new SyncServer(config.sync(), self.actor(), self.cluster(), localState, stability, clock);
-    membership = new MembershipView(swim, stability, catchUp, localState);
+    membership = new MembershipView(swim, stability, catchUp);
     waits = new PositionWaits(membership, this.versionVector, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
@@ -226,6 +208,9 @@ public final class NodeStateMachine {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first, now, out);
+          if (first.recordsHash() == 0) { // releases up to 0.3.0 send none
+            waits.checkRelease(first.from(), now);
+          }
           if (!syncServer.comparesGroups(first)) {
             forks.sendEpochs(id, first.epochDigest(), out);
           }
@@ -580,6 +565,11 @@ public final class NodeStateMachine {
   /// Returns all other known members, including those that are down, ordered by actor ID.
   public List<MemberView> members() {
     return swim.members();
+  }
+
+  /// See [PositionWaits#outdatedMembers].
+  public List<Identity> outdatedMembers() {
+    return waits.outdatedMembers();
   }
 
   /// Returns the [#members] without those that an operator has removed, unless they have returned.

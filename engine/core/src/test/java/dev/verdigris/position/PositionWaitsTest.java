@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -122,21 +121,6 @@ class PositionWaitsTest {
   }
 
   @Test
-  void peerThatIgnoresARangeIsAskedForTheWholePosition() {
-    var whole = new Position(WRITER, EPOCH, 5);
-    waits.begin(1, new WaitGoal.Replicated(whole.from(4), whole, 1), effects::add);
-    tick();
-    assertThat(sent()).containsOnly(new ProgressBody.AckRequest(List.of(whole.from(4))));
-
-    for (int i = 1; i < ReplicaWait.REPEAT_TICKS; i++) {
-      tick();
-    }
-    assertThat(sent()).endsWith(new ProgressBody.AckRequest(List.of(whole.from(4), whole)));
-    receive(1, new ProgressBody.Ack(List.of(whole)));
-    assertThat(ended()).containsExactly(new Effect.WaitEnded(1, true, 1));
-  }
-
-  @Test
   void repeatedAcknowledgmentCountsOnceAndLostRequestIsRepeated() {
     var position = new Position(SELF.actor(), EPOCH, 1);
     waits.begin(1, new WaitGoal.Replicated(position, 2), effects::add);
@@ -165,6 +149,45 @@ class PositionWaitsTest {
   }
 
   @Test
+  void memberThatConfirmsAPositionButNotItsRangeIsOutdatedUntilItRestarts() {
+    learn(new Epoch(WRITER, EPOCH, 1, 5));
+    var whole = new Position(WRITER, EPOCH, 2);
+    checkRelease(Moment.START);
+    assertThat(sent()).containsExactly(new ProgressBody.AckRequest(List.of(whole.from(2), whole)));
+    assertThat(waits.outdatedMembers()).isEmpty();
+
+    receive(1, new ProgressBody.Ack(List.of(whole)));
+    assertThat(waits.outdatedMembers()).containsExactly(identity(1));
+
+    Identity old = members.getFirst();
+    members.set(0, old.withGeneration(ReleaseMark.after(old.generation()), old.cluster()));
+    assertThat(waits.outdatedMembers()).isEmpty();
+  }
+
+  @Test
+  void releaseIsCheckedPeriodicallyUntilTheRangeIsConfirmed() {
+    learn(new Epoch(WRITER, EPOCH, 1, 5));
+    var whole = new Position(WRITER, EPOCH, 2);
+    checkRelease(Moment.START);
+    checkRelease(Moment.START);
+    assertThat(sent()).hasSize(1);
+    checkRelease(Moment.START.plus(ReleaseCheck.REPEAT_PERIOD));
+    assertThat(sent()).hasSize(2);
+
+    receive(1, new ProgressBody.Ack(List.of(whole.from(2))));
+    receive(1, new ProgressBody.Ack(List.of(whole)));
+    checkRelease(Moment.START.plus(ReleaseCheck.REPEAT_PERIOD.multipliedBy(2)));
+    assertThat(sent()).hasSize(2);
+    assertThat(waits.outdatedMembers()).isEmpty();
+  }
+
+  @Test
+  void memberWithoutTheReleaseMarkIsOutdated() {
+    members.set(0, identity(1).withGeneration(new Timestamp(1), ClusterId.DEFAULT));
+    assertThat(waits.outdatedMembers()).containsExactly(members.getFirst());
+  }
+
+  @Test
   void nodeWithoutWaitsHasNoEffects() {
     store(WRITER, 1, RangeSet.EMPTY);
     assertThat(effects).isEmpty();
@@ -185,6 +208,11 @@ class PositionWaitsTest {
 
   private void learn(Epoch epoch) {
     forks.onEpochs(List.of(epoch), Moment.START, _ -> {});
+    waits.flush(effects::add);
+  }
+
+  private void checkRelease(Moment now) {
+    waits.checkRelease(WRITER, now);
     waits.flush(effects::add);
   }
 
@@ -256,11 +284,6 @@ class PositionWaitsTest {
     @Override
     public boolean isIsolated() {
       return false;
-    }
-
-    @Override
-    public SortedMap<ActorId, ActorVersions> versionVector() {
-      return new TreeMap<>();
     }
   }
 }
