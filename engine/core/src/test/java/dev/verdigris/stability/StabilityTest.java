@@ -6,6 +6,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcLimits;
@@ -33,6 +34,7 @@ class StabilityTest {
   private static final ActorId SELF = new ActorId(0, 1);
   private static final ActorId FIRST = new ActorId(0, 2);
   private static final ActorId SECOND = new ActorId(0, 3);
+  private static final long DAY = Duration.ofDays(1).toSeconds();
   private static final GcWatermarks PEER_WATERMARKS = new GcWatermarks(1_000, 1_000, 1);
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
@@ -171,5 +173,95 @@ class StabilityTest {
           effects::add);
     }
     return node.state().quorum().size();
+  }
+
+  @Test
+  void fastClockDoesNotShortenTheRetention() {
+    var fleet = new Fleet();
+    fleet.peerClockLag = 3 * DAY;
+    fleet.node.mergeLimits(GcLimits.NONE.withAbsence(fleet.now - 4 * DAY), effects::add);
+    fleet.tick(member(FIRST, 2, Liveness.ALIVE), member(SECOND, 3, Liveness.ALIVE));
+    long trueTime = fleet.now - fleet.peerClockLag;
+    assertThat(fleet.node.state().gcWatermark()).isEqualTo(trueTime - 7 * DAY - DAY / 2);
+  }
+
+  @Test
+  void restartOfAVoterThatIsFarBehindDoesNotMakeItStale() {
+    var fleet = new Fleet();
+    long stuckAt = fleet.now - 10 * DAY;
+    fleet.secondStuckAt = stuckAt;
+    fleet.tick(member(FIRST, 2, Liveness.ALIVE), member(SECOND, 3, Liveness.ALIVE));
+    for (int minute = 0; minute < 30; minute++) {
+      fleet.tick(member(FIRST, 2, Liveness.ALIVE), member(SECOND, 3, Liveness.DOWN));
+    }
+    assertThat(fleet.node.state().quorum().voters()).containsExactly(SELF, FIRST);
+    assertThat(fleet.node.state().gcWatermark()).isBetween(2L, stuckAt);
+  }
+
+  @Test
+  void hostWhoseAddressIsReusedGetsTheWholeRetention() {
+    var fleet = new Fleet();
+    fleet.tick(member(FIRST, 2, Liveness.ALIVE), member(SECOND, 3, Liveness.ALIVE));
+    long stoppedAt = fleet.now;
+    for (int minute = 0; minute < 3 * 24 * 60; minute++) {
+      fleet.tick(
+          member(FIRST, 2, Liveness.ALIVE),
+          member(SECOND, 3, Liveness.DOWN),
+          member(new ActorId(0, 4), 3, Liveness.ALIVE));
+    }
+    assertThat(fleet.node.hasQuorum()).isTrue();
+    assertThat(fleet.node.state().gcWatermark()).isBetween(2L, stoppedAt);
+  }
+
+  private MemberUpdate member(ActorId actor, int host, Liveness liveness) {
+    var identity = new Identity(actor, new NodeAddress(0, host, 1), clock.now(), ClusterId.DEFAULT);
+    return new MemberUpdate(identity, 0, liveness);
+  }
+
+  /// One of three voters that have long had a quorum, with a retention of seven days.
+  private final class Fleet {
+    long now = 1_800_000_000;
+    long peerClockLag;
+    long secondStuckAt = Long.MAX_VALUE;
+    private final HybridClock wall = new HybridClock(() -> now * 1_000_000_000L);
+    final Stability node =
+        new Stability(
+            new StabilityConfig(true, Duration.ofDays(7), Duration.ofDays(1)),
+            new Identity(SELF, new NodeAddress(0, 1, 1), wall.now(), ClusterId.DEFAULT),
+            new TombstoneGcState(
+                1,
+                1,
+                0,
+                1,
+                false,
+                Duration.ZERO,
+                new TreeMap<>(),
+                MemberRemovals.NONE,
+                new Quorum(1, now, 1, 3, List.of(SELF, FIRST, SECOND)),
+                GcLimits.NONE),
+            wall);
+
+    /// Lets a minute pass, in which the node syncs with the members that are up.
+    void tick(MemberUpdate... members) {
+      now += 60;
+      var moment = new Moment(Duration.ofSeconds(now).toNanos());
+      long peerTime = now - peerClockLag;
+      var known = new ArrayList<PersistedMember>();
+      for (MemberUpdate member : members) {
+        known.add(new PersistedMember(member, null));
+        ActorId peer = member.member().actor();
+        long applied = Math.min(peerTime, peer.equals(SECOND) ? secondStuckAt : peerTime);
+        if (member.liveness().isActive()) {
+          node.onCaughtUp(
+              peer,
+              new Timestamp(peerTime << Integer.SIZE),
+              new GcWatermarks(applied, 1, 1),
+              Quorum.NONE,
+              moment,
+              _ -> {});
+        }
+      }
+      node.tick(known, moment, _ -> {});
+    }
   }
 }
