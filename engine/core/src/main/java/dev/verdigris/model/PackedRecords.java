@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// A short, immutable list of [ActorRecord]s in actor order, without an object per record.
 ///
 /// Each record has two longs in `ids`, and these bytes: their number as a varint, the head as a
-/// varint, and for each epoch its ID in 8 bytes and its first version and length as varints.
+/// varint, and for each epoch its ID in 8 bytes and its first version and length as varints. An
+/// actor's only epoch has just the ID if it covers all versions, as for a host that never restarted.
 final class PackedRecords {
   static final PackedRecords EMPTY = new PackedRecords(new long[0], new byte[0], null);
 
@@ -87,8 +88,10 @@ final class PackedRecords {
     var epochs = new ArrayList<Epoch>();
     while (in.at < end) {
       long id = in.fixed();
-      long first = in.varint();
-      epochs.add(new Epoch(actor, id, first, first + in.varint()));
+      boolean coversAll = in.at == end;
+      long first = coversAll ? 1 : in.varint();
+      epochs.add(
+          new Epoch(actor, id, first, coversAll ? versions.head().value() : first + in.varint()));
     }
     return new ActorRecord(actor, versions, epochs);
   }
@@ -141,12 +144,15 @@ final class PackedRecords {
   }
 
   private static int encode(ActorRecord record, byte[] out) {
-    int at = putVarint(out, 0, record.versions().head().value());
+    long head = record.versions().head().value();
+    int at = putVarint(out, 0, head);
     for (Epoch epoch : record.epochs()) {
       for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
         out[at++] = (byte) (epoch.id() >>> shift);
       }
-      at = putVarint(out, putVarint(out, at, epoch.first()), epoch.last() - epoch.first());
+      if (record.epochs().size() > 1 || epoch.first() != 1 || epoch.last() != head) {
+        at = putVarint(out, putVarint(out, at, epoch.first()), epoch.last() - epoch.first());
+      }
     }
     return at;
   }

@@ -29,6 +29,10 @@ class ActorRecordsTest {
               1 + random.nextInt(300),
               300 + random.nextLong(1L << 40)));
     }
+    if (random.nextInt(3) == 0) {
+      epochs.clear();
+      epochs.add(new Epoch(actor, Epoch.VALUE_MAX, 1, versions.head().value()));
+    }
     return new ActorRecord(actor, versions, epochs);
   }
 
