@@ -7,6 +7,7 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,9 @@ final class PeerSendQueues {
   /// The most idle links retained for their last push time and rate limit. The least recently used
   /// is evicted first.
   static final int IDLE_MAX = 1_024;
+
+  /// An idle link is also evicted after this time, because its peer may be gone.
+  private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
   private static final Comparator<Link> NEAREST_FIRST =
       Comparator.comparing(
@@ -59,6 +63,7 @@ final class PeerSendQueues {
     final ArrayList<RumorId> advertised = new ArrayList<>();
     final ArrayList<RumorId> requested = new ArrayList<>();
     @Nullable Moment lastPush;
+    Moment idleSince = Moment.START;
     final TokenBucket budget;
 
     /// When the queued IDs and the queued changesets are due; null if there are none.
@@ -162,7 +167,7 @@ final class PeerSendQueues {
       send(link, now, out);
       if (link.isEmpty()) {
         waiting.remove(link.peer.actor());
-        markIdle(link);
+        markIdle(link, now);
       }
     }
     earliest = null;
@@ -171,9 +176,11 @@ final class PeerSendQueues {
     }
   }
 
-  private void markIdle(Link link) {
+  private void markIdle(Link link, Moment now) {
+    link.idleSince = now;
     idle.put(link.peer.actor(), link);
-    if (idle.size() > IDLE_MAX) {
+    while (idle.size() > IDLE_MAX
+        || now.since(idle.firstEntry().getValue().idleSince).compareTo(IDLE_TIMEOUT) > 0) {
       idle.pollFirstEntry();
     }
   }

@@ -9,7 +9,6 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// Tracks how far each peer is behind this node, based on the state that it sent in the last
@@ -17,10 +16,12 @@ import java.util.Optional;
 public final class PeerLag {
   static final int PEERS_MAX = 1 << 14;
 
+  private static final Duration REPORT_TTL = Duration.ofDays(2);
+
   private final CachedSyncState localState;
 
-  /// Ordered by the time of the last report. At the limit, the oldest is evicted.
-  private final Map<ActorId, Report> peers = new LinkedHashMap<>();
+  /// Ordered by the time of the last report. The oldest is evicted at the limit or after [#REPORT_TTL].
+  private final LinkedHashMap<ActorId, Report> peers = new LinkedHashMap<>();
 
   /// @param since when the peer's current period of lag was first observed or, if it is not behind,
   ///     the time of its report
@@ -68,8 +69,9 @@ public final class PeerLag {
     Report before = peers.remove(peer);
     Moment since = before == null || before.versions() == 0 || versions == 0 ? now : before.since();
     peers.put(peer, new Report(versions, since, now));
-    if (peers.size() > PEERS_MAX) {
-      peers.remove(peers.keySet().iterator().next());
+    while (peers.size() > PEERS_MAX
+        || now.since(peers.firstEntry().getValue().at()).compareTo(REPORT_TTL) > 0) {
+      peers.pollFirstEntry();
     }
   }
 

@@ -48,6 +48,15 @@ class PeerLagTest {
   }
 
   @Test
+  void reportOfAPastHostIsEvicted() {
+    lag.onEqualState(A, now);
+    now = now.plus(Duration.ofDays(3));
+    lag.onEqualState(B, now);
+    assertThat(lag.of(A, now)).isEmpty();
+    assertThat(lag.of(B, now)).isPresent();
+  }
+
+  @Test
   void countsLocalVersionsMissingOnPeer() {
     peerReports(Map.of(A, actorVersions(7, RangeSet.of(1, 2))));
     assertThat(lag.of(PEER, now))
