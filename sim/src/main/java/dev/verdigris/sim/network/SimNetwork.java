@@ -5,6 +5,7 @@ import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class SimNetwork {
   private final LatencyModel latencyModel;
 
   /// The number of active cuts of each link, by sender and receiver. A link works when its count is
-  /// zero. The row of a host is null until one of its links is cut.
+  /// zero. The row of a host is null while none of its links is cut.
   private final int[] @Nullable [] cuts;
 
   private final HashMap<Long, Clog> clogs = new HashMap<>();
@@ -88,7 +89,11 @@ public final class SimNetwork {
   }
 
   public void restore(int from, int to) {
-    Objects.requireNonNull(cuts[from], "the link is not cut")[to]--;
+    int[] cutsFromHost = Objects.requireNonNull(cuts[from], "the link is not cut");
+    cutsFromHost[to]--;
+    if (Arrays.stream(cutsFromHost).allMatch(count -> count == 0)) {
+      cuts[from] = null;
+    }
   }
 
   /// Buffers all traffic from one host to another until [#unclog] is called. Clogs are counted, and
