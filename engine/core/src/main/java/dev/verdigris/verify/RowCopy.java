@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// @param earlier the replica's versions at a time before any of the compared copies was read
 /// @param current its versions when this copy was read
 /// @param initialCausalLength see [VerifyResponse.Rows#initialCausalLength]
+/// @param droppedColumns see [VerifyResponse.Rows#droppedColumns]
 record RowCopy(
-    RowState row, MergedVersions earlier, MergedVersions current, long initialCausalLength) {
+    RowState row,
+    MergedVersions earlier,
+    MergedVersions current,
+    long initialCausalLength,
+    List<String> droppedColumns) {
 
   /// Returns whether the replica must show a write unless some copy shows a greater one.
   ///
@@ -45,7 +50,7 @@ record RowCopy(
   /// Returns this copy as if its clock were unreadable.
   RowCopy withoutClock() {
     var damaged = new RowState(row.key(), 0, null, Collections.emptySortedMap(), true, List.of());
-    return new RowCopy(damaged, earlier, current, initialCausalLength);
+    return new RowCopy(damaged, earlier, current, initialCausalLength, droppedColumns);
   }
 
   boolean claimsAll(RowState other) {

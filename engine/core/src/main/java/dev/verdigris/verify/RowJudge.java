@@ -216,6 +216,10 @@ final class RowJudge {
       SortedMap<String, CellState> kept, @Nullable Stamp sentinel, Kind kind) {
     var columns = new TreeSet<String>();
     leaders.forEach(leader -> columns.addAll(leader.row().cells().keySet()));
+    // Replicas collect the cells of dropped columns at different times.
+    if (row.causalLength() == top && !row.isDamaged()) {
+      columns.removeIf(subject.droppedColumns()::contains);
+    }
     var cells = new TreeMap<>(kept);
     var replaced = new ArrayList<String>();
     var disputed = new ArrayList<String>();

@@ -52,7 +52,9 @@ final class RowResolver {
         var copies = new ArrayList<RowCopy>();
         for (Rows rows : fetched.values()) {
           // Assuming that no tombstone was collected can only add suspects.
-          copies.add(new RowCopy(rows.rows().get(i), rows.versions(), rows.versions(), 1));
+          copies.add(
+              new RowCopy(
+                  rows.rows().get(i), rows.versions(), rows.versions(), 1, rows.droppedColumns()));
         }
         if (copies.stream()
             .map(copy -> RowJudge.judge(copy, copies))
@@ -106,7 +108,12 @@ final class RowResolver {
         MergedVersions before = Objects.requireNonNull(earlier.get(entry.getKey())).versions();
         copies.put(
             entry.getKey(),
-            new RowCopy(rows.rows().get(i), before, rows.versions(), rows.initialCausalLength()));
+            new RowCopy(
+                rows.rows().get(i),
+                before,
+                rows.versions(),
+                rows.initialCausalLength(),
+                rows.droppedColumns()));
       }
       RowCopy subject = Objects.requireNonNull(copies.get(node));
       RowState row = subject.row();

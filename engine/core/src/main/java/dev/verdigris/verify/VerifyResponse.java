@@ -53,10 +53,16 @@ public sealed interface VerifyResponse {
   /// @param initialCausalLength above that of every tombstone that the replica has collected
   /// @param rows the state of the first requested keys, in order: of all, unless they are large,
   ///     and of at least one
-  record Rows(MergedVersions versions, long initialCausalLength, List<RowState> rows)
+  /// @param droppedColumns the identities of the columns whose cells the replica may have collected
+  record Rows(
+      MergedVersions versions,
+      long initialCausalLength,
+      List<RowState> rows,
+      List<String> droppedColumns)
       implements VerifyResponse {
     public Rows {
       rows = List.copyOf(rows);
+      droppedColumns = List.copyOf(droppedColumns);
     }
   }
 

@@ -116,11 +116,15 @@ public final class VerifyCodec {
               out.fixed64(hash);
             });
       }
-      case VerifyResponse.Rows(var versions, var initialCausalLength, var rows) -> {
+      case VerifyResponse.Rows(var versions, var initialCausalLength, var rows, var dropped) -> {
         out.u8(FETCH);
         writeVersions(out, versions);
         out.counter(initialCausalLength, "initial causal length");
         RowStateCodec.write(out, rows);
+        if (!dropped.isEmpty()) {
+          out.varint(dropped.size());
+          dropped.forEach(column -> writeText(out, column, WireFormat.NAME_BYTES_MAX));
+        }
       }
       case VerifyResponse.Repaired(var results) -> {
         out.u8(REPAIR);
@@ -226,7 +230,10 @@ public final class VerifyCodec {
       }
       case FETCH ->
           new VerifyResponse.Rows(
-              readVersions(in), in.counter("initial causal length"), RowStateCodec.read(in));
+              readVersions(in),
+              in.counter("initial causal length"),
+              RowStateCodec.read(in),
+              readDroppedColumns(in));
       case REPAIR -> {
         var results = new ArrayList<RepairResult>();
         for (int left = in.count(VerifyRequest.KEYS_MAX, 1, "results"); left > 0; left--) {
@@ -237,6 +244,15 @@ public final class VerifyCodec {
       case RECHECK -> new VerifyResponse.Accepted();
       default -> null;
     };
+  }
+
+  private static List<String> readDroppedColumns(WireReader in) throws MalformedMessageException {
+    var columns = new ArrayList<String>();
+    int count = in.remaining() == 0 ? 0 : in.count(Integer.MAX_VALUE, 2, "dropped columns");
+    while (columns.size() < count) {
+      columns.add(readText(in, WireFormat.NAME_BYTES_MAX));
+    }
+    return columns;
   }
 
   /// Reads an unknown code as the first one.

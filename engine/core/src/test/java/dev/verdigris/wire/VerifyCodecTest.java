@@ -72,7 +72,10 @@ class VerifyCodecTest {
             "table-list", new VerifyResponse.TableList(List.of(TABLE)),
             "sums", new VerifyResponse.Sums(300, KEY, List.of(-1L)),
             "row-hashes", new VerifyResponse.RowHashes(new TreeMap<>(Map.of(KEY, 6L))),
-            "rows", new VerifyResponse.Rows(versions, 1, List.of(ROW, RowState.absent(KEY))),
+            "rows",
+                new VerifyResponse.Rows(versions, 1, List.of(ROW, RowState.absent(KEY)), List.of()),
+            "rows-with-dropped-column",
+                new VerifyResponse.Rows(versions, 1, List.of(), List.of("b")),
             "repaired",
                 new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
   }

@@ -106,7 +106,7 @@ public final class Alterations {
   private void startReplicating(String name, TableColumns tableColumns) {
     int id =
         objects.addTable(name, tableColumns.keys().size(), tableColumns.columns().size(), true);
-    addColumns(id, 0, tableColumns.columns());
+    addColumns(id, tableColumns.columns());
     updateAlteredColumns(id, name);
     tables.load(id);
     ReplicatedTable table = tables.byId(id);
@@ -318,10 +318,8 @@ public final class Alterations {
     objects.createTriggers(tables.byId(table.id())); // last, so that they fire first
   }
 
-  private void addColumns(int table, int from, List<String> names) {
-    for (int i = 0; i < names.size(); i++) {
-      objects.addColumn(table, (long) from + i, names.get(i), true);
-    }
+  private void addColumns(int table, List<String> names) {
+    names.forEach(name -> objects.addColumn(table, objects.nextColumnId(table), name, true));
   }
 
   /// Registers the columns that were added to a table and restores their shadow values. No other
@@ -366,7 +364,7 @@ public final class Alterations {
     }
     var added = new ArrayList<>(current);
     added.removeAll(table.columns());
-    addColumns(table.id(), table.columns().size(), added);
+    addColumns(table.id(), added);
     tables.load(table.id());
     if (!restored.isEmpty()) {
       Map<String, String> triggers = userTriggers(table);

@@ -720,12 +720,17 @@ public final class Engine implements AutoCloseable {
     return causalLengthUpgrade.step(from, clocksMax);
   }
 
-  /// Removes tombstones.
-  ///
-  /// @return the number removed
+  /// See [Reaper#remove].
   public int reap(Reaper.ScanResult found) {
     refresh();
-    return reaper.remove(found);
+    List<ReplicatedTable> before = tables.all();
+    int removed = reaper.remove(found);
+    refresh();
+    before.stream()
+        .map(ReplicatedTable::id)
+        .filter(id -> tables.findById(id) == null)
+        .forEach(keys::removeTable);
+    return removed;
   }
 
   /// See [UnknownSchemaRegistry#nearLimits].

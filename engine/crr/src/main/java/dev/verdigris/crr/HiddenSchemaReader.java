@@ -29,9 +29,15 @@ public final class HiddenSchemaReader {
       tables.refresh();
       var absent = new ArrayList<HiddenSchemaStats.Absent>();
       for (ReplicatedTable table : tables.all()) {
+        List<String> columns =
+            IntStream.range(0, table.columns().size())
+                .filter(column -> !table.hasColumn(column))
+                .mapToObj(table::columnIdentity)
+                .filter(column -> !column.equals(ReplicationObjects.FREE_COLUMN))
+                .toList();
         if (!Names.isInternal(Identities.initialName(table.identity()))
-            && (!table.isPresent() || !table.hasAllColumns())) {
-          absent.add(absent(sql, table));
+            && (!table.isPresent() || !columns.isEmpty())) {
+          absent.add(absent(sql, table, columns));
         }
       }
       return new HiddenSchemaStats(
@@ -47,12 +53,8 @@ public final class HiddenSchemaReader {
     }
   }
 
-  private static HiddenSchemaStats.Absent absent(EngineSql sql, ReplicatedTable table) {
-    List<String> columns =
-        IntStream.range(0, table.columns().size())
-            .filter(column -> !table.hasColumn(column))
-            .mapToObj(table::columnIdentity)
-            .toList();
+  private static HiddenSchemaStats.Absent absent(
+      EngineSql sql, ReplicatedTable table, List<String> columns) {
     return new HiddenSchemaStats.Absent(
         table.isPresent() ? table.name() : table.identity(),
         table.keys().size(),

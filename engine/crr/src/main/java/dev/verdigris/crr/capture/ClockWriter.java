@@ -100,6 +100,9 @@ final class ClockWriter {
     ReplicatedTable table = tables.byId(id);
     TableStatements cached = statementsByTable.get(id);
     if (cached == null || cached.table != table) {
+      if (cached != null) {
+        statementsByTable.clear(); // the schema has changed, and may have lost tables
+      }
       cached = new TableStatements(table, new TriggerSql(table, sql.recordsDiscards()));
       statementsByTable.put(id, cached);
     }

@@ -85,6 +85,9 @@ public final class ReplacedWrites {
   void addRow(ReplicatedTable table, TouchedRows touched, int row) {
     CachedSql cached = clockQueries.get(table.id());
     if (cached == null || cached.table() != table) {
+      if (cached != null) {
+        clockQueries.clear(); // the schema has changed, and may have lost tables
+      }
       cached = new CachedSql(table, new TableSql(table).selectClock());
       clockQueries.put(table.id(), cached);
     }

@@ -96,6 +96,12 @@ final class Int32KeyGenerator {
     }
   }
 
+  void removeTable(int table) {
+    cursors.remove(table);
+    dirtyTables.remove(table);
+    sql.get("DELETE FROM __vg_state WHERE key = ?1").bindText(1, STATE_KEY_PREFIX + table).run();
+  }
+
   void clearTableCache() {
     keyColumns.clear();
   }

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// Generates cluster-wide unique keys for rows that are inserted without one.
@@ -270,6 +271,15 @@ public final class KeyGenerator {
           .run();
       isStored = true;
     }
+  }
+
+  /// Discards the state of a table whose ID is no longer in use, within the current transaction.
+  public void removeTable(int table) {
+    int32Keys.removeTable(table);
+  }
+
+  SortedSet<ActorId> owners() {
+    return owners.actors();
   }
 
   /// Must be called after a schema change.

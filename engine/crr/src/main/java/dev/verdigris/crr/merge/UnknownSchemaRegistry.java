@@ -1,13 +1,14 @@
 package dev.verdigris.crr.merge;
 
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.Change;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,9 +26,6 @@ public final class UnknownSchemaRegistry {
 
   /// The maximum number of columns per table, including absent ones.
   static final int COLUMNS_MAX = 4_000;
-
-  /// The replicated table in which `engine/schema` records DDL.
-  private static final String SCHEMA_TABLE = Names.TABLE_PREFIX + "schema";
 
   private final EngineSql sql;
   private final Tables tables;
@@ -120,12 +118,7 @@ public final class UnknownSchemaRegistry {
   }
 
   private Set<String> absentTables() {
-    Set<String> dropped =
-        tables.find(SCHEMA_TABLE) == null
-            ? Set.of()
-            : Set.copyOf(
-                sql.query("SELECT tbl FROM " + SCHEMA_TABLE + " WHERE kind = 'TABLE DROPPED'")
-                    .texts());
+    Set<String> dropped = new DropMarks(sql, tables).tables();
     return tables.all().stream()
         .filter(table -> !table.isPresent() && !dropped.contains(table.identity()))
         .map(table -> countedAs(table.identity(), table.keys().size()))
@@ -144,12 +137,15 @@ public final class UnknownSchemaRegistry {
               + " tables are stored that this node's schema does not define");
     }
     for (ReplicatedTable table : tables.all()) {
-      if (5 * table.columns().size() >= 4 * COLUMNS_MAX) {
+      int used =
+          table.columns().size()
+              - Collections.frequency(table.columns(), ReplicationObjects.FREE_COLUMN);
+      if (5 * used >= 4 * COLUMNS_MAX) {
         near.add(
             "table "
                 + table.name()
                 + " has had "
-                + table.columns().size()
+                + used
                 + " of at most "
                 + COLUMNS_MAX
                 + " columns");
@@ -171,7 +167,7 @@ public final class UnknownSchemaRegistry {
               + table.name()
               + " on this node, but not on the node that wrote the change");
     }
-    long count = objects.columnCount(table.id());
+    long count = objects.nextColumnId(table.id());
     if (count >= COLUMNS_MAX) {
       throw new UnmergeableException(
           "column "

@@ -30,16 +30,20 @@ final class ClockScanner {
     void visit(ReplicatedTable table, ClockRow clock, Supplier<PackedKey> key);
   }
 
+  /// Returns the table that a step visits, or null if there is none left.
+  @Nullable ReplicatedTable tableAt(Reaper.Position from) {
+    return tables.all().stream()
+        .filter(candidate -> candidate.id() >= from.table())
+        .min(Comparator.comparingInt(ReplicatedTable::id))
+        .orElse(null);
+  }
+
   /// Visits the clocks of one table after a position.
   ///
   /// @param rowsMax the maximum number of clocks to visit
   /// @return where the next step starts, or null if the scan is complete
   Reaper.@Nullable Position step(Reaper.Position from, int rowsMax, Visitor visitor) {
-    ReplicatedTable table =
-        tables.all().stream()
-            .filter(candidate -> candidate.id() >= from.table())
-            .min(Comparator.comparingInt(ReplicatedTable::id))
-            .orElse(null);
+    ReplicatedTable table = tableAt(from);
     if (table == null) {
       return null;
     }
@@ -63,8 +67,8 @@ final class ClockScanner {
       rows.reset();
     }
     return last != null
-        ? new Reaper.Position(table.id(), last)
-        : new Reaper.Position(table.id() + 1, null);
+        ? new Reaper.Position(table.id(), last, null)
+        : new Reaper.Position(table.id() + 1, null, null);
   }
 
   private static PackedKey key(Statement row, int keys) {

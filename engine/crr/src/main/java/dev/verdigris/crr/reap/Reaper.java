@@ -1,19 +1,22 @@
 package dev.verdigris.crr.reap;
 
 import dev.verdigris.crr.capture.LastWriteWins;
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Garbage-collects tombstones. Scanning works on any connection, including a read-only one, while
-/// [#remove] needs the write connection.
+/// Garbage-collects tombstones, [dropped columns][DroppedColumns] and [empty absent tables][EmptyTables].
+/// Scanning works on any connection, including a read-only one, while [#remove] needs the write
+/// connection. Only one scan of a database may run at a time.
 ///
 /// A key that is reinserted later must not lose to a tombstone that another node still has. It
 /// therefore starts with a causal length above that of every removed tombstone. See
@@ -22,6 +25,7 @@ public final class Reaper {
   private final EngineSql sql;
   private final Tables tables;
   private final ClockScanner scanner;
+  private final LogPruner pruner;
   private long cachedSite = -1;
   private long cachedVersion;
   private long cachedSeconds;
@@ -37,13 +41,15 @@ public final class Reaper {
     this.sql = sql;
     this.tables = tables;
     this.scanner = new ClockScanner(sql, tables);
+    this.pruner = new LogPruner(sql);
   }
 
   /// A scan position between two clocks.
   ///
   /// @param after the last key scanned, or null at the start of the table
-  public record Position(int table, @Nullable PackedKey after) {
-    public static final Position START = new Position(0, null);
+  /// @param emptyTables null until all clocks have been scanned
+  public record Position(int table, @Nullable PackedKey after, @Nullable EmptyTables emptyTables) {
+    public static final Position START = new Position(0, null, null);
   }
 
   /// Selects the tombstones of a table that may be removed.
@@ -61,6 +67,11 @@ public final class Reaper {
   /// A tombstone as the scan saw it. It is removed only if it is still unchanged.
   record Tombstone(int table, PackedKey key, long causalLength, long site, long version) {}
 
+  /// Something other than a tombstone that a scan has found.
+  interface Garbage {
+    void removeIfUnchanged(EngineSql sql, Tables tables);
+  }
+
   /// The result of one scan step.
   ///
   /// @param seen the number of tombstones scanned, including those that are kept
@@ -68,9 +79,13 @@ public final class Reaper {
   ///     tombstones, or 0 if there are none
   /// @param next where the next step starts, or null if the scan is complete
   public record ScanResult(
-      List<Tombstone> tombstones, long seen, long maxCausalLength, @Nullable Position next) {
+      List<Tombstone> tombstones,
+      List<Garbage> others,
+      long seen,
+      long maxCausalLength,
+      @Nullable Position next) {
     public boolean isEmpty() {
-      return tombstones.isEmpty();
+      return tombstones.isEmpty() && others.isEmpty();
     }
   }
 
@@ -78,25 +93,40 @@ public final class Reaper {
   ///
   /// @param clocksMax the maximum number of clocks to scan
   public ScanResult scan(Position from, int clocksMax, Rules rules) {
+    if (from.emptyTables() != null) {
+      return from.emptyTables().scan(pruner, clocksMax);
+    }
     sql.control("BEGIN");
     try {
       tables.refresh();
       var removable = new ArrayList<Tombstone>();
+      var others = new ArrayList<Garbage>();
+      ReplicatedTable table = scanner.tableAt(from);
+      if (table == null) {
+        return new ScanResult(removable, others, 0, 0, EmptyTables.start(sql, tables, rules));
+      }
+      Rule rule = rules.of(table.name());
+      long dropsBefore = rule == null || rule.filter() != null ? 0 : rule.before();
+      var dropped =
+          new DroppedColumns(sql, new DropMarks(sql, tables), table, dropsBefore, this::secondsOf);
+      if (from.after() == null) {
+        dropped.findUnused(others);
+      }
       long[] seen = {0};
       Position next =
           scanner.step(
               from,
               clocksMax,
-              (table, clock, key) -> {
+              (_, clock, key) -> {
                 if (clock.isAlive()) {
+                  dropped.findCells(clock.cells(), key, others);
                   return;
                 }
                 seen[0]++;
-                Rule rule = rules.of(table.name());
                 if (rule != null
                     && clock.hasSentinel()
                     && LastWriteWins.isCollectable(table, clock.causalLength(), rule.before())
-                    && isBefore(clock.site(), clock.version(), rule.before())) {
+                    && secondsOf(clock.site(), clock.version()) < rule.before()) {
                   PackedKey rowKey = key.get();
                   if (rule.filter() == null || matchesFilter(table, rowKey, rule.filter())) {
                     removable.add(
@@ -111,6 +141,7 @@ public final class Reaper {
               });
       return new ScanResult(
           removable,
+          others,
           seen[0],
           removable.stream()
               .mapToLong(
@@ -124,9 +155,8 @@ public final class Reaper {
     }
   }
 
-  /// Returns whether a version was written before a time. A version without a log has an unknown
-  /// age and never qualifies.
-  private boolean isBefore(long site, long version, long seconds) {
+  /// Returns when a version was written. One without a log has an unknown age and never qualifies.
+  private long secondsOf(long site, long version) {
     if (site != cachedSite || version != cachedVersion) {
       cachedSeconds =
           sql.query(
@@ -135,7 +165,7 @@ public final class Reaper {
       cachedSite = site;
       cachedVersion = version;
     }
-    return cachedSeconds < seconds;
+    return cachedSeconds;
   }
 
   private boolean matchesFilter(ReplicatedTable table, PackedKey key, String filter) {
@@ -149,9 +179,10 @@ public final class Reaper {
     }
   }
 
-  /// Removes the scanned tombstones that are unchanged, within the current transaction.
+  /// Removes what a scan has found and is unchanged, within the current transaction. The caller must
+  /// then refresh the tables.
   ///
-  /// @return the number removed
+  /// @return the number of tombstones removed
   public int remove(ScanResult result) {
     int removed = 0;
     for (Tombstone tombstone : result.tombstones()) {
@@ -166,6 +197,7 @@ public final class Reaper {
         removed += (int) sql.connection().changes();
       }
     }
+    result.others().forEach(garbage -> garbage.removeIfUnchanged(sql, tables));
     return removed;
   }
 }

@@ -19,6 +19,9 @@ public final class ReplicationObjects {
   /// The column is present and may have values in shadow storage; see [ReplicatedTable].
   public static final long ALTERED = 2;
 
+  /// The name of an absent column that has no cells, and whose ID the next new column gets.
+  public static final String FREE_COLUMN = Names.TABLE_PREFIX + "free";
+
   private final EngineSql sql;
   private final Tables tables;
 
@@ -83,7 +86,7 @@ public final class ReplicationObjects {
   }
 
   public void addColumn(int table, long id, String name, boolean present) {
-    sql.get("INSERT INTO __vg_column(tbl, id, name, present) VALUES (?1, ?2, ?3, ?4)")
+    sql.get("INSERT OR REPLACE INTO __vg_column(tbl, id, name, present) VALUES (?1, ?2, ?3, ?4)")
         .bindLong(1, table)
         .bindLong(2, id)
         .bindText(3, name)
@@ -142,8 +145,24 @@ public final class ReplicationObjects {
     sql.get("DELETE FROM __vg_column WHERE tbl = ?1").bindLong(1, table).run();
   }
 
-  public long columnCount(int table) {
-    return sql.query("SELECT count(*) FROM __vg_column WHERE tbl = ?1", table).number();
+  /// Returns the lowest column ID that is not in use.
+  public long nextColumnId(int table) {
+    String query =
+        "SELECT ifnull(min(id) FILTER (WHERE name = ?2), count(*)) FROM __vg_column WHERE tbl = ?1";
+    return sql.query(query, table, FREE_COLUMN).number();
+  }
+
+  /// Frees the ID of an absent column that has no cells.
+  public void freeColumn(int table, int column) {
+    addColumn(table, column, FREE_COLUMN, false);
+    createViews(); // the schema change makes all connections reload
+  }
+
+  /// Unregisters an absent table that has neither clocks nor entries in the version log.
+  public void removeAbsent(ReplicatedTable table) {
+    sql.connection().exec("DROP TABLE " + quoted(table.clock()));
+    dropColumns(table.id());
+    sql.get("DELETE FROM __vg_table WHERE id = ?1").bindLong(1, table.id()).run();
   }
 
   /// Creates the triggers that maintain the clocks.

@@ -1,5 +1,6 @@
 package dev.verdigris.crr.verify;
 
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
@@ -145,7 +146,11 @@ public final class ContentReader {
     if (table != null && request.withPositions()) {
       rows = new LogPositions(sql, sites, table).addTo(rows);
     }
-    return new VerifyResponse.Rows(mergedVersions(), tables.initialCausalLength(), rows);
+    return new VerifyResponse.Rows(
+        mergedVersions(),
+        tables.initialCausalLength(),
+        rows,
+        table == null ? List.of() : new DropMarks(sql, tables).columns(table));
   }
 
   private List<RowState> readRows(ReplicatedTable table, List<PackedKey> keys) {

@@ -75,6 +75,9 @@ public final class FreshChanges {
     ReplicatedTable table = tables.byId(id);
     StoredRows cached = rowsByTable.get(id);
     if (cached == null || !cached.isFor(table)) {
+      if (cached != null) {
+        rowsByTable.clear(); // the schema has changed, and may have lost tables
+      }
       cached = new StoredRows(sql, table);
       rowsByTable.put(id, cached);
     }

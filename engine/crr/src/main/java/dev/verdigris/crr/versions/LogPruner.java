@@ -8,8 +8,10 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds version log entries whose changes have all been overwritten. Scanning works on any
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// stays valid regardless of later writes. An entry is kept if its table is unknown, since no clock
 /// shows who wrote the row.
 ///
-/// The newest local version keeps its log, because it records the local head and timestamp.
+/// The newest local version keeps at least its last chunk, because it records the local head and timestamp.
 public final class LogPruner {
   private static final String STATE_KEY = "log_kept_bytes";
 
@@ -74,18 +76,25 @@ public final class LogPruner {
   /// @param entriesMax the step ends with the chunk that reaches this many entries. A chunk has at
   ///     most a few thousand
   public ScanResult scan(Position from, int entriesMax) {
+    return scan(from, entriesMax, new HashSet<>());
+  }
+
+  /// Like [#scan(Position, int)], and replaces every chunk that has an entry of some tables.
+  ///
+  /// @param unwanted the IDs of those tables. A table is removed from it if an entry must stay
+  public ScanResult scan(Position from, int entriesMax, Set<Integer> unwanted) {
     sql.control("BEGIN");
     try {
       if (tables.refresh()) {
         rowsByTable.clear();
       }
-      return scanChunks(from, entriesMax);
+      return scanChunks(from, entriesMax, unwanted);
     } finally {
       sql.control("COMMIT");
     }
   }
 
-  private ScanResult scanChunks(Position from, int entriesMax) {
+  private ScanResult scanChunks(Position from, int entriesMax, Set<Integer> unwanted) {
     Statement rows =
         sql.get(
             "SELECT site, version, first_seq, entries, "
@@ -105,12 +114,16 @@ public final class LogPruner {
         byte[] packed = rows.requireBlob(3);
         List<VersionLog.Entry> entries = VersionLog.entries(at.firstSeq(), packed);
         seen += entries.size();
+        boolean isUnwanted = entries.stream().anyMatch(entry -> unwanted.contains(entry.table()));
+        boolean isNewest = at.site() == Sites.OWN && at.version() == rows.columnLong(4);
         List<VersionLog.Entry> surviving =
-            at.site() == Sites.OWN && at.version() == rows.columnLong(4)
-                ? entries
-                : surviving(at, entries);
+            isNewest && !isUnwanted ? entries : surviving(at, entries);
+        if (isNewest && isUnwanted && surviving.isEmpty() && !hasLaterChunk(at)) {
+          surviving = entries;
+        }
+        surviving.forEach(entry -> unwanted.remove(entry.table()));
         // Rewriting a chunk pays off only if at least half of its entries are obsolete.
-        if (surviving.size() > entries.size() / 2) {
+        if (surviving.size() > (isUnwanted ? entries.size() - 1 : entries.size() / 2)) {
           keptBytes += packed.length;
         } else {
           prunedBytes += packed.length;
@@ -121,6 +134,11 @@ public final class LogPruner {
       rows.reset();
     }
     return new ScanResult(chunks, keptBytes, prunedBytes, more ? at : null);
+  }
+
+  private boolean hasLaterChunk(Position at) {
+    String query = "SELECT 1 FROM __vg_log WHERE site = ?1 AND version = ?2 AND first_seq > ?3";
+    return sql.query(query, at.site(), at.version(), at.firstSeq()).exist();
   }
 
   private List<VersionLog.Entry> surviving(Position at, List<VersionLog.Entry> entries) {
