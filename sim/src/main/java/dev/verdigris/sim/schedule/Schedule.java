@@ -2,6 +2,7 @@ package dev.verdigris.sim.schedule;
 
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The virtual clock and its queue of pending actions.
 ///
@@ -9,8 +10,8 @@ import java.time.Duration;
 public final class Schedule {
   /// A scheduled action.
   public static final class Entry {
-    private final Runnable action;
-    private boolean cancelled;
+    /// Null once cancelled, so that a long timer does not keep a killed process in the heap.
+    private @Nullable Runnable action;
 
     private Entry(Runnable action) {
       this.action = action;
@@ -18,7 +19,7 @@ public final class Schedule {
 
     /// Cancels the action. Has no effect if it has already run.
     public void cancel() {
-      cancelled = true;
+      action = null;
     }
   }
 
@@ -69,10 +70,10 @@ public final class Schedule {
   public boolean step(long endNanos) {
     while (!queue.isEmpty() && queue.firstNanos() <= endNanos) {
       long nanos = queue.firstNanos();
-      Entry next = queue.removeFirst();
-      if (!next.cancelled) {
+      Runnable action = queue.removeFirst().action;
+      if (action != null) {
         nowNanos = Math.max(nowNanos, nanos);
-        next.action.run();
+        action.run();
         return true;
       }
     }
