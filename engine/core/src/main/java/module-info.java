@@ -7,7 +7,7 @@ module dev.verdigris.core {
   exports dev.verdigris.crdt;
   exports dev.verdigris.fork;
   exports dev.verdigris.hash;
-  exports dev.verdigris.health;
+  exports dev.verdigris.healthprotocol;
   exports dev.verdigris.intake;
   exports dev.verdigris.model;
   exports dev.verdigris.statemachine;

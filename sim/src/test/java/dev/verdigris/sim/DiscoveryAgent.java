@@ -9,7 +9,7 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistrySettings;
-import dev.verdigris.health.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;

@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.discovery.definition.Definitions;
-import dev.verdigris.health.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;

@@ -18,7 +18,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.crr.types.CheckReport;
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.pki.PkiRequest;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.database.DatabaseCheck;

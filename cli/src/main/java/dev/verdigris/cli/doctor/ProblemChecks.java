@@ -1,6 +1,6 @@
 package dev.verdigris.cli.doctor;
 
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,12 +1,12 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.health.HealthEntry;
-import dev.verdigris.health.HealthEntry.CheckStatus;
-import dev.verdigris.health.HealthEntry.Finding;
-import dev.verdigris.health.HealthPacket;
-import dev.verdigris.health.HealthPacket.Delta;
-import dev.verdigris.health.HealthPacket.Head;
-import dev.verdigris.health.HealthPacket.Numbered;
+import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
+import dev.verdigris.healthprotocol.HealthEntry.Finding;
+import dev.verdigris.healthprotocol.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket.Delta;
+import dev.verdigris.healthprotocol.HealthPacket.Head;
+import dev.verdigris.healthprotocol.HealthPacket.Numbered;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Timestamp;

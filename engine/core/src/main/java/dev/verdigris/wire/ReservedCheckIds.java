@@ -1,12 +1,12 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.health.HealthEntry;
-import dev.verdigris.health.HealthEntry.CheckResult;
-import dev.verdigris.health.HealthEntry.CheckStatus;
-import dev.verdigris.health.HealthEntry.DeregistrationRequest;
-import dev.verdigris.health.HealthEntry.Maintenance;
-import dev.verdigris.health.HealthEntry.Registration;
-import dev.verdigris.health.HealthEntry.Restart;
+import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
+import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
+import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
+import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
+import dev.verdigris.healthprotocol.HealthEntry.Registration;
+import dev.verdigris.healthprotocol.HealthEntry.Restart;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
 

@@ -3,10 +3,10 @@ package dev.verdigris.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.health.HealthEntry;
-import dev.verdigris.health.HealthPacket;
-import dev.verdigris.health.HealthPacket.Head;
-import dev.verdigris.health.HealthPacket.Numbered;
+import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.healthprotocol.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket.Head;
+import dev.verdigris.healthprotocol.HealthPacket.Numbered;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.MalformedMessageException;

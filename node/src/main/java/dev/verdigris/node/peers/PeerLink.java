@@ -1,6 +1,6 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.health.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.net.BiStream;
 import dev.verdigris.net.MalformedFrameException;

@@ -1,9 +1,9 @@
 package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.health.ProblemCode;
-import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;

@@ -1,6 +1,6 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.health.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.model.ActorId;
@@ -10,9 +10,6 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.node.health.CatchUpStatus;
-import dev.verdigris.node.health.IntegrityMonitor;
-import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -28,6 +25,9 @@ import dev.verdigris.node.peers.SyncSessions;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
+import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.node.status.IntegrityMonitor;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.ClusterGuard;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.node.storage.NativeLibraries;

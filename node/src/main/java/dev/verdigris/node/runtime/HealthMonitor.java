@@ -1,11 +1,11 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.node.health.CatchUpStatus;
-import dev.verdigris.node.health.NodeProblem;
-import dev.verdigris.node.health.ProblemCode;
-import dev.verdigris.node.health.ProblemRegistry;
-import dev.verdigris.node.health.Sampler;
 import dev.verdigris.node.lifecycle.Scheduler;
+import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.ProblemRegistry;
+import dev.verdigris.node.status.Sampler;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;

@@ -1,18 +1,18 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.health.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.TransportStats;
-import dev.verdigris.node.health.CatchUpStatus;
-import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.peers.RecordRelay;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.ReloadableSettings;
+import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.protocol.Event;

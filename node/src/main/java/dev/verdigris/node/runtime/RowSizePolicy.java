@@ -1,6 +1,6 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.LocalSession;

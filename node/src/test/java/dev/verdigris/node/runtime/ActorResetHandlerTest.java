@@ -3,8 +3,8 @@ package dev.verdigris.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.health.ProblemCode;
-import dev.verdigris.node.health.ProblemRegistry;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.protocol.Event;
 import java.io.IOException;

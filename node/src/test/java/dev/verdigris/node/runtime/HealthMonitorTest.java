@@ -3,14 +3,14 @@ package dev.verdigris.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.node.health.IntegrityMonitor;
-import dev.verdigris.node.health.ProblemCode;
-import dev.verdigris.node.health.ProblemRegistry;
 import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.settings.GossipSettings;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.status.IntegrityMonitor;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
 import java.net.InetAddress;

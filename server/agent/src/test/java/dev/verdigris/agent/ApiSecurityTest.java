@@ -11,7 +11,7 @@ import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;

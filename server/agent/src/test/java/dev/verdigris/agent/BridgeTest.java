@@ -2,7 +2,7 @@ package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;

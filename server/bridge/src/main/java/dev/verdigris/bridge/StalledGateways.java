@@ -1,7 +1,7 @@
 package dev.verdigris.bridge;
 
-import dev.verdigris.node.health.ProblemCode;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.ProblemCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

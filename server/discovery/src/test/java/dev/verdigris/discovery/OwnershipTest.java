@@ -12,7 +12,7 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

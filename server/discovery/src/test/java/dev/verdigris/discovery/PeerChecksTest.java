@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.discovery.TestNodes.TestNode;
-import dev.verdigris.discovery.health.Explanation;
+import dev.verdigris.discovery.healthtracker.Explanation;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Status;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
-import dev.verdigris.discovery.health.Explanation;
+import dev.verdigris.discovery.healthtracker.Explanation;
 import dev.verdigris.discovery.model.NodeLiveness;
 import java.io.IOException;
 import java.net.InetAddress;

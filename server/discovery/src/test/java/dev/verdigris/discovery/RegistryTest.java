@@ -16,7 +16,7 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.registry.RegistryException;
-import dev.verdigris.node.health.ProblemCode;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.store.Feed;
 import dev.verdigris.store.database.PeerSnapshot;

@@ -8,7 +8,7 @@ import dev.verdigris.http.message.Response;
 import dev.verdigris.http.transport.Exchange;
 import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.store.Health;
 import java.time.Duration;
 import java.util.List;

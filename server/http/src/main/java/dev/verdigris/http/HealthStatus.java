@@ -1,6 +1,6 @@
 package dev.verdigris.http;
 
-import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import java.time.Duration;

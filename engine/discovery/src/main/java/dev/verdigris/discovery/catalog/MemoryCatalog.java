@@ -6,7 +6,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.health.OwnerStatus;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;

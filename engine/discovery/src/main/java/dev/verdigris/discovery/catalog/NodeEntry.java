@@ -7,7 +7,7 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.health.OwnerStatus;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,8 +4,8 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.health.HealthEntry.CheckResult;
-import dev.verdigris.health.HealthEntry.CheckStatus;
+import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
+import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
 
 /// A private catalog with one instance, on which a starting node runs its code for changes and
 /// lookups. The JVM then links and compiles that code before the first real request needs it.

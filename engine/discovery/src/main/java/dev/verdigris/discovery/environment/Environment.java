@@ -1,6 +1,6 @@
 package dev.verdigris.discovery.environment;
 
-import dev.verdigris.health.HealthPacket;
+import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Event;

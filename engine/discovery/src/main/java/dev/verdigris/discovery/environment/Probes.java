@@ -2,7 +2,7 @@ package dev.verdigris.discovery.environment;
 
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.ProbeResult;
-import dev.verdigris.health.ProbePlan;
+import dev.verdigris.healthprotocol.ProbePlan;
 import java.util.function.Consumer;
 
 /// Tests instances. Results arrive on any thread, and their consumers must not block.
@@ -17,7 +17,7 @@ public interface Probes {
   /// @param isOwnerOnLoopback whether that node gossips on loopback, and so shares this node's host
   boolean mayProbe(String host, boolean isOwnerOnLoopback);
 
-  /// Reports within [dev.verdigris.health.HealthProtocol#PROBE_TIMEOUT] whether a port of another
+  /// Reports within [dev.verdigris.healthprotocol.HealthProtocol#PROBE_TIMEOUT] whether a port of another
   /// node's instance accepts a connection. Where possible, the application never sees it.
   void testPort(String host, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult);
 

@@ -5,7 +5,7 @@ import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.health.OwnerStatus;
+import dev.verdigris.healthprotocol.OwnerStatus;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

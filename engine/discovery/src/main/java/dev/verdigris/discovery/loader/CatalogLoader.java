@@ -7,7 +7,7 @@ import dev.verdigris.discovery.environment.CatalogStore;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.Problem;
 import dev.verdigris.discovery.environment.TaskQueue;
-import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.discovery.tables.CatalogRows;

@@ -3,7 +3,7 @@ package dev.verdigris.discovery.loader;
 import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.definition.SharedChecks;
-import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;

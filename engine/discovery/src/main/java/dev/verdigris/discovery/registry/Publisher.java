@@ -2,7 +2,7 @@ package dev.verdigris.discovery.registry;
 
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.environment.Environment;
-import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.loader.CatalogLoader;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Service;

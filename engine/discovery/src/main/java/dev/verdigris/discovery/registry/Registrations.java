@@ -15,7 +15,7 @@ import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CheckRow;
 import dev.verdigris.discovery.tables.Origin;
 import dev.verdigris.discovery.tables.ServiceRow;
-import dev.verdigris.health.HealthEntry;
+import dev.verdigris.healthprotocol.HealthEntry;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;

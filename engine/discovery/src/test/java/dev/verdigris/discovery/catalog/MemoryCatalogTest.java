@@ -9,7 +9,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.health.HealthEntry;
+import dev.verdigris.healthprotocol.HealthEntry;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
 import java.lang.management.ManagementFactory;

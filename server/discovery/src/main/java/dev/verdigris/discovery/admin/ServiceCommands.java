@@ -10,7 +10,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
-import dev.verdigris.discovery.health.Explanation;
+import dev.verdigris.discovery.healthtracker.Explanation;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeView;

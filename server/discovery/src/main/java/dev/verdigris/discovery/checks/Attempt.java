@@ -3,7 +3,7 @@ package dev.verdigris.discovery.checks;
 import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.model.ProbeResult;
 import dev.verdigris.discovery.model.Status;
-import dev.verdigris.health.ProbePlan.Outcome;
+import dev.verdigris.healthprotocol.ProbePlan.Outcome;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.verdigris.discovery.checks;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.environment.Probes;
 import dev.verdigris.discovery.model.ProbeResult;
-import dev.verdigris.health.ProbePlan;
+import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

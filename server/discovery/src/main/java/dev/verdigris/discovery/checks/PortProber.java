@@ -1,6 +1,6 @@
 package dev.verdigris.discovery.checks;
 
-import dev.verdigris.health.HealthProtocol;
+import dev.verdigris.healthprotocol.HealthProtocol;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package dev.verdigris.discovery.checks;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.definition.Probe;
 import dev.verdigris.discovery.model.ProbeResult;
-import dev.verdigris.health.ProbePlan.Outcome;
+import dev.verdigris.healthprotocol.ProbePlan.Outcome;
 import dev.verdigris.net.EventLoops;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;

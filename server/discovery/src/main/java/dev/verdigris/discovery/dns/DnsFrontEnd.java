@@ -5,7 +5,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.status.NodeProblem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import dev.verdigris.discovery.checks.NetworkProbes;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.ServiceDefinition;
-import dev.verdigris.discovery.health.HealthTracker;
+import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;

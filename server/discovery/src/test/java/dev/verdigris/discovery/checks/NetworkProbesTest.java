@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.Probe;
-import dev.verdigris.health.ProbePlan.Outcome;
+import dev.verdigris.healthprotocol.ProbePlan.Outcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.health.NodeProblem;
+import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;

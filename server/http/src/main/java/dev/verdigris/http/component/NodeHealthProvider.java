@@ -2,10 +2,10 @@ package dev.verdigris.http.component;
 
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.http.HealthStatus;
-import dev.verdigris.node.health.NodeProblem;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.node.runtime.ProtocolSample;
+import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.sync.PeerLag;
 import java.util.Comparator;
 import java.util.List;

@@ -1,0 +1,338 @@
+package dev.verdigris.healthprotocol;
+
+import static dev.verdigris.hash.SplitMix64.avalanche;
+
+import dev.verdigris.healthprotocol.HealthEntry.Presence;
+import dev.verdigris.healthprotocol.HealthPacket.Delta;
+import dev.verdigris.healthprotocol.HealthPacket.Digest;
+import dev.verdigris.healthprotocol.HealthPacket.Head;
+import dev.verdigris.healthprotocol.HealthPacket.Heads;
+import dev.verdigris.healthprotocol.HealthPacket.Numbered;
+import dev.verdigris.healthprotocol.HealthPacket.Updates;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Replicates the [HealthLog] of every node.
+///
+/// A node broadcasts its new entries along a tree over the [Ring], which costs one datagram per
+/// node. Receivers apply a log strictly in order. Scuttlebutt anti-entropy (van Renesse et al.,
+/// *Efficient Reconciliation and Flow Control for Anti-Entropy Protocols*, 2008) repairs losses: any
+/// peer can supply what is missing, even after the source has died.
+final class Gossip {
+  private static final int FANOUT = 8;
+
+  /// A node announces one datagram per interval on average, after a burst of one second's worth.
+  /// Entries that wait replace each other, so a flapping check cannot cause more traffic.
+  static final Duration DATAGRAM_INTERVAL = Duration.ofMillis(10);
+
+  private static final Duration BURST = Duration.ofSeconds(1);
+
+  /// How long the log of a member that is gone is still offered to peers. It is forgotten after
+  /// twice that time, when no peer can bring it back any more.
+  private static final Duration LINGER = Duration.ofSeconds(30);
+
+  /// At the limit, the logs of further nodes are ignored. It equals the limit on members.
+  private static final int LOGS_MAX = 10_000;
+
+  private static final int HEADS_PER_PACKET = 28;
+  private static final int LOGS_PER_BUCKET = 8;
+  private static final int REPAIRS_PER_ROUND_MAX = 16;
+
+  /// Receives each entry that arrives and each observation that expires, and then the source without an
+  /// entry once for the log as a whole.
+  interface Listener {
+    void accept(ActorId source, @Nullable HealthEntry entry, Moment now);
+  }
+
+  private final Ring ring;
+  private final Consumer<HealthEffect> out;
+  private final Listener onChange;
+  private final NavigableMap<ActorId, HealthLog> logs = new TreeMap<>();
+  private final HealthLog own;
+
+  /// The incomplete logs, each with a peer that has more of it.
+  private final LinkedHashMap<ActorId, Identity> incomplete = new LinkedHashMap<>();
+
+  private long announcedThrough;
+
+  /// When the datagrams announced so far would have been sent at the average rate.
+  private Moment paidUntil;
+
+  Gossip(Ring ring, Consumer<HealthEffect> out, Listener onChange, Moment now) {
+    this.ring = ring;
+    this.out = out;
+    this.onChange = onChange;
+    own = new HealthLog(ring.self().actor(), ring.self().generation().unixMillis(), now);
+    logs.put(own.source, own);
+    paidUntil = now;
+  }
+
+  @Nullable HealthLog logOf(ActorId source) {
+    return logs.get(source);
+  }
+
+  /// Adds an entry to this node's log. [#flush] announces it.
+  void append(HealthEntry entry, Moment now) {
+    own.highest = ++own.sequence;
+    own.put(own.sequence, entry, now);
+  }
+
+  /// Announces the new entries of this node, as far as the rate limit allows.
+  ///
+  /// @return when to call this again; null if nothing waits for the limit
+  @Nullable Moment flush(Moment now) {
+    while (announcedThrough < own.sequence && ring.size() > 1) {
+      if (paidUntil.isAfter(now.plus(BURST))) {
+        return paidUntil.plus(BURST.negated());
+      }
+      var packer = new DeltaPacker();
+      announcedThrough = packer.add(own, announcedThrough);
+      for (List<Delta> each : packer.datagrams()) {
+        relay(each, own.source);
+        paidUntil = (paidUntil.isAfter(now) ? paidUntil : now).plus(DATAGRAM_INTERVAL);
+      }
+    }
+    return null;
+  }
+
+  /// Divides the ring from this node to `until` into equal parts, and delegates each to its first
+  /// node. That node may know members in its part that this one does not.
+  private void relay(List<Delta> deltas, ActorId until) {
+    List<ActorId> targets = ring.between(own.source, until, Integer.MAX_VALUE);
+    int parts = Math.min(FANOUT, targets.size());
+    for (int i = 0; i < parts; i++) {
+      ActorId first = targets.get(i * targets.size() / parts);
+      ActorId end = i + 1 == parts ? until : targets.get((i + 1) * targets.size() / parts);
+      send(Objects.requireNonNull(ring.find(first)), new Updates(deltas, end));
+    }
+  }
+
+  void onUpdates(Identity sender, Updates updates, Moment now) {
+    ActorId until = updates.relayUntil();
+    if (until != null && !until.equals(own.source)) {
+      relay(updates.deltas(), until);
+    }
+    for (Delta delta : updates.deltas()) {
+      apply(sender, delta, now);
+    }
+  }
+
+  private void apply(Identity sender, Delta delta, Moment now) {
+    ActorId source = delta.head().source();
+    HealthLog log = logs.get(source);
+    if (log == own || (log == null ? logs.size() >= LOGS_MAX : log.run > delta.head().run())) {
+      return;
+    }
+    if (log == null || log.run < delta.head().run()) {
+      HealthLog replaced = log;
+      log = new HealthLog(source, delta.head().run(), now);
+      logs.put(source, log);
+      reportRemoved(replaced, now);
+      out.accept(new HealthEffect.AnnouncementsStarted(source));
+    }
+    log.highest = Math.max(log.highest, delta.head().sequence());
+    if (delta.after() <= log.sequence && log.sequence < delta.through()) {
+      for (Numbered each : delta.entries()) {
+        if (each.sequence() > log.sequence) {
+          log.put(each.sequence(), each.entry(), now);
+          onChange.accept(source, each.entry(), now);
+        }
+      }
+      log.sequence = delta.through();
+      markIfCurrent(log, now);
+      onChange.accept(source, null, now);
+    }
+    if (log.isComplete()) {
+      incomplete.remove(source);
+    } else {
+      incomplete.put(source, sender);
+    }
+  }
+
+  /// Reports the end of the observations in a log that is no longer used.
+  private void reportRemoved(@Nullable HealthLog log, Moment now) {
+    if (log != null) {
+      log.after(0).forEach(each -> reportRemoved(log.source, each.entry(), now));
+    }
+  }
+
+  private void reportRemoved(ActorId source, HealthEntry entry, Moment now) {
+    onChange.accept(source, entry instanceof HealthEntry.Observation ? entry : null, now);
+  }
+
+  boolean hasIncompleteLogs() {
+    return !incomplete.isEmpty();
+  }
+
+  /// Asks once for the rest of some incomplete logs. If that fails, anti-entropy finds the gap.
+  void requestMissing() {
+    for (int i = Math.min(incomplete.size(), REPAIRS_PER_ROUND_MAX); i > 0; i--) {
+      Map.Entry<ActorId, Identity> next = incomplete.pollFirstEntry();
+      sendHeads(next.getValue(), next.getKey(), next.getKey(), false);
+    }
+  }
+
+  void sendDigest(@Nullable Identity to, Moment now) {
+    if (to != null) {
+      int buckets =
+          Integer.highestOneBit(
+              Math.clamp(logs.size() / LOGS_PER_BUCKET, 1, HealthPacket.BUCKETS_MAX));
+      send(to, new Digest(Arrays.stream(digest(buckets, now)).boxed().toList()));
+    }
+  }
+
+  private int[] digest(int buckets, Moment now) {
+    int[] hashes = new int[buckets];
+    for (HealthLog log : logs.values()) {
+      if (isOffered(log, now)) {
+        int bucket = (int) Math.unsignedMultiplyHigh(log.source.high(), buckets);
+        hashes[bucket] ^=
+            Long.hashCode(avalanche(avalanche(log.source.low() + log.run) + log.sequence));
+      }
+    }
+    return hashes;
+  }
+
+  void onDigest(Identity sender, Digest digest, Moment now) {
+    int[] hashes = digest(digest.buckets().size(), now);
+    long lastOffset = -1L >>> Integer.numberOfTrailingZeros(hashes.length);
+    for (int i = 0; i < hashes.length; i++) {
+      if (hashes[i] != digest.buckets().get(i)) {
+        long first = i * (lastOffset + 1);
+        sendHeads(sender, new ActorId(first, 0), new ActorId(first + lastOffset, -1), true);
+      }
+    }
+  }
+
+  private void sendHeads(Identity to, ActorId first, ActorId last, boolean wantsHeads) {
+    var heads = new ArrayList<Head>();
+    ActorId from = first;
+    for (HealthLog log : logs.subMap(first, true, last, true).values()) {
+      heads.add(log.head());
+      if (heads.size() == HEADS_PER_PACKET) { // adjacent packets share this head
+        send(to, new Heads(from, log.source, heads, wantsHeads));
+        heads = new ArrayList<>(List.of(log.head()));
+        from = log.source;
+      }
+    }
+    send(to, new Heads(from, last, heads, wantsHeads));
+  }
+
+  void onHeads(Identity sender, Heads message, Moment now) {
+    var theirs = new HashMap<ActorId, Head>();
+    boolean isBehind = false;
+    for (Head head : message.heads()) {
+      theirs.put(head.source(), head);
+      HealthLog log = logs.get(head.source());
+      if (log == own && head.isAfter(own.head())) { // the clock was set back since that run
+        own.run = head.run() + 1;
+        announcedThrough = 0;
+      }
+      isBehind |= log == null || head.isAfter(log.head());
+    }
+    var packer = new DeltaPacker();
+    for (HealthLog log : logs.subMap(message.first(), true, message.last(), true).values()) {
+      Head head = theirs.get(log.source);
+      if (isOffered(log, now) && (head == null || log.head().isAfter(head))) {
+        packer.add(log, head == null || head.run() != log.run ? 0 : head.sequence());
+      }
+    }
+    packer.datagrams().forEach(each -> send(sender, new Updates(each, null)));
+    if (isBehind && message.wantsHeads()) {
+      sendHeads(sender, message.first(), message.last(), false);
+    }
+  }
+
+  private boolean isOffered(HealthLog log, Moment now) {
+    return log.sequence > 0
+        && (log == own || (log.wasCurrent && log.keptSince.plus(LINGER).isAfter(now)));
+  }
+
+  /// Returns whether a log shows that its source is supervising under `member`'s generation.
+  static boolean isCurrent(@Nullable HealthLog log, @Nullable Identity member) {
+    Presence presence = log == null ? null : log.presence();
+    return presence != null
+        && member != null
+        && !member.generation().isAfter(presence.generation());
+  }
+
+  /// Updates a member's place on the ring, after a change of its state or of its log.
+  void place(ActorId member, Moment now) {
+    HealthLog log = logs.get(member);
+    if (log == null) {
+      ring.place(member, false, now);
+    } else {
+      markIfCurrent(log, now);
+    }
+  }
+
+  private void markIfCurrent(HealthLog log, Moment now) {
+    if (isCurrent(log, ring.find(log.source))) {
+      log.keptSince = now;
+      log.wasCurrent = true;
+    }
+    Presence presence = log.presence();
+    ring.place(log.source, presence != null && !presence.hasLeft(), now);
+  }
+
+  /// Removes old entries, and the logs of members that are gone or no longer announce.
+  void expire(Moment now) {
+    var forgotten = new ArrayList<HealthLog>();
+    Duration keptMax = LINGER.multipliedBy(2);
+    for (HealthLog log : logs.values()) {
+      log.expire(now, entry -> reportRemoved(log.source, entry, now));
+      if (isCurrent(log, ring.find(log.source))) {
+        log.keptSince = now;
+      } else if (log != own && now.isAfter(log.keptSince.plus(keptMax))) {
+        forgotten.add(log);
+      }
+    }
+    for (HealthLog log : forgotten) {
+      logs.remove(log.source);
+      incomplete.remove(log.source);
+      ring.place(log.source, false, now);
+      reportRemoved(log, now);
+      if (ring.find(log.source) != null) {
+        out.accept(new HealthEffect.AnnouncementsEnded(log.source));
+      }
+    }
+  }
+
+  /// Shortens all logs in proportion if they take more than `bytesMax` together.
+  ///
+  /// @return the estimated heap that they take now
+  long trim(long bytesMax) {
+    long total = bytes();
+    if (total <= bytesMax) {
+      return total;
+    }
+    logs.values().forEach(log -> log.trim((long) ((double) log.bytes() * bytesMax / total)));
+    return bytes();
+  }
+
+  private long bytes() {
+    long total = 0;
+    for (HealthLog log : logs.values()) {
+      total += log.bytes();
+    }
+    return total;
+  }
+
+  void send(Identity to, HealthPacket.Body body) {
+    out.accept(
+        new HealthEffect.Send(to.address(), new HealthPacket(ring.self(), to.actor(), body)));
+  }
+}

@@ -1,0 +1,42 @@
+package dev.verdigris.healthprotocol;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+
+/// An action that the [HealthProtocol] requests from its driver. The driver performs effects in
+/// order, and must not call the protocol while it does.
+public sealed interface HealthEffect {
+  record Send(NodeAddress to, HealthPacket packet) implements HealthEffect {}
+
+  /// Tests whether an instance accepts a TCP connection. The result goes to
+  /// [HealthProtocol#onPortTested] within [HealthProtocol#PROBE_TIMEOUT].
+  ///
+  /// @param isOwnerOnLoopback see [InstanceDirectory#isProbeable]
+  record TestPort(ActorId owner, String instance, boolean isOwnerOnLoopback)
+      implements HealthEffect {}
+
+  /// Runs a check of an instance once. The driver must pass this object and the outcome to
+  /// [HealthProtocol#onCheckRun].
+  ///
+  /// @param index the check's position in the instance's [ProbePlan]
+  /// @param isThorough whether a TCP check passes only if the application accepts the connection
+  record RunCheck(
+      ActorId owner, String instance, int index, boolean isThorough, boolean isOwnerOnLoopback)
+      implements HealthEffect {}
+
+  /// A peer has announced a change to its instances or checks.
+  record Announced(ActorId owner, HealthEntry.Change change) implements HealthEffect {}
+
+  /// A peer asks this node to remove one of its instances.
+  record DeregistrationRequested(HealthEntry.DeregistrationRequest request)
+      implements HealthEffect {}
+
+  /// A run of a peer that this node did not know has begun to announce. Its entries follow.
+  record AnnouncementsStarted(ActorId owner) implements HealthEffect {}
+
+  /// A peer runs but no longer announces, as after a downgrade. Only its rows count from now on.
+  record AnnouncementsEnded(ActorId owner) implements HealthEffect {}
+
+  /// This node's judgement of an owner and its instances has changed.
+  record StatusChanged(ActorId owner, OwnerStatus status) implements HealthEffect {}
+}

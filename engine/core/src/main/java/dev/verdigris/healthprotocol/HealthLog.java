@@ -1,0 +1,186 @@
+package dev.verdigris.healthprotocol;
+
+import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
+import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
+import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
+import dev.verdigris.healthprotocol.HealthEntry.Observation;
+import dev.verdigris.healthprotocol.HealthEntry.Presence;
+import dev.verdigris.healthprotocol.HealthEntry.Registration;
+import dev.verdigris.healthprotocol.HealthEntry.Restart;
+import dev.verdigris.healthprotocol.HealthEntry.Unchecked;
+import dev.verdigris.healthprotocol.HealthPacket.Head;
+import dev.verdigris.healthprotocol.HealthPacket.Numbered;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The latest entry on each subject that one run of one node has announced, in sequence order.
+final class HealthLog {
+  /// After this time the rows stand in for an entry, unless its source has repeated it.
+  static final Duration RETENTION = Duration.ofMinutes(10);
+
+  /// Beyond this many entries, the oldest expires early.
+  static final int ENTRIES_MAX = 65_536;
+
+  /// The heap that an entry takes in addition to its encoded size.
+  private static final int ENTRY_OVERHEAD_BYTES = 160;
+
+  /// What an entry other than a check result is about.
+  ///
+  /// @param owner null for an instance of the log's source
+  private record Subject(
+      Class<? extends HealthEntry> kind, @Nullable ActorId owner, String instance) {}
+
+  private record Stored(long sequence, HealthEntry entry, Moment at) {}
+
+  final ActorId source;
+  long run;
+
+  /// All entries up to this number have been received.
+  long sequence;
+
+  /// The highest number that is known to exist.
+  long highest;
+
+  /// When the log was created or last belonged to an active member.
+  Moment keptSince;
+
+  /// Whether the log has ever belonged to an active member.
+  boolean wasCurrent;
+
+  private final LinkedHashMap<Object, Stored> entries = new LinkedHashMap<>();
+  private final Set<String> unchecked = new LinkedHashSet<>();
+  private @Nullable Stored presence;
+  private long bytes;
+
+  HealthLog(ActorId source, long run, Moment now) {
+    this.source = source;
+    this.run = run;
+    keptSince = now;
+  }
+
+  Head head() {
+    return new Head(source, run, sequence);
+  }
+
+  /// Returns whether the log is a state that its source really had. A prefix is not, because it
+  /// lacks the entries that later ones have replaced.
+  boolean isComplete() {
+    return sequence >= highest;
+  }
+
+  @Nullable Presence presence() {
+    return presence == null ? null : (Presence) presence.entry;
+  }
+
+  /// Returns whether the presence was received less than `age` ago.
+  boolean isPresenceRecent(Duration age, Moment now) {
+    return presence != null && presence.at.plus(age).isAfter(now);
+  }
+
+  /// Returns a live view of the instances that have not been checked since their owner started.
+  Set<String> unchecked() {
+    return unchecked;
+  }
+
+  @Nullable Observation observation(ActorId owner, String instance) {
+    Stored stored = entries.get(new Subject(Observation.class, owner, instance));
+    return stored == null ? null : (Observation) stored.entry;
+  }
+
+  boolean announcesRestart() {
+    return entries.containsKey(new Subject(Restart.class, null, ""));
+  }
+
+  /// Returns the estimated heap that the entries take.
+  long bytes() {
+    return bytes;
+  }
+
+  /// Adds an entry whose number is above all that are stored.
+  void put(long number, HealthEntry entry, Moment now) {
+    var stored = new Stored(number, entry, now);
+    if (entry instanceof Presence) {
+      presence = stored;
+      return;
+    }
+    bytes += bytesOf(stored) - bytesOf(entries.putLast(keyOf(entry), stored));
+    if (entry instanceof Unchecked(var instance, var isUnchecked)) {
+      var _ = isUnchecked ? unchecked.add(instance) : unchecked.remove(instance);
+    }
+  }
+
+  private static Object keyOf(HealthEntry entry) {
+    return switch (entry) {
+      case Presence _ -> Presence.class;
+      case CheckResult result -> result.checkId();
+      case Maintenance each -> new Subject(Maintenance.class, null, each.instance());
+      case Registration each -> new Subject(Registration.class, null, each.instance());
+      case Restart each -> new Subject(Restart.class, null, each.instance());
+      case Unchecked each -> new Subject(Unchecked.class, null, each.instance());
+      case Observation each -> new Subject(Observation.class, each.owner(), each.instance());
+      case DeregistrationRequest each ->
+          new Subject(DeregistrationRequest.class, each.owner(), each.instance());
+    };
+  }
+
+  private static long bytesOf(@Nullable Stored stored) {
+    return stored == null ? 0 : ENTRY_OVERHEAD_BYTES + stored.entry.sizeBytes();
+  }
+
+  /// Returns the entries with a number above `number`, in order.
+  List<Numbered> after(long number) {
+    var found = new ArrayList<Numbered>();
+    Stored pending = presence != null && presence.sequence > number ? presence : null;
+    for (Stored each : entries.sequencedValues().reversed()) {
+      if (each.sequence <= number) {
+        break;
+      }
+      if (pending != null && pending.sequence > each.sequence) {
+        found.add(new Numbered(pending.sequence, pending.entry));
+        pending = null;
+      }
+      found.add(new Numbered(each.sequence, each.entry));
+    }
+    if (pending != null) {
+      found.add(new Numbered(pending.sequence, pending.entry));
+    }
+    return found.reversed();
+  }
+
+  /// Removes the entries that are too old or too many, and passes each to `removed`.
+  void expire(Moment now, Consumer<HealthEntry> removed) {
+    for (Iterator<Stored> oldest = entries.values().iterator(); oldest.hasNext(); ) {
+      Stored each = oldest.next();
+      if (entries.size() <= ENTRIES_MAX && each.at.plus(RETENTION).isAfter(now)) {
+        return;
+      }
+      oldest.remove();
+      bytes -= bytesOf(each);
+      if (each.entry instanceof Unchecked gone) {
+        unchecked.remove(gone.instance());
+      }
+      removed.accept(each.entry);
+    }
+  }
+
+  /// Removes the oldest entries that rows can stand in for, until the log takes at most `bytesMax`.
+  void trim(long bytesMax) {
+    for (Iterator<Stored> oldest = entries.values().iterator();
+        bytes > bytesMax && oldest.hasNext(); ) {
+      Stored each = oldest.next();
+      if (each.entry instanceof HealthEntry.Change) {
+        oldest.remove();
+        bytes -= bytesOf(each);
+      }
+    }
+  }
+}

@@ -1,0 +1,375 @@
+package dev.verdigris.healthprotocol;
+
+import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
+import dev.verdigris.healthprotocol.HealthEntry.Finding;
+import dev.verdigris.healthprotocol.HealthEntry.Observation;
+import dev.verdigris.healthprotocol.HealthEntry.Presence;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.time.Moment;
+import dev.verdigris.time.WallClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The health protocol of one node, as a state machine without I/O. Not thread-safe.
+///
+/// The driver reports what happens through the `on…` and `announce…` methods. After each batch of
+/// such calls, and whenever the returned time has come, it calls [#poll].
+public final class HealthProtocol {
+  /// The time after which a [HealthEffect.TestPort] has failed. It equals the shortest suspicion
+  /// timeout, so an instance behind a firewall is not dropped before its owner could be down.
+  public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+  /// The interval at which to repeat an entry that must not expire.
+  public static final Duration REPEAT_INTERVAL = HealthLog.RETENTION.dividedBy(2);
+
+  /// The interval of probes and repairs. Rounds run only while there is such work.
+  static final Duration ROUND = PROBE_TIMEOUT.dividedBy(PeerProber.ATTEMPTS);
+
+  /// The interval of anti-entropy.
+  static final Duration TICK = Duration.ofSeconds(1);
+
+  /// How long a node without a ring asks a member in every round, after it has met one.
+  private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
+
+  /// About this many nodes ask a returning owner itself for its log. The others ask each other.
+  private static final int DIRECT_REQUESTS = 8;
+
+  /// @param unsupervisedMax how long peers keep the instances of an owner that is down; zero to drop
+  ///     them with the owner
+  /// @param isServing whether clients see this node's catalog
+  /// @param distrustsSelf whether this node has reason to doubt its own connectivity
+  public record Settings(Duration unsupervisedMax, boolean isServing, boolean distrustsSelf) {}
+
+  /// The latest finding of one of an instance's probers.
+  public record Report(ActorId prober, Observation observation) {}
+
+  private final Ring ring;
+  private final Gossip gossip;
+  private final PeerProber prober;
+  private final LocalProber localProber;
+  private final OwnerMonitor monitor;
+  private final RandomGenerator random;
+  private final Consumer<HealthEffect> out;
+  private @Nullable Presence presence;
+  private Moment nextRound;
+  private Moment nextTick;
+  private Moment nextRepeat;
+  private Moment searchUntil;
+
+  /// Creates the protocol. Peers ignore this node's instances until [#announcePresence].
+  public HealthProtocol(
+      Identity self,
+      Settings settings,
+      InstanceDirectory directory,
+      WallClock clock,
+      RandomGenerator random,
+      Consumer<HealthEffect> out,
+      Moment now) {
+    this.random = random;
+    this.out = out;
+    ring = new Ring(self, now);
+    gossip = new Gossip(ring, out, this::onLogChanged, now);
+    prober =
+        new PeerProber(
+            gossip, directory::planOf, out, () -> clock.unixNanos() / 1_000_000, this::onFinding);
+    localProber = new LocalProber(gossip, directory, out, this::markOutdated);
+    monitor = new OwnerMonitor(ring, gossip, prober, localProber, directory, settings, out);
+    nextRound = now;
+    nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
+    nextRepeat = now.plus(REPEAT_INTERVAL);
+    searchUntil = now;
+  }
+
+  public void configure(Settings settings) {
+    monitor.configure(settings);
+  }
+
+  /// Announces a change of this node. Its ID must [fit][HealthEntry#canCarry].
+  public void announce(HealthEntry.Change change, Moment now) {
+    gossip.append(shorten(change), now);
+  }
+
+  /// Returns a change with as much of its text as is announced.
+  public static HealthEntry.Change shorten(HealthEntry.Change change) {
+    return switch (change) {
+      case CheckResult(var id, var status, var at, var output) ->
+          new CheckResult(id, status, at, HealthEntry.truncate(output, id));
+      case HealthEntry.Maintenance(var id, var isOn, var at, var reason) ->
+          new HealthEntry.Maintenance(id, isOn, at, HealthEntry.truncate(reason, id));
+      case HealthEntry.Registration registration -> registration;
+    };
+  }
+
+  /// Announces that this node is stopping on purpose.
+  ///
+  /// @param usual for how long peers may keep an instance by its open port
+  /// @param shorter the instances for which that time is shorter
+  public void announceRestart(Duration usual, Map<String, Duration> shorter, Moment now) {
+    shorter.forEach((id, time) -> gossip.append(new HealthEntry.Restart(id, time.toMillis()), now));
+    gossip.append(new HealthEntry.Restart("", usual.toMillis()), now);
+  }
+
+  /// Asks another node to remove an instance. If that node is silent, all nodes drop the instance.
+  public void requestDeregistration(HealthEntry.DeregistrationRequest request, Moment now) {
+    gossip.append(request, now);
+    monitor.onDeregistrationRequested(request.owner(), request.instance(), now);
+  }
+
+  /// Announces whether an instance of this node still has a status from before this start. Announce
+  /// its first results before it ceases to be unchecked.
+  public void announceUnchecked(String instance, boolean isUnchecked, Moment now) {
+    gossip.append(new HealthEntry.Unchecked(instance, isUnchecked), now);
+    monitor.markOutdated(ring.self().actor());
+  }
+
+  /// Announces that this node supervises its instances, after it has announced the unchecked ones.
+  /// Or announces that it leaves, which drops all of them at once.
+  public void announcePresence(boolean hasLeft, Moment now) {
+    presence = new Presence(ring.self().generation(), hasLeft);
+    gossip.append(presence, now);
+    monitor.markOutdated(ring.self().actor());
+  }
+
+  /// Applies an event of the membership protocol, and ignores all others.
+  public void onMembership(Event event, Moment now) {
+    if (event instanceof Event.MemberUp(var member)) {
+      onAlive(member, now);
+    } else if (event instanceof Event.MemberCleared(var member)) {
+      onAlive(member, now);
+    } else if (event instanceof Event.MemberSuspected(var member, _)) {
+      ring.put(member, true);
+      gossip.place(member.actor(), now);
+      monitor.onSuspected(member, now);
+    } else if (event instanceof Event.MemberReachedIndirectly(var member)) {
+      if (gossip.logOf(member.actor()) != null) { // others answer no ping
+        localProber.watch(member);
+      }
+    } else if (event instanceof Event.MemberDown(var member, var reason)) {
+      ring.remove(member.actor());
+      monitor.onDown(member, reason, now);
+    } else if (event instanceof Event.Rejoined(var self)) {
+      ring.setSelf(self);
+      if (presence != null) {
+        announcePresence(presence.hasLeft(), now);
+      }
+    }
+  }
+
+  private void onAlive(Identity member, Moment now) {
+    ring.put(member, false);
+    gossip.place(member.actor(), now);
+    monitor.onAlive(member, now);
+    searchUntil = ring.size() == 1 ? now.plus(SEARCH_TIME) : searchUntil;
+  }
+
+  public void onPacket(HealthPacket packet, Moment now) {
+    Identity sender = packet.sender();
+    if (!packet.to().equals(ring.self().actor())
+        || !sender.cluster().equals(ring.self().cluster())) {
+      return;
+    }
+    switch (packet.body()) {
+      case HealthPacket.Updates updates -> gossip.onUpdates(sender, updates, now);
+      case HealthPacket.Digest digest -> gossip.onDigest(sender, digest, now);
+      case HealthPacket.Heads heads -> gossip.onHeads(sender, heads, now);
+      case HealthPacket.Ping _ -> gossip.send(sender, new HealthPacket.Pong());
+      case HealthPacket.Pong _ -> {
+        prober.onPong(sender.actor(), now);
+        localProber.unwatch(sender.actor(), now);
+      }
+    }
+  }
+
+  private void onLogChanged(ActorId source, @Nullable HealthEntry entry, Moment now) {
+    if (entry instanceof HealthEntry.Change change) {
+      out.accept(new HealthEffect.Announced(source, change));
+    }
+    if (entry instanceof HealthEntry.Registration registration) {
+      monitor.onRegistration(source, registration.instance(), now);
+    } else if (entry instanceof HealthEntry.Restart restart) {
+      monitor.onRestartAnnounced(source, restart, now);
+    } else if (entry instanceof HealthEntry.DeregistrationRequest request) {
+      if (request.owner().equals(ring.self().actor())) {
+        out.accept(new HealthEffect.DeregistrationRequested(request));
+      } else {
+        monitor.onDeregistrationRequested(request.owner(), request.instance(), now);
+      }
+    }
+    markOutdated(entry instanceof Observation seen ? seen.owner() : source);
+  }
+
+  private void onFinding(Observation seen, Moment now) {
+    gossip.append(seen, now);
+    markOutdated(seen.owner());
+  }
+
+  private void markOutdated(ActorId owner) {
+    monitor.markOutdated(owner);
+  }
+
+  public void onPortTested(HealthEffect.TestPort test, boolean isOpen, Moment now) {
+    prober.onPortTested(test.owner(), test.instance(), isOpen, now);
+    localProber.onPortTested(test.owner(), test.instance(), isOpen, now);
+  }
+
+  public void onCheckRun(HealthEffect.RunCheck run, ProbePlan.Outcome outcome, Moment now) {
+    prober.onCheckRun(run, outcome, now);
+  }
+
+  /// Reports that the directory's entries for an owner may have changed.
+  public void onCatalogChanged(ActorId owner, Moment now) {
+    prober.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
+    markOutdated(owner);
+  }
+
+  /// Reports that a node of the catalog has another owner, or none if `after` is null.
+  public void onOwnerReplaced(ActorId before, @Nullable ActorId after, Moment now) {
+    monitor.onOwnerReplaced(before, after, now);
+  }
+
+  /// Does the work that is due.
+  ///
+  /// @return when to call this again at the latest
+  public Moment poll(Moment now) {
+    if (!nextTick.isAfter(now)) {
+      tick(now);
+    }
+    monitor.judgeOutdated(now);
+    if (needsRounds(now) && !nextRound.isAfter(now)) {
+      runRound(now);
+    }
+    Moment next = needsRounds(now) ? earlier(nextRound, nextTick) : nextTick;
+    Moment flushAt = gossip.flush(now);
+    return flushAt == null ? next : earlier(next, flushAt);
+  }
+
+  private static Moment earlier(Moment one, Moment other) {
+    return one.isAfter(other) ? other : one;
+  }
+
+  private void tick(Moment now) {
+    nextTick = now.plus(TICK);
+    gossip.expire(now);
+    monitor.sweep(now);
+    gossip.sendDigest(ring.sample(random), now);
+    gossip.sendDigest(ring.sampleOffRing(random), now);
+    if (!nextRepeat.isAfter(now)) {
+      nextRepeat = now.plus(REPEAT_INTERVAL);
+      prober.repeatFindings(now);
+    }
+  }
+
+  private boolean needsRounds(Moment now) {
+    return monitor.isBusy()
+        || prober.isBusy()
+        || localProber.isBusy()
+        || gossip.hasIncompleteLogs()
+        || isSearching(now);
+  }
+
+  private boolean isSearching(Moment now) {
+    return ring.size() == 1 && searchUntil.isAfter(now);
+  }
+
+  private void runRound(Moment now) {
+    nextRound = now.plus(ROUND);
+    monitor.markPendingOutdated();
+    monitor.judgeOutdated(now);
+    prober.runRound(now);
+    localProber.runRound(now);
+    monitor.judgeOutdated(now);
+    gossip.requestMissing();
+    ActorId awaited = monitor.nextAwaited();
+    if (awaited != null) {
+      boolean isDirect = random.nextInt(ring.size()) < DIRECT_REQUESTS;
+      gossip.sendDigest(isDirect ? ring.find(awaited) : ring.sample(random), now);
+    } else if (isSearching(now)) {
+      gossip.sendDigest(ring.sampleOffRing(random), now);
+    }
+  }
+
+  public OwnerStatus statusOf(ActorId owner) {
+    return monitor.statusOf(owner);
+  }
+
+  /// Returns the changes that an owner has announced recently, in order.
+  public List<HealthEntry.Change> changesOf(ActorId owner) {
+    HealthLog log = gossip.logOf(owner);
+    var changes = new ArrayList<HealthEntry.Change>();
+    for (var each : log == null ? List.<HealthPacket.Numbered>of() : log.after(0)) {
+      if (each.entry() instanceof HealthEntry.Change change) {
+        changes.add(change);
+      }
+    }
+    return changes;
+  }
+
+  /// Lets announced changes expire early if the logs take more than `bytesMax` of the heap. Their rows
+  /// then stand in for them.
+  ///
+  /// @return the estimated heap that the logs take now
+  public long trimLogs(long bytesMax) {
+    return gossip.trim(bytesMax);
+  }
+
+  /// Returns whether a member takes part in this protocol.
+  public boolean isAnnouncing(ActorId member) {
+    return gossip.logOf(member) != null;
+  }
+
+  /// Returns the findings of the peers that are responsible for probing an instance.
+  public List<Report> reportsOn(ActorId owner, String instance) {
+    var reports = new ArrayList<Report>();
+    for (ActorId each : ring.probersOf(owner)) {
+      HealthLog log = gossip.logOf(each);
+      Observation seen = log == null ? null : log.observation(owner, instance);
+      if (seen != null && seen.finding() != Finding.WITHDRAWN) {
+        reports.add(new Report(each, seen));
+      }
+    }
+    return reports;
+  }
+
+  /// Returns since when an owner is suspected, down or not yet announcing, or null if it is not.
+  public @Nullable Moment unsupervisedSince(ActorId owner) {
+    return monitor.unsupervisedSince(owner);
+  }
+
+  /// Returns whether an owner has been unsupervised for longer than peers keep its instances.
+  public boolean hasOutageExpired(ActorId owner, Moment now) {
+    return monitor.hasOutageExpired(owner, now);
+  }
+
+  /// Returns whether an owner has stopped on purpose, and has not returned.
+  public boolean hasAnnouncedRestart(ActorId owner) {
+    return monitor.hasAnnouncedRestart(owner);
+  }
+
+  /// Returns whether an owner has announced that it leaves, and has not returned.
+  public boolean hasLeft(ActorId owner) {
+    return monitor.hasLeft(owner);
+  }
+
+  /// Returns whether peers may probe an instance.
+  public boolean isProbeable(ActorId owner, String instance) {
+    return monitor.isProbeable(owner, instance);
+  }
+
+  /// Returns whether an owner has yet to check an instance since it started.
+  public boolean isUnchecked(ActorId owner, String instance) {
+    HealthLog log = gossip.logOf(owner);
+    return log != null && log.unchecked().contains(instance);
+  }
+
+  /// Returns whether this node has lost most of its peers.
+  public boolean isIsolated() {
+    return monitor.isIsolated();
+  }
+}

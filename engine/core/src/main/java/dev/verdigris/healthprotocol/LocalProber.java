@@ -1,0 +1,122 @@
+package dev.verdigris.healthprotocol;
+
+import dev.verdigris.healthprotocol.HealthEntry.Finding;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.time.Moment;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Finds the instances that this node cannot use, although other nodes reach their owner.
+///
+/// When a member answers only through a helper, this node pings it until it answers. Meanwhile it tests
+/// the ports of that member's instances. The member still announces its check results, so peers need
+/// not run the checks. The findings are never announced.
+final class LocalProber {
+  /// At this limit, further members are not watched.
+  static final int MEMBERS_MAX = 64;
+
+  /// Ports are tested after this many unanswered pings, so that one lost packet causes no tests.
+  private static final int PINGS_BEFORE_TESTS = 4;
+
+  private static final class Watched {
+    final Identity member;
+    int rounds;
+
+    Watched(Identity member) {
+      this.member = member;
+    }
+  }
+
+  private final Gossip gossip;
+  private final PeerProber prober;
+  private final Consumer<ActorId> onChange;
+  private final Map<ActorId, Watched> watched = new LinkedHashMap<>();
+
+  /// @param onChange receives each owner whose instances must be assigned or judged again
+  LocalProber(
+      Gossip gossip,
+      InstanceDirectory directory,
+      Consumer<HealthEffect> out,
+      Consumer<ActorId> onChange) {
+    this.gossip = gossip;
+    this.onChange = onChange;
+    prober =
+        new PeerProber(
+            gossip,
+            (owner, instance) -> directory.planOf(owner, instance).withoutChecks(),
+            out,
+            () -> 0,
+            (seen, _) -> onChange.accept(seen.owner()));
+  }
+
+  void watch(Identity member) {
+    if (watched.size() < MEMBERS_MAX) {
+      watched.putIfAbsent(member.actor(), new Watched(member));
+    }
+  }
+
+  /// Ends the pings and tests of a member that has answered, or no longer matters.
+  void unwatch(ActorId member, Moment now) {
+    if (watched.containsKey(member)) {
+      assign(member, Collections.emptySet(), now);
+      watched.remove(member);
+      onChange.accept(member);
+    }
+  }
+
+  /// Returns whether a member has left so many pings unanswered that its ports are tested.
+  boolean isTesting(ActorId member) {
+    Watched each = watched.get(member);
+    return each != null && each.rounds >= PINGS_BEFORE_TESTS;
+  }
+
+  /// Sets the instances of a watched member whose ports are tested.
+  void assign(ActorId owner, Set<String> instances, Moment now) {
+    prober.assign(
+        owner,
+        new PeerProber.Assignment(
+            instances,
+            Collections.emptySet(),
+            null,
+            PeerProber.Supervision.ACTIVE,
+            _ -> true,
+            Objects.requireNonNull(watched.get(owner)).member.address().isLoopback()),
+        now);
+  }
+
+  /// Once the first tests have had time to fail, an instance that appears or recovers must pass one.
+  boolean isUnreachable(ActorId owner, String instance) {
+    Finding finding = prober.findingOn(owner, instance);
+    int rounds = Objects.requireNonNull(watched.get(owner)).rounds;
+    return finding == Finding.UNREACHABLE
+        || (!finding.confirms() && rounds > PINGS_BEFORE_TESTS + 2 * PeerProber.ATTEMPTS);
+  }
+
+  boolean isBusy() {
+    return !watched.isEmpty();
+  }
+
+  /// Pings in every round until the first tests have ended, and then once per second.
+  void runRound(Moment now) {
+    watched.forEach(
+        (actor, each) -> {
+          if (++each.rounds == PINGS_BEFORE_TESTS) {
+            onChange.accept(actor);
+          }
+          if (each.rounds <= PINGS_BEFORE_TESTS + PeerProber.ATTEMPTS
+              || each.rounds % PeerProber.ATTEMPTS == 0) {
+            gossip.send(each.member, new HealthPacket.Ping());
+          }
+        });
+    prober.runRound(now);
+  }
+
+  void onPortTested(ActorId owner, String instance, boolean isOpen, Moment now) {
+    prober.onPortTested(owner, instance, isOpen, now);
+  }
+}

@@ -1,0 +1,584 @@
+package dev.verdigris.healthprotocol;
+
+import dev.verdigris.healthprotocol.HealthEntry.Presence;
+import dev.verdigris.healthprotocol.OwnerStatus.Agent;
+import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
+import dev.verdigris.healthprotocol.PeerProber.Supervision;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Judges the instances of every owner from the membership, the logs and the directory, and assigns
+/// this node's probes. An owner is judged again when one of those changes, and in every round while
+/// a verdict depends on time.
+///
+/// An owner's state is stored in its [Outage]. *Supervising* has none, *suspected* and *down* differ in
+/// [Outage#isDown], *returned* has [Outage#returnedAt], and *resuming* is [Outage#isEnding]. An owner
+/// that was down still counts as down while it is *returned*. An unknown owner starts as *down*.
+///
+/// | State | Event | Next state |
+/// |---|---|---|
+/// | down, and never a member | it is alive | supervising; returned, if clients may have seen it down |
+/// | supervising, resuming | it is suspected | suspected |
+/// | any but down | it is declared down | down. If a peer reports that, and this node has no suspicion: suspected, and down after [#DOUBT_PERIOD] |
+/// | suspected, down | it is alive | returned |
+/// | returned | it is suspected | suspected, or down if it has been down in this outage |
+/// | returned | its generation is unchanged, its current log is complete, or the [wait][#ANNOUNCEMENT_WAIT] is over | resuming |
+/// | resuming | none of its instances is unchecked | supervising |
+/// | any | its log says that this generation has left | down, and no instance is kept |
+/// | down after leaving | it is a member, and its log no longer says so | returned |
+/// | any with an outage | another actor takes over its node | down. The successor continues the outage, as returned if it is alive |
+final class OwnerMonitor {
+  /// A member that is reported down without a suspicion has usually left. But nodes of 0.1.0 also
+  /// spread false verdicts when a partition heals, so it has this long to rejoin.
+  static final Duration DOUBT_PERIOD = Duration.ofSeconds(2);
+
+  /// How long an owner that has returned may take to announce itself, before its rows count alone.
+  static final Duration ANNOUNCEMENT_WAIT = Duration.ofSeconds(10);
+
+  /// The same for an owner that has never announced, and probably runs an earlier release.
+  static final Duration FIRST_ANNOUNCEMENT_WAIT = Duration.ofSeconds(1);
+
+  /// How long an isolated node returns last known instances, unless peers keep instances for longer.
+  static final Duration LAST_KNOWN_MAX = Duration.ofMinutes(10);
+
+  /// How long a request to deregister an instance waits for an outage of its owner. An owner that is
+  /// up has obeyed or rejected it by then.
+  private static final Duration REQUEST_WAIT = Duration.ofSeconds(30);
+
+  /// What this node knows about one member or owner, which may be this node itself.
+  private static final class Owner {
+    final ActorId actor;
+
+    /// The instances that ask for probes from outside, and fail them.
+    final Set<String> unreachable = new HashSet<>();
+
+    /// The deadlines of an announced restart. During an outage, they outlive the log that had them.
+    final Map<String, Moment> restart = new LinkedHashMap<>();
+
+    /// The instances that another node has asked this owner to deregister, with the time of receipt.
+    final Map<String, Moment> deregistering = new LinkedHashMap<>();
+
+    /// Null until the membership reports it.
+    @Nullable Identity identity;
+
+    @Nullable Outage outage;
+    boolean isSuspected;
+    boolean hasAnnounced;
+    boolean hasLeft;
+    OwnerStatus status = OwnerStatus.UP;
+
+    Owner(ActorId actor, Moment now) {
+      this.actor = actor;
+      outage = Outage.unwitnessed(now);
+    }
+
+    boolean isOnLoopback() {
+      return identity != null && identity.address().isLoopback();
+    }
+  }
+
+  private final ActorId self;
+  private final Ring ring;
+  private final Gossip gossip;
+  private final PeerProber prober;
+  private final LocalProber localProber;
+  private final InstanceDirectory directory;
+  private final Consumer<HealthEffect> out;
+  private final IsolationDetector isolation = new IsolationDetector();
+  private final Map<ActorId, Owner> owners = new LinkedHashMap<>();
+  private final LinkedHashSet<ActorId> outdated = new LinkedHashSet<>();
+
+  /// The owners whose verdicts depend on time.
+  private final Set<ActorId> pending = new LinkedHashSet<>();
+
+  private final Set<ActorId> remotelyProbed = new LinkedHashSet<>();
+
+  /// The owners that are members again, but whose announcements have not arrived.
+  private final LinkedHashSet<ActorId> awaited = new LinkedHashSet<>();
+
+  private HealthProtocol.Settings settings;
+
+  OwnerMonitor(
+      Ring ring,
+      Gossip gossip,
+      PeerProber prober,
+      LocalProber localProber,
+      InstanceDirectory directory,
+      HealthProtocol.Settings settings,
+      Consumer<HealthEffect> out) {
+    this.self = ring.self().actor();
+    this.ring = ring;
+    this.gossip = gossip;
+    this.prober = prober;
+    this.localProber = localProber;
+    this.directory = directory;
+    this.settings = settings;
+    this.out = out;
+  }
+
+  void configure(HealthProtocol.Settings next) {
+    settings = next;
+  }
+
+  private Owner owner(ActorId actor, Moment now) {
+    outdated.add(actor);
+    return owners.computeIfAbsent(actor, _ -> new Owner(actor, now));
+  }
+
+  void markOutdated(ActorId actor) {
+    outdated.add(actor);
+  }
+
+  void onAlive(Identity member, Moment now) {
+    Owner owner = owner(member.actor(), now);
+    if (owner.identity == null && !(settings.isServing() && directory.isOwner(owner.actor))) {
+      owner.outage = null; // no client has been told that it is down
+    }
+    owner.identity = member;
+    owner.isSuspected = false;
+    owner.hasLeft = false;
+    isolation.removeLost(owner.actor);
+    if (owner.outage != null && owner.outage.returnedAt == null) {
+      owner.outage.returnedAt = now;
+    }
+  }
+
+  void onSuspected(Identity member, Moment now) {
+    Owner owner = owner(member.actor(), now);
+    beginOutage(owner, now);
+    owner.identity = member;
+    owner.isSuspected = true;
+    isolation.addLost(owner.actor, now);
+  }
+
+  void onDown(Identity member, Event.DownReason reason, Moment now) {
+    Owner owner = owner(member.actor(), now);
+    Outage outage = beginOutage(owner, now);
+    if (outage.downAt == null) {
+      judge(owner, now); // the instances that pass now are kept
+      boolean isDoubted = reason == Event.DownReason.REPORTED && !owner.isSuspected;
+      outage.downAt = isDoubted ? now.plus(DOUBT_PERIOD) : now;
+      if (!owner.isSuspected || directory.keepsByPort(owner.actor)) { // probers have had no time
+        List.copyOf(outage.kept.keySet()).forEach(id -> outage.back(id, now));
+      }
+    }
+    if (reason == Event.DownReason.LEFT || reason == Event.DownReason.OTHER_CLUSTER) {
+      isolation.removeLost(owner.actor);
+    }
+    owner.identity = member;
+    owner.isSuspected = false;
+  }
+
+  void onRestartAnnounced(ActorId actor, HealthEntry.Restart entry, Moment now) {
+    long millis = Math.clamp(entry.keepMillis(), 0, settings.unsupervisedMax().toMillis());
+    Owner owner = owner(actor, now);
+    Moment since = unsupervisedSince(actor);
+    owner.restart.putIfAbsent(
+        entry.instance(), (since == null ? now : since).plus(Duration.ofMillis(millis)));
+  }
+
+  /// Drops an instance if its owner is, or soon turns out to be, unable to deregister it.
+  void onDeregistrationRequested(ActorId actor, String instance, Moment now) {
+    if (directory.instancesOf(actor).contains(instance)) {
+      owner(actor, now).deregistering.put(instance, now);
+    }
+  }
+
+  void onRegistration(ActorId actor, String instance, Moment now) {
+    owner(actor, now).deregistering.remove(instance);
+  }
+
+  private static Outage beginOutage(Owner owner, Moment now) {
+    if (owner.outage == null) {
+      owner.outage = new Outage(owner.identity == null ? null : owner.identity.generation(), now);
+      // A node that has just started may know the owner only from its stored members.
+      owner.outage.isWitnessed = owner.hasAnnounced;
+    } else if (owner.outage.isEnding) {
+      owner.outage.since = now;
+    }
+    owner.outage.isEnding = false;
+    owner.outage.returnedAt = null;
+    return owner.outage;
+  }
+
+  /// Continues the outage of an actor with the one that has taken over its node.
+  void onOwnerReplaced(ActorId before, @Nullable ActorId after, Moment now) {
+    isolation.removeLost(before);
+    Owner previous = owner(before, now);
+    Outage outage = previous.outage;
+    if (after != null && !after.equals(self) && outage != null) {
+      Owner next = owner(after, now);
+      outage.generation = null;
+      outage.returnedAt = ring.find(after) == null || next.isSuspected ? null : now;
+      next.outage = outage;
+      next.status = previous.status;
+      previous.outage = Outage.unwitnessed(now);
+    }
+  }
+
+  OwnerStatus statusOf(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner == null ? OwnerStatus.UP : owner.status;
+  }
+
+  /// Returns since when an owner does not supervise its instances, or null if it does.
+  @Nullable Moment unsupervisedSince(ActorId actor) {
+    Owner owner = owners.get(actor);
+    Outage outage = owner == null || actor.equals(self) ? null : owner.outage;
+    return outage == null || outage.isEnding ? null : outage.since;
+  }
+
+  boolean hasOutageExpired(ActorId actor, Moment now) {
+    Moment since = unsupervisedSince(actor);
+    return since != null && !since.plus(settings.unsupervisedMax()).isAfter(now);
+  }
+
+  boolean hasAnnouncedRestart(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner != null && owner.restart.containsKey("");
+  }
+
+  boolean hasLeft(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner != null && owner.hasLeft;
+  }
+
+  boolean isProbeable(ActorId actor, String instance) {
+    Owner owner = owners.get(actor);
+    return HealthEntry.canCarry(instance)
+        && directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
+  }
+
+  boolean isIsolated() {
+    return isolation.isIsolated();
+  }
+
+  boolean isBusy() {
+    return !pending.isEmpty();
+  }
+
+  /// Returns an owner whose announcement is overdue, each in turn, or null if there is none.
+  @Nullable ActorId nextAwaited() {
+    if (awaited.isEmpty()) {
+      return null;
+    }
+    awaited.addLast(awaited.getFirst());
+    return awaited.getLast();
+  }
+
+  void markPendingOutdated() {
+    outdated.addAll(pending);
+  }
+
+  /// Forgets the actors that are neither members nor owners, and revisits the verdicts that change
+  /// slowly with time.
+  void sweep(Moment now) {
+    owners
+        .keySet()
+        .removeIf(
+            actor ->
+                ring.find(actor) == null
+                    && !directory.isOwner(actor)
+                    && !pending.contains(actor)
+                    && !localProber.isTesting(actor)
+                    && !prober.owners().contains(actor));
+    for (Owner owner : owners.values()) {
+      if (owner.outage == null) {
+        owner.deregistering.values().removeIf(at -> now.isAfter(at.plus(REQUEST_WAIT)));
+      } else if (owner.status.agent() == Agent.UNREACHABLE && !isLastKnown(owner, now)) {
+        outdated.add(owner.actor);
+      }
+    }
+    outdated.addAll(prober.owners());
+    outdated.addAll(remotelyProbed);
+  }
+
+  /// Judges the owners whose inputs have changed.
+  void judgeOutdated(Moment now) {
+    if (isolation.update(ring.reachableCount(), settings.distrustsSelf(), now)) {
+      outdated.addAll(owners.keySet());
+    }
+    if (ring.takeChanged()) {
+      outdated.addAll(remotelyProbed);
+    }
+    while (!outdated.isEmpty()) { // a changed finding of this node outdates its owner once more
+      ActorId actor = outdated.removeFirst();
+      if (owners.containsKey(actor) || directory.isOwner(actor)) {
+        judge(owners.computeIfAbsent(actor, _ -> new Owner(actor, now)), now);
+      }
+    }
+  }
+
+  private void judge(Owner owner, Moment now) {
+    HealthLog log = gossip.logOf(owner.actor);
+    Presence presence = log == null ? null : log.presence();
+    owner.hasAnnounced |= presence != null;
+    updateHasLeft(owner, presence, now);
+    boolean hasLeft = owner.hasLeft;
+    endOutageIfSupervising(owner, log, now);
+    Outage outage = owner.outage;
+    if (outage == null
+        && owner.restart.containsKey("")
+        && (log == null || !log.announcesRestart())) {
+      owner.restart.clear(); // the restart was too fast for this node to notice
+    }
+    Set<String> remote = directory.remotelyProbed(owner.actor);
+    List<ActorId> probers =
+        outage == null && remote.isEmpty() ? List.of() : ring.probersOf(owner.actor);
+    var verdicts = new LinkedHashMap<String, Verdict>();
+    var probed = new LinkedHashSet<String>();
+    boolean isSelf = owner.actor.equals(self);
+    boolean isDown = isSelf ? hasLeft : outage != null && outage.isDown(now);
+    if (outage != null && hasLeft) {
+      outage.kept.clear();
+    } else if (outage != null) {
+      judgeUnsupervised(owner, outage, probers, verdicts, now);
+      if (!settings.unsupervisedMax().isZero()) {
+        outage.kept.keySet().stream()
+            .filter(id -> directory.mayOutliveOwner(owner.actor, id))
+            .forEach(probed::add);
+      }
+    }
+    judgeRemotelyProbed(owner, remote, probers, verdicts, now);
+    remote.stream()
+        .filter(id -> outage == null || !(isDown || outage.dropped.contains(id)))
+        .forEach(probed::add);
+    probed.removeIf(id -> !isProbeable(owner.actor, id));
+    boolean isProber = probers.contains(self);
+    prober.assign(
+        owner.actor,
+        new PeerProber.Assignment(
+            isProber ? probed : Collections.emptySet(),
+            isProber && outage != null && !outage.isEnding && !isExpired(outage, now)
+                ? outage.dropped
+                : Collections.emptySet(),
+            owner.isSuspected && owner.hasAnnounced && !isDown ? owner.identity : null,
+            supervisionOf(owner, isDown, now),
+            id -> outage == null || outage.acceptsOpenPort(id, owner.restart, now),
+            owner.isOnLoopback()),
+        now);
+    judgeFromHere(owner, isDown, verdicts, now);
+    setMember(remotelyProbed, owner.actor, !remote.isEmpty());
+    setMember(
+        pending,
+        owner.actor,
+        outage != null
+            && (!outage.kept.isEmpty() || (!isSelf && (!isDown || outage.returnedAt != null))));
+    publish(owner, isDown, verdicts, now);
+  }
+
+  private static Supervision supervisionOf(Owner owner, boolean isDown, Moment now) {
+    Outage outage = owner.outage;
+    if (outage == null || outage.isEnding) {
+      return Supervision.ACTIVE;
+    } else if (owner.restart.containsKey("") && outage.acceptsOpenPort("", owner.restart, now)) {
+      return Supervision.RESTARTING;
+    }
+    return isDown && outage.returnedAt == null ? Supervision.DOWN : Supervision.IN_DOUBT;
+  }
+
+  /// Leaves out the instances that would be returned, but that this node cannot connect to.
+  private void judgeFromHere(
+      Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
+    ActorId actor = owner.actor;
+    if (!isDown && owner.identity != null && isolation.isCutOffFrom(actor)) {
+      localProber.watch(owner.identity); // a node that cannot send may still hear a refutation
+    }
+    if (!localProber.isTesting(actor)) {
+      return;
+    }
+    var tested = new LinkedHashSet<String>();
+    for (String id : directory.instancesOf(actor)) {
+      if ((verdicts.containsKey(id) ? verdicts.get(id) == Verdict.UNSUPERVISED : !isDown)
+          && directory.isPassing(actor, id)
+          && isProbeable(actor, id)) {
+        tested.add(id);
+      }
+    }
+    if ((isDown && isolation.isCutOffFrom(actor))
+        || (tested.isEmpty() && ring.find(actor) == null)
+        || !directory.isOwner(actor)) {
+      localProber.unwatch(actor, now);
+      return;
+    }
+    localProber.assign(actor, tested, now);
+    tested.stream()
+        .filter(id -> localProber.isUnreachable(actor, id))
+        .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
+  }
+
+  /// Returns whether this node lost an owner in its own isolation, and not too long ago.
+  private boolean isLastKnown(Owner owner, Moment now) {
+    Duration limit = Collections.max(List.of(LAST_KNOWN_MAX, settings.unsupervisedMax()));
+    return isolation.isCutOffFrom(owner.actor)
+        && owner.outage != null
+        && owner.outage.since.plus(limit).isAfter(now);
+  }
+
+  private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
+    if (presence == null) {
+      return; // the log of a node that has left is forgotten
+    }
+    boolean hadLeft = owner.hasLeft;
+    owner.hasLeft =
+        presence.hasLeft()
+            && (owner.identity == null
+                || !owner.identity.generation().isAfter(presence.generation()));
+    if (owner.hasLeft && !owner.actor.equals(self)) {
+      beginOutage(owner, now).downAt = now;
+      isolation.removeLost(owner.actor);
+    } else if (hadLeft && owner.outage != null && ring.find(owner.actor) != null) {
+      owner.outage.returnedAt = now;
+    }
+  }
+
+  private static void setMember(Set<ActorId> set, ActorId actor, boolean isMember) {
+    var _ = isMember ? set.add(actor) : set.remove(actor);
+  }
+
+  private boolean isExpired(Outage outage, Moment now) {
+    return !outage.since.plus(settings.unsupervisedMax()).isAfter(now);
+  }
+
+  /// A refuted suspicion ends an outage at once. A new generation may be a restart, which has made
+  /// the owner's earlier results obsolete, so its log must first say what it has checked.
+  private void endOutageIfSupervising(Owner owner, @Nullable HealthLog log, Moment now) {
+    Outage outage = owner.outage;
+    Identity member = owner.identity;
+    if (outage == null || outage.returnedAt == null || member == null) {
+      awaited.remove(owner.actor);
+      return;
+    }
+    Set<String> unchecked = log == null ? Collections.emptySet() : log.unchecked();
+    if (!outage.isEnding) {
+      Duration wait = owner.hasAnnounced ? ANNOUNCEMENT_WAIT : FIRST_ANNOUNCEMENT_WAIT;
+      boolean isSupervising =
+          member.generation().equals(outage.generation)
+              || (log != null && log.isComplete() && Gossip.isCurrent(log, member))
+              || now.isAfter(outage.returnedAt.plus(wait));
+      setMember(awaited, owner.actor, !isSupervising);
+      if (!isSupervising) {
+        return;
+      }
+      outage.end(unchecked, owner.status, member.generation(), now);
+      owner.restart.clear();
+      owner.deregistering.clear();
+    }
+    outage.kept.keySet().retainAll(unchecked);
+    outage.dropped.retainAll(unchecked);
+    if (outage.kept.isEmpty() && outage.dropped.isEmpty()) {
+      owner.outage = null;
+    }
+  }
+
+  private void judgeUnsupervised(
+      Owner owner,
+      Outage outage,
+      List<ActorId> probers,
+      Map<String, Verdict> verdicts,
+      Moment now) {
+    ActorId actor = owner.actor;
+    HealthLog log = gossip.logOf(actor);
+    boolean isSelf = actor.equals(self);
+    // This node has no view of its own instances from before its start, so it adopts its peers'.
+    Set<String> affected =
+        (isSelf || outage.isEnding) && log != null ? log.unchecked() : directory.instancesOf(actor);
+    boolean isDown = outage.isDown(now) && !isSelf;
+    boolean isCutOff = isLastKnown(owner, now);
+    boolean isProbing = !settings.unsupervisedMax().isZero();
+    // Probers withdraw when they see the owner return, which this node may see later.
+    boolean isReturning =
+        !isSelf
+            && (outage.returnedAt != null
+                || (log != null
+                    && log.isPresenceRecent(Outage.UNBACKED_MAX, now)
+                    && isNewerThan(log.presence(), owner.identity)));
+    outage.kept.keySet().retainAll(affected);
+    for (String id : affected) {
+      if (!directory.isPassing(actor, id)) {
+        outage.kept.remove(id);
+        continue;
+      }
+      boolean isDeregistered = owner.deregistering.containsKey(id);
+      if (isDeregistered) {
+        outage.drop(id);
+      }
+      Evidence evidence =
+          isProbing ? Evidence.of(actor, id, probers, ring, gossip, now) : Evidence.INCOMPLETE;
+      boolean mayOutliveOwner =
+          isSelf
+              || (!isExpired(outage, now)
+                  && directory.mayOutliveOwner(actor, id)
+                  && (evidence == Evidence.CONFIRMED || isProbeable(actor, id)));
+      boolean isBacked =
+          outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : isCutOff;
+      if (outage.keeps(id, evidence, isBacked, mayOutliveOwner, now)) {
+        if (isDown) {
+          verdicts.put(id, Verdict.UNSUPERVISED);
+        }
+      } else if (isCutOff && evidence != Evidence.FAILING && !isDeregistered) {
+        verdicts.put(id, isProbing ? Verdict.LAST_KNOWN : Verdict.UNSUPERVISED);
+      } else if (!isDown) {
+        verdicts.put(id, Verdict.DROPPED);
+      }
+    }
+  }
+
+  private static boolean isNewerThan(@Nullable Presence presence, @Nullable Identity member) {
+    return presence != null && member != null && presence.generation().isAfter(member.generation());
+  }
+
+  /// An instance stays out until a prober reaches it, so that a change of probers does not bring it
+  /// back for a moment.
+  private void judgeRemotelyProbed(
+      Owner owner,
+      Set<String> remote,
+      List<ActorId> probers,
+      Map<String, Verdict> verdicts,
+      Moment now) {
+    owner.unreachable.retainAll(probers.isEmpty() ? Collections.emptySet() : remote);
+    for (String id : remote) {
+      switch (Evidence.of(owner.actor, id, probers, ring, gossip, now)) {
+        case CONFIRMED -> owner.unreachable.remove(id);
+        case FAILING, UNREACHABLE -> {
+          if (unsupervisedSince(owner.actor) == null) {
+            owner.unreachable.add(id);
+          }
+        }
+        case LOST, INCOMPLETE -> {} // during an outage, that decides
+      }
+      if (owner.unreachable.contains(id)) {
+        verdicts.put(id, Verdict.UNREACHABLE);
+      }
+    }
+  }
+
+  private void publish(Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
+    boolean isUnreachable =
+        isLastKnown(owner, now) && (isDown || verdicts.containsValue(Verdict.LAST_KNOWN));
+    if (isUnreachable && !isDown) { // the default verdict changes with the agent's state
+      directory
+          .instancesOf(owner.actor)
+          .forEach(id -> verdicts.putIfAbsent(id, Verdict.SUPERVISED));
+    }
+    var status =
+        new OwnerStatus(
+            isUnreachable ? Agent.UNREACHABLE : isDown ? Agent.DOWN : Agent.UP, verdicts);
+    if (!status.equals(owner.status)) {
+      owner.status = status;
+      out.accept(new HealthEffect.StatusChanged(owner.actor, status));
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.verdigris.discovery.healthtracker;
+
+import dev.verdigris.discovery.catalog.CatalogEditor;
+import dev.verdigris.discovery.environment.Probes;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.healthprotocol.InstanceDirectory;
+import dev.verdigris.healthprotocol.ProbePlan;
+import dev.verdigris.model.ActorId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Relates the catalog, which knows nodes by name, to the health protocol, which knows actors. It
+/// reads the edit in progress, so the protocol judges a new row before any client sees it.
+final class OwnerDirectory implements InstanceDirectory {
+  private final Supplier<CatalogEditor> editor;
+  private final Probes probes;
+  private final Map<String, ActorId> owners = new HashMap<>();
+
+  /// An actor has a second name only while it is being renamed, or if a user forges a row.
+  private final Map<ActorId, List<String>> names = new HashMap<>();
+
+  /// The nodes whose owners run release 0.3.0.
+  private final Set<String> keptByPort = new HashSet<>();
+
+  OwnerDirectory(Supplier<CatalogEditor> editor, Probes probes) {
+    this.probes = probes;
+    this.editor = editor;
+  }
+
+  /// @return the previous owner
+  @Nullable ActorId setOwner(String name, @Nullable ActorId owner, boolean sharesChecks) {
+    var _ = owner == null || sharesChecks ? keptByPort.remove(name) : keptByPort.add(name);
+    ActorId before = owner == null ? owners.remove(name) : owners.put(name, owner);
+    if (before != null && !before.equals(owner)) {
+      names.computeIfPresent(before, (_, all) -> all.remove(name) && all.isEmpty() ? null : all);
+    }
+    if (owner != null && !owner.equals(before)) {
+      names.computeIfAbsent(owner, _ -> new ArrayList<>(1)).add(name);
+    }
+    return before;
+  }
+
+  @Nullable ActorId ownerOf(String name) {
+    return owners.get(name);
+  }
+
+  Set<ActorId> owners() {
+    return names.keySet();
+  }
+
+  List<String> namesOf(ActorId owner) {
+    return names.getOrDefault(owner, List.of());
+  }
+
+  /// Returns the name of an actor's node, or else its ID, under which the catalog has nothing.
+  String nameOf(ActorId owner) {
+    List<String> all = names.get(owner);
+    return all == null ? owner.toUuidString() : all.getFirst();
+  }
+
+  /// Returns how peers test an instance, or null if it does not exist.
+  @Nullable PeerTests testsOf(ActorId owner, String instance) {
+    Service service = serviceOf(owner, instance);
+    String address = service == null ? null : addressOf(owner, service);
+    if (service == null || address == null) {
+      return null;
+    }
+    boolean isByPort =
+        keepsByPort(owner) || "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
+    return PeerTests.of(
+        service, address, isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance));
+  }
+
+  private @Nullable Service serviceOf(ActorId owner, String instance) {
+    return editor.get().servicesOf(nameOf(owner)).get(instance);
+  }
+
+  private @Nullable String addressOf(ActorId owner, Service service) {
+    Node node = editor.get().node(nameOf(owner));
+    return node == null ? null : service.address().isEmpty() ? node.address() : service.address();
+  }
+
+  @Override
+  public boolean isOwner(ActorId actor) {
+    return names.containsKey(actor);
+  }
+
+  @Override
+  public Set<String> instancesOf(ActorId owner) {
+    return isOwner(owner) ? editor.get().servicesOf(nameOf(owner)).keySet() : Set.of();
+  }
+
+  @Override
+  public Set<String> remotelyProbed(ActorId owner) {
+    return isOwner(owner) ? editor.get().remotelyProbed(nameOf(owner)) : Set.of();
+  }
+
+  @Override
+  public boolean isPassing(ActorId owner, String instance) {
+    return instancesOf(owner).contains(instance)
+        && editor.get().reportedStatus(nameOf(owner), instance) != Status.CRITICAL;
+  }
+
+  @Override
+  public boolean keepsByPort(ActorId owner) {
+    return keptByPort.contains(nameOf(owner));
+  }
+
+  @Override
+  public boolean mayOutliveOwner(ActorId owner, String instance) {
+    Service service = serviceOf(owner, instance);
+    return service != null && service.mayOutliveOwner();
+  }
+
+  @Override
+  public boolean isProbeable(ActorId owner, String instance, boolean isOwnerOnLoopback) {
+    Service service = serviceOf(owner, instance);
+    String address = service == null ? null : addressOf(owner, service);
+    return service != null
+        && address != null
+        && probes.mayProbe(address, isOwnerOnLoopback)
+        && (service.port() != 0
+            || !Objects.requireNonNull(testsOf(owner, instance)).ports().isEmpty());
+  }
+
+  @Override
+  public ProbePlan planOf(ActorId owner, String instance) {
+    PeerTests tests = testsOf(owner, instance);
+    return tests == null ? new ProbePlan(0, List.of(), false) : tests.plan();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.verdigris.node.status;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// Publishes whether one actor has caught up with its peers. Thread-safe.
+///
+/// A node is *caught up* once it has applied everything that its peers had when it met them. It is
+/// *ready* once it is caught up or has waited in vain for a peer until the catch-up timeout. Code
+/// that acts on the absence of rows should wait until the node is ready. Neither state is lost
+/// again during the actor's lifetime.
+public final class CatchUpStatus {
+  private final Milestone ready = new Milestone();
+  private final Milestone caughtUp = new Milestone();
+
+  private static final class Milestone {
+    private final CountDownLatch reached = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> listeners = new CompletableFuture<>();
+
+    void reach() {
+      reached.countDown();
+      listeners.complete(true);
+    }
+
+    boolean isReached() {
+      return reached.getCount() == 0;
+    }
+
+    void whenReached(Runnable action) {
+      var _ = listeners.thenRun(() -> Thread.ofVirtual().name("catch-up-listener").start(action));
+    }
+  }
+
+  /// Returns whether the node is caught up, or has stopped waiting because it is isolated.
+  public boolean isReady() {
+    return ready.isReached();
+  }
+
+  /// Returns whether the node has applied everything that its peers had when it met them.
+  public boolean isCaughtUp() {
+    return caughtUp.isReached();
+  }
+
+  /// Runs `action` once, on a new virtual thread, as soon as [#isReady] is true. It never runs if
+  /// the actor ends first.
+  public void whenReady(Runnable action) {
+    ready.whenReached(action);
+  }
+
+  /// Like [#whenReady], for [#isCaughtUp]. A node that became ready while it was isolated catches
+  /// up later, and only then has the rows that its peers kept for it.
+  public void whenCaughtUp(Runnable action) {
+    caughtUp.whenReached(action);
+  }
+
+  /// Waits until [#isReady] is true.
+  public void awaitReady() throws InterruptedException {
+    ready.reached.await();
+  }
+
+  /// Waits until [#isReady] is true.
+  ///
+  /// @return false if the timeout elapsed first
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    return ready.reached.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+  }
+
+  /// Records that the node has stopped waiting for peers. Only the node's runtime calls this.
+  public void markReady() {
+    ready.reach();
+  }
+
+  /// Records that the node has caught up. Only the node's runtime calls this.
+  public void markCaughtUp() {
+    caughtUp.reach();
+    ready.reach();
+  }
+}
