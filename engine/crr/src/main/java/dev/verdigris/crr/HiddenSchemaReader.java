@@ -1,5 +1,6 @@
 package dev.verdigris.crr;
 
+import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Names;
@@ -11,6 +12,7 @@ import dev.verdigris.crr.types.HiddenSchemaStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -28,10 +30,18 @@ public final class HiddenSchemaReader {
       var tables = new Tables(sql);
       tables.refresh();
       var absent = new ArrayList<HiddenSchemaStats.Absent>();
+      // What DDL has dropped only waits for its collection, and is no difference between schemas.
+      var drops = new DropMarks(sql, tables);
+      Set<String> droppedTables = drops.tables();
       for (ReplicatedTable table : tables.all()) {
+        if (!table.isPresent()
+            && droppedTables.contains(table.identity())
+            && sql.queryLong(new TableSql(table).countRows()) == 0) {
+          continue;
+        }
         List<String> columns =
             IntStream.range(0, table.columns().size())
-                .filter(column -> !table.hasColumn(column))
+                .filter(column -> !table.hasColumn(column) && drops.of(table, column) == null)
                 .mapToObj(table::columnIdentity)
                 .filter(column -> !column.equals(ReplicationObjects.FREE_COLUMN))
                 .toList();

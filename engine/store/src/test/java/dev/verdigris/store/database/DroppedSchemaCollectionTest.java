@@ -136,6 +136,18 @@ class DroppedSchemaCollectionTest {
   }
 
   @Test
+  void whatAwaitsCollectionIsNotReportedAsMissingFromTheSchema() {
+    write(one, CREATE, FILL);
+    write(one, "ALTER TABLE t DROP COLUMN b");
+    assertThat(Rows.text(one, SHADOW_VALUES)).isEqualTo("2500");
+    assertThat(HiddenSchemaReader.read(one.core().engine().sql()).absent()).isEmpty();
+
+    write(one, "DROP TABLE t");
+    assertThat(Rows.text(one, ABSENT_TABLES)).isNotEmpty();
+    assertThat(HiddenSchemaReader.read(one.core().engine().sql()).absent()).isEmpty();
+  }
+
+  @Test
   void droppedColumnIsRemovedAfterTheRetention() {
     Replica withoutDdl = open(Ddl.LOCAL);
     write(one, CREATE, FILL);
