@@ -156,7 +156,7 @@ browserTest("signing in needs a valid token, which lasts until signing out", asy
 
 browserTest("the cluster view lists the members and charts their writes", async (page) => {
   await open(page, ams, "cluster");
-  await seeAll(rows(region(page, "Members")), /^amsthis node/, /^fra.*≥ 0\.2\.0.*\d m?s$/, /^lon.*\d m?s$/);
+  await seeAll(rows(region(page, "Members")), /^amsthis node/, /^fraAlive.*\d m?s$/, /^lon.*\d m?s$/);
   let isWriting = true;
   const writers = [ams, fra, lon].map(async (node, i) => {
     while (isWriting) {
@@ -225,7 +225,7 @@ browserTest("the cluster view handles 1,000 members", async (page) => {
   await press(table, "Alive");
   await see(table, /^1–50 of 996$/);
   await press(table, "Suspect");
-  await seeAll(rows(table), /^00000807.*1,200 versions 42 s ago/, /^00000407.*5 missing/, /^00000007.*0\.1\.0/);
+  await seeAll(rows(table), /^00000807.*1,200 versions 42 s ago/, /^00000407.*5 missing/, /^00000007.*In sync/);
   await page.getByLabel("Filter members").fill("10.0.1.151");
   await seeAll(rows(table), /^00000407/);
 });
