@@ -50,7 +50,9 @@ public final class ClusterCommand extends CommandGroup {
       name = "confirm-members",
       description =
           "Declare that the hosts that are down are not running behind a network partition, so that"
-              + " tombstone collection continues without them. It resolves the problem no_quorum.")
+              + " tombstone collection continues without them. It resolves the problem no_quorum."
+              + " If they are running, deleted rows can remain on them, or they must rebuild their"
+              + " databases.")
   void confirmMembers() {
     send(BasicCommand.CONFIRM_MEMBERS);
   }

@@ -49,8 +49,9 @@ public final class PeerChecks {
                     + peer.text("why"),
                 "check that the peer is running, that UDP is allowed in both directions, and that"
                     + " both nodes have certificates from the same CA; if the peer is gone for"
-                    + " good, retire it with `verdigris node remove NAME` or remove it from"
-                    + " gossip.bootstrap"));
+                    + " good, wait until the cluster forgets it, or retire it now with `verdigris"
+                    + " node remove NAME`; `verdigris node list` shows its name; also remove it"
+                    + " from any gossip.bootstrap"));
       }
     }
     if (stats.number("peers") == 0
