@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class VersionLogTest {
-  /// Each local update reads the log. Compiling that query again would cost a fifth of the update.
+  /// Each local update reads the log. Compiling that query again would cost a sixth of the update.
   @Test
   void readingTheLocalSiteDoesNotCompileTheQueriesAgain() {
     try (var connection = Connection.openMemory();
