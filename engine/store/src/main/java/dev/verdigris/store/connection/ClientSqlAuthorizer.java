@@ -350,8 +350,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
                   + " and its rows exist only on this node"
                   + (!allowsClusterDdl()
                       ? "; to replicate it, define it in the schema files of all nodes and run"
-                            + " `verdigris reload`, or create it with db.ddl = \"cluster\" on all"
-                            + " nodes"
+                          + " `verdigris reload`, or create it with db.ddl = \"cluster\" on all"
+                          + " nodes"
                       : action == Action.CREATE_TABLE
                           ? "; to replicate it, add a primary key with ALTER TABLE … ADD PRIMARY"
                               + " KEY (…)"
