@@ -251,7 +251,8 @@ class RulesTest {
             peers(
                 stats(), List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))), List.of(peer)))
         .singleElement()
-        .satisfies(found -> assertThat(found.fix()).contains("remove it from gossip.bootstrap"));
+        .satisfies(
+            found -> assertThat(found.fix()).contains("remove it from any gossip.bootstrap"));
   }
 
   @Test
