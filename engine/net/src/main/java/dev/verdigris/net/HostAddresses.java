@@ -8,7 +8,9 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the addresses at which peers can reach this host. Thread-safe.
@@ -48,6 +50,26 @@ public final class HostAddresses {
       return true;
     } catch (SocketException _) {
       return false;
+    }
+  }
+
+  /// Returns the MTU of the interface that has `address`. For an address that no interface lists,
+  /// such as a wildcard, it is the largest of any interface except loopback.
+  static OptionalInt linkMtu(InetAddress address) {
+    try {
+      var own = NetworkInterface.getByInetAddress(address);
+      if (own != null || address.isLoopbackAddress()) {
+        return own == null ? OptionalInt.empty() : OptionalInt.of(own.getMTU());
+      }
+      var sizes = IntStream.builder();
+      for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+        if (!each.isLoopback()) {
+          sizes.add(each.getMTU());
+        }
+      }
+      return sizes.build().max();
+    } catch (SocketException _) {
+      return OptionalInt.empty(); // path MTU discovery finds the size, only more slowly
     }
   }
 

@@ -57,13 +57,12 @@ final class QuicCodecs {
   }
 
   private static <B extends QuicCodecBuilder<B>> B common(B builder, TransportConfig config) {
-    boolean discover = config.maxMtuBytes() == 0;
+
     return builder
         .maxIdleTimeout(config.times().idleTimeout().toMillis(), TimeUnit.MILLISECONDS)
-        .maxSendUdpPayloadSize(
-            discover ? TransportConfig.MTU_BYTES_DISCOVERED_MAX : config.maxMtuBytes())
+        .maxSendUdpPayloadSize(config.sentBytesMax())
         .maxRecvUdpPayloadSize(config.receivedBytesMax())
-        .discoverPmtu(discover)
+        .discoverPmtu(config.maxMtuBytes() == 0)
         .maxAckDelay(DelayedAcks.ADVERTISED_DELAY.toMillis(), TimeUnit.MILLISECONDS)
         .initialMaxData(CONNECTION_WINDOW_BYTES)
         .hystart(false) // it left slow start at the first burst: 4 to 8 times slower

@@ -26,8 +26,11 @@ public record TransportConfig(
   /// The smallest UDP payload that every QUIC path carries (RFC 9000 section 14).
   public static final int MTU_BYTES_MIN = 1_200;
 
-  /// The upper limit of path MTU discovery: Ethernet jumbo frames minus the IPv6 and UDP headers.
-  static final int MTU_BYTES_DISCOVERED_MAX = 8_952;
+  private static final int JUMBO_FRAME_BYTES = 9_000;
+  private static final int IPV6_AND_UDP_HEADER_BYTES = 48;
+
+  /// The upper limit of path MTU discovery.
+  private static final int MTU_BYTES_DISCOVERED_MAX = JUMBO_FRAME_BYTES - IPV6_AND_UDP_HEADER_BYTES;
 
   /// The largest UDP payload that is received, unless `maxMtuBytes` is larger.
   private static final int RECEIVED_BYTES_MAX = MTU_BYTES_DISCOVERED_MAX;
@@ -69,6 +72,20 @@ public record TransportConfig(
   /// Returns the largest datagram that fits every usable path. SWIM packets stay within this size.
   public int datagramBytesMax() {
     return Math.max(maxMtuBytes, MTU_BYTES_MIN) - DATAGRAM_OVERHEAD_BYTES;
+  }
+
+  /// Returns the largest UDP payload that is sent. Path MTU discovery tries this size first, and
+  /// needs about 50 round trips if that fails, so it does not exceed what the local link carries.
+  int sentBytesMax() {
+    if (maxMtuBytes != 0) {
+      return maxMtuBytes;
+    }
+    InetAddress local = advertisedAddress == null ? bindAddress.getAddress() : advertisedAddress;
+    return payloadBytesOf(HostAddresses.linkMtu(local).orElse(JUMBO_FRAME_BYTES));
+  }
+
+  static int payloadBytesOf(int linkMtu) {
+    return Math.clamp(linkMtu - IPV6_AND_UDP_HEADER_BYTES, MTU_BYTES_MIN, MTU_BYTES_DISCOVERED_MAX);
   }
 
   /// Returns the largest UDP payload that is received. It is advertised to peers, because the
