@@ -3,6 +3,7 @@ package dev.verdigris.healthprotocol;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// | may not outlive its owner | down | any | dropped |
 /// | any | any | `FAILING` | left out |
 /// | any | any | `CONFIRMED` | in the answers, and backed |
+/// | `FAILING` since it was last confirmed | any | `INCOMPLETE`, `UNREACHABLE` | left out |
 /// | any | not down | `INCOMPLETE`, `UNREACHABLE` | in the answers |
 /// | any | down | `INCOMPLETE` | in the answers until [#GRACE] after its last backing, then left out |
 final class Outage {
@@ -61,6 +63,10 @@ final class Outage {
   final Map<String, Backing> kept = new LinkedHashMap<>();
 
   final Set<String> dropped = new LinkedHashSet<>();
+
+  /// The kept instances that failed a check, and have not been confirmed since. A change of probers
+  /// or a port that closes must not bring them back.
+  private final Set<String> failing = new HashSet<>();
 
   /// Whether this node saw the outage begin, so that [#since] is its real start.
   boolean isWitnessed = true;
@@ -115,6 +121,11 @@ final class Outage {
     if (dropped.contains(instance)) {
       return false;
     }
+    if (evidence == Evidence.FAILING) {
+      failing.add(instance);
+    } else if (evidence == Evidence.CONFIRMED || !kept.containsKey(instance)) {
+      failing.remove(instance);
+    }
     boolean isDown = isDown(now);
     if (evidence == Evidence.CONFIRMED || (isBacked && evidence != Evidence.FAILING)) {
       back(instance, now);
@@ -133,7 +144,7 @@ final class Outage {
       drop(instance);
       return false;
     }
-    return (!isDown && evidence != Evidence.FAILING) || backing.until.isAfter(now);
+    return !failing.contains(instance) && (!isDown || backing.until.isAfter(now));
   }
 
   /// Returns the owner's instances to its own checks, except for those that it has not checked
@@ -141,6 +152,7 @@ final class Outage {
   void end(Set<String> unchecked, OwnerStatus status, Timestamp newGeneration, Moment now) {
     kept.clear();
     dropped.clear();
+    failing.clear();
     for (String instance : unchecked) {
       switch (status.verdictOf(instance)) {
         case SUPERVISED, UNSUPERVISED, UNREACHABLE_FROM_HERE -> back(instance, now);
