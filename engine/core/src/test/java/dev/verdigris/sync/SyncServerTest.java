@@ -111,8 +111,10 @@ class SyncServerTest {
   @Test
   void oversizedStateIsTruncated() {
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
-    for (int i = 0; i <= AdvertisedSyncState.ACTORS_MAX; i++) {
-      versionsByActor.put(actor(i), localState.get(SELF));
+    versionsByActor.put(SELF, localState.get(SELF));
+    for (long i = 1; i <= AdvertisedSyncState.ACTORS_MAX; i++) {
+      // Spread like random IDs, so that they do not share one leaf of the trie.
+      versionsByActor.put(new ActorId(i << 47, i), localState.get(SELF));
     }
     var large =
         new SyncServer(
