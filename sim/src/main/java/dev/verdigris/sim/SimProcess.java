@@ -202,12 +202,11 @@ final class SimProcess {
   }
 
   private void resume() {
-    if (isPaused()) {
-      schedule.at(host.pausedUntilNanos, this::resume);
-      return;
-    }
-    while (!deferred.isEmpty()) {
+    while (!deferred.isEmpty() && !isPaused()) {
       deferred.remove().run();
+    }
+    if (!deferred.isEmpty()) {
+      schedule.at(host.pausedUntilNanos, this::resume);
     }
   }
 

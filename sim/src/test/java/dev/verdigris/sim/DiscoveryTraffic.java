@@ -22,11 +22,10 @@ final class DiscoveryTraffic {
   /// The first packet of a connection is padded (RFC 9000, 14.1).
   static final int INITIAL_BYTES = 1_228;
 
-  /// What each end sends to establish a connection, of which the handshake is a third. The rest
-  /// discovers the MTU of an Ethernet link, in about 50 round trips.
-  static final int CLIENT_HANDSHAKE_BYTES = 9_800;
+  /// What each end sends to establish a connection, with one probe for the MTU of an Ethernet link.
+  static final int CLIENT_HANDSHAKE_BYTES = 5_700;
 
-  static final int SERVER_HANDSHAKE_BYTES = 9_500;
+  static final int SERVER_HANDSHAKE_BYTES = 5_000;
 
   static final int SYN_BYTES = 60;
   private static final int RESET_BYTES = 40;
@@ -96,6 +95,8 @@ final class DiscoveryTraffic {
       if (isReachable(from, to)) {
         sent[from.index] += CLIENT_HANDSHAKE_BYTES;
         sent[to.index] += SERVER_HANDSHAKE_BYTES;
+        cores.spend(from, SharedCores.HANDSHAKE);
+        cores.spend(to, SharedCores.HANDSHAKE);
         enter(State.UP, 0);
         queued.forEach(Runnable::run);
         queued.clear();
@@ -142,11 +143,14 @@ final class DiscoveryTraffic {
   }
 
   private final DiscoveryCluster cluster;
+  private final SharedCores cores;
   private final long[] sent;
   private final Map<List<DiscoveryHost>, Connection> connections = new LinkedHashMap<>();
 
-  DiscoveryTraffic(DiscoveryCluster cluster) {
+  /// @param cores the number of cores that all hosts share
+  DiscoveryTraffic(DiscoveryCluster cluster, int cores) {
     this.cluster = cluster;
+    this.cores = new SharedCores(cluster, cores);
     sent = new long[cluster.hosts.size()];
     runTimers();
   }
@@ -179,6 +183,7 @@ final class DiscoveryTraffic {
   void onProbe(DiscoveryHost from, DiscoveryHost to, boolean isAnswered, boolean isCheck) {
     if (from != to) {
       sent[from.index] += SYN_BYTES;
+      cores.spend(from, SharedCores.PORT_TEST);
       if (isAnswered) {
         sent[from.index] += isCheck ? CHECK_BYTES : RESET_BYTES;
         sent[to.index] += SYN_BYTES + (isCheck ? CHECK_BYTES : 0);

@@ -60,9 +60,9 @@ final class FleetPrediction implements AutoCloseable {
   private Runnable heal = () -> {};
 
   /// Starts a cluster in which every host has one instance of each service.
-  FleetPrediction(int hosts, int services, List<Integer> asking, long seed) {
+  FleetPrediction(int hosts, int cores, int services, List<Integer> asking, long seed) {
     cluster = new DiscoveryCluster(hosts, seed);
-    traffic = new DiscoveryTraffic(cluster);
+    traffic = new DiscoveryTraffic(cluster, cores);
     cluster.traffic = traffic;
     this.services = services;
     this.asking = select(asking);
@@ -88,10 +88,11 @@ final class FleetPrediction implements AutoCloseable {
   public static void main(String[] args) throws IOException {
     var seeds = new ArrayList<double[]>();
     int hosts = Integer.parseInt(args[1]);
+    int cores = Runtime.getRuntime().availableProcessors();
     int seedCount = hosts <= 20 ? 5 : 2; // a larger cluster takes longer, and varies less
     for (int seed = 1; seed <= seedCount; seed++) {
       try (var prediction =
-          new FleetPrediction(hosts, Integer.parseInt(args[2]), numbers(args[3]), seed)) {
+          new FleetPrediction(hosts, cores, Integer.parseInt(args[2]), numbers(args[3]), seed)) {
         Stream<Result> results = Stream.of(args).skip(4).map(Phase::parse).map(prediction::run);
         seeds.add(results.flatMapToDouble(Result::columns).toArray());
       }

@@ -15,7 +15,7 @@ class FleetPredictionTest {
   @Test
   @Tag("long")
   void faultsCostAFewSecondsPerLostInstanceAndMoreTraffic() {
-    try (var prediction = new FleetPrediction(8, 2, List.of(4, 5), 1)) {
+    try (var prediction = new FleetPrediction(8, 8, 2, List.of(4, 5), 1)) {
       Result idle = prediction.run(Phase.parse("5:8[]"));
       Result death = prediction.run(Phase.parse("10:6[]"));
       Result partition = prediction.run(Phase.parse("15:6[3, 4, 6]"));
@@ -34,7 +34,7 @@ class FleetPredictionTest {
   @Test
   void messageWaitsForTheNextRetransmissionOfADialAfterAPartition() {
     try (var cluster = new DiscoveryCluster(2, 1)) {
-      var traffic = new DiscoveryTraffic(cluster);
+      var traffic = new DiscoveryTraffic(cluster, 2);
       cluster.hosts.forEach(cluster::start);
       Runnable heal =
           cluster.cut(cluster.hosts.subList(0, 1), cluster.hosts.subList(1, 2), true, true);
@@ -55,7 +55,7 @@ class FleetPredictionTest {
   void messagesToAHostWithoutAnAgentCostOneDialWithItsRetransmissions() {
     try (var cluster = new DiscoveryCluster(2, 1)) {
       DiscoveryHost sender = cluster.hosts.getFirst();
-      var traffic = new DiscoveryTraffic(cluster);
+      var traffic = new DiscoveryTraffic(cluster, 2);
       cluster.start(sender);
 
       traffic.whenConnected(sender, cluster.hosts.getLast(), () -> fail("sent"));
@@ -64,6 +64,19 @@ class FleetPredictionTest {
 
       assertThat(traffic.sentBytes(sender)).isEqualTo(4 * DiscoveryTraffic.INITIAL_BYTES);
       assertThat(traffic.sentBytes(cluster.hosts.getLast())).isZero();
+    }
+  }
+
+  @Test
+  void workTakesLongerOnceMoreHostsAreBusyThanThereAreCores() {
+    try (var cluster = new DiscoveryCluster(4, 1)) {
+      var cores = new SharedCores(cluster, 2);
+
+      cluster.hosts.forEach(host -> cores.spend(host, Duration.ofMillis(10)));
+
+      assertThat(cluster.hosts)
+          .map(host -> (host.machine.pausedUntilNanos - cluster.now()) / 1_000_000)
+          .containsExactly(10L, 10L, 15L, 20L);
     }
   }
 }
