@@ -8,15 +8,14 @@ import java.util.function.Consumer;
 /// Makes G1's periodic collections rare while the heap size is stable.
 ///
 /// They return memory after a load, which takes several in a row. Once the heap has shrunk, they
-/// only pause the node and mark the same objects again. After each one, the first call of every
-/// compiled method is also slower, which a node with little work pays on most requests.
+/// only pause the node and mark the same objects again.
 final class PeriodicGcTuner {
   private static final String OPTION = "G1PeriodicGCInterval";
 
   /// The interval that the launcher sets. Any other is the operator's choice, and is left alone.
   static final Duration FREQUENT = Duration.ofSeconds(5);
 
-  static final Duration RARE = Duration.ofMinutes(5);
+  static final Duration RARE = Duration.ofSeconds(30);
 
   /// The heap is stable after this many polls, which cover two complete cycles of collections.
   static final int STABLE_POLLS = 12;

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// Its only platform thread keeps the time. A task that may block gets a virtual thread for each run,
 /// so that a stalled disk delays neither stall detection nor another task. An exception goes to the
 /// uncaught exception handler, and the task runs again in its next period.
-///
-/// After its first run, a task runs at multiples of its period, so that tasks share their wake-ups.
 public final class Scheduler implements AutoCloseable {
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(
@@ -21,11 +19,8 @@ public final class Scheduler implements AutoCloseable {
           Thread.ofPlatform().daemon().name("scheduler").factory(),
           new ThreadPoolExecutor.DiscardPolicy());
 
-  private final long originNanos = System.nanoTime();
-
   public Scheduler() {
     timer.setRemoveOnCancelPolicy(true);
-    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   /// Runs an action that may block once per period, starting after `delay`. A period is skipped while
@@ -44,12 +39,6 @@ public final class Scheduler implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdown();
-  }
-
-  /// Returns the time until the first multiple of `period` that is more than half a period away.
-  static Duration untilNextTick(long nowNanos, Duration period) {
-    long nanos = period.toNanos();
-    return Duration.ofNanos(nanos + nanos / 2 - Math.floorMod(nowNanos + nanos / 2, nanos));
   }
 
   private static void run(Runnable action) {
@@ -72,17 +61,9 @@ public final class Scheduler implements AutoCloseable {
 
     private synchronized Task schedule(Duration delay, Duration period, Runnable tick) {
       ticks =
-          timer.schedule(() -> tickAndRepeat(period, tick), delay.toNanos(), TimeUnit.NANOSECONDS);
+          timer.scheduleWithFixedDelay(
+              () -> run(tick), delay.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
       return this;
-    }
-
-    private void tickAndRepeat(Duration period, Runnable tick) {
-      run(tick);
-      synchronized (this) {
-        if (ticks != null) {
-          var _ = schedule(untilNextTick(System.nanoTime() - originNanos, period), period, tick);
-        }
-      }
     }
 
     private synchronized void startRun(String name, Runnable action) {

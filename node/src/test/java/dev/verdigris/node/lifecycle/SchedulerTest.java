@@ -71,13 +71,4 @@ class SchedulerTest {
         .extracting(Throwable::getMessage)
         .containsExactly("bug", "bug");
   }
-
-  @Test
-  void ticksFallOnMultiplesOfThePeriodAndDoNotCrowdAfterAPause() {
-    Duration period = Duration.ofNanos(100);
-
-    assertThat(Scheduler.untilNextTick(203, period)).hasNanos(97);
-    assertThat(Scheduler.untilNextTick(249, period)).hasNanos(51);
-    assertThat(Scheduler.untilNextTick(999, period)).hasNanos(101);
-  }
 }

@@ -39,12 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogLoader implements AutoCloseable {
   private static final System.Logger LOG = Environment.logger(CatalogLoader.class);
 
-  /// The interval at which a failed load is retried, and a node that doubts its connectivity checks
-  /// it again.
+  /// The interval at which round-trip times are refreshed and a failed load is retried.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-  /// Without such work, the interval at which round-trip times are refreshed.
-  private static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(5);
 
   /// How long a node that has caught up waits to hear of the catalog's nodes. A new node learns the
   /// members gradually, and would otherwise report the missing ones as failed.
@@ -94,7 +90,6 @@ public final class CatalogLoader implements AutoCloseable {
   private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
-  private int healthScore;
   private long firstLoadNanos;
   private long reloadAtNanos;
 
@@ -123,28 +118,7 @@ public final class CatalogLoader implements AutoCloseable {
           }
         });
     node.followCatchUp(wakeForMembers);
-    pollAfter(POLL_INTERVAL);
-  }
-
-  private void pollAfter(Duration delay) {
-    var _ =
-        worker.schedule(
-            delay,
-            () -> {
-              try {
-                guarded(this::poll);
-              } finally {
-                pollAfter(isSettled() ? IDLE_POLL_INTERVAL : POLL_INTERVAL);
-              }
-            });
-  }
-
-  private boolean isSettled() {
-    return isAnnounced
-        && changes != null
-        && overflow == null
-        && healthScore == 0
-        && node.isCaughtUp();
+    worker.repeat(POLL_INTERVAL, wakeForMembers);
   }
 
   public MembershipView membership() {
@@ -253,7 +227,7 @@ public final class CatalogLoader implements AutoCloseable {
 
   private void readMembers() {
     List<MemberView> all = node.members();
-    healthScore = node.localHealthScore();
+    int score = node.localHealthScore();
     var active = new HashMap<ActorId, MemberView>();
     var addresses = new HashMap<ActorId, NodeAddress>();
     var known = new HashSet<ActorId>();
@@ -268,7 +242,7 @@ public final class CatalogLoader implements AutoCloseable {
     members = active;
     knownActors = known;
     health.setDistrustsSelf(
-        !node.isCaughtUp() || (healthScore >= FAILING_PROBES_SCORE && !active.isEmpty()));
+        !node.isCaughtUp() || (score >= FAILING_PROBES_SCORE && !active.isEmpty()));
     if (!addresses.equals(activeAddresses)) {
       activeAddresses = addresses;
       listener.membershipChanged();
