@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -745,13 +746,28 @@ public final class Stability {
     for (ActorId member : otherVoters()) {
       LastSync lastSync = lastSyncWith(member);
       if (worst == null || lastSync.until() < worst.until()) {
-        Absence absence = members.get(member);
-        Duration offlineFor = absence == null ? Duration.ZERO : absence.duration();
+        Duration offlineFor = offlineFor(member);
         worst =
             new GcBlocker(member, blockReason(lastSync, offlineFor), lastSync.until(), offlineFor);
       }
     }
-    return worst;
+    boolean isNormal = worst == null || worst.reason() == GcBlocker.Reason.BEHIND;
+    return isNormal ? absentBlocker().orElse(worst) : worst;
+  }
+
+  /// An absent member is no voter, but collection stays a retention period behind for its sake.
+  private Optional<GcBlocker> absentBlocker() {
+    Duration brief = config.slack().dividedBy(SAVES_PER_SLACK);
+    return members.keySet().stream()
+        .map(each -> new GcBlocker(each, GcBlocker.Reason.AWAY, gcWatermark, offlineFor(each)))
+        .filter(each -> each.offlineFor().compareTo(brief) >= 0)
+        .filter(each -> each.offlineFor().compareTo(retention()) < 0)
+        .min(Comparator.comparing(GcBlocker::offlineFor));
+  }
+
+  private Duration offlineFor(ActorId member) {
+    Absence absence = members.get(member);
+    return absence == null ? Duration.ZERO : absence.duration();
   }
 
   private static GcBlocker.Reason blockReason(LastSync lastSync, Duration offlineFor) {

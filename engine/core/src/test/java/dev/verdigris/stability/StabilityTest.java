@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
@@ -211,6 +212,22 @@ class StabilityTest {
     }
     assertThat(fleet.node.hasQuorum()).isTrue();
     assertThat(fleet.node.state().gcWatermark()).isBetween(2L, stoppedAt);
+  }
+
+  @Test
+  void absentMemberIsReportedAsDelayingCollectionUntilTheRetentionHasPassed() {
+    var fleet = new Fleet();
+    fleet.tick(member(FIRST, 2, Liveness.ALIVE), member(SECOND, 3, Liveness.ALIVE));
+    var blockers = new ArrayList<ActorId>();
+
+    for (int minute = 1; minute <= 8 * 24 * 60; minute++) {
+      fleet.tick(member(FIRST, 2, Liveness.ALIVE), member(SECOND, 3, Liveness.DOWN));
+      if (minute % (4 * 24 * 60) == 0) {
+        blockers.add(Objects.requireNonNull(fleet.node.blocker()).member());
+      }
+    }
+
+    assertThat(blockers).containsExactly(SECOND, FIRST);
   }
 
   private MemberUpdate member(ActorId actor, int host, Liveness liveness) {
