@@ -46,6 +46,7 @@ import java.util.concurrent.Future;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -325,6 +326,7 @@ class HealthProblemsTest {
   }
 
   @Test
+  @Tag("long")
   void emptyNodesWithDiscoveryAreNotReadyUntilNoBootstrapPeerIsMissing() throws Exception {
     try (var silentPeer = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         Agent first = start("a", bootstrap(silentPeer.getLocalPort()) + DISCOVERY.formatted("a"));

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Order(1)
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT) // each test has its own nodes
+@Tag("long")
 class PublishedSchemasTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String TABLES =

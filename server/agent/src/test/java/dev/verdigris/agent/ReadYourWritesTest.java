@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ class ReadYourWritesTest {
   }
 
   @Test
+  @Tag("long")
   void repeatThatChangesNothingWaitsForTheRowItFound() throws Exception {
     String repeat = "[\"INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING\"]";
     try (var cluster = new TestCluster(3, directory, SCHEMA)) {
@@ -176,6 +178,7 @@ class ReadYourWritesTest {
   }
 
   @Test
+  @Tag("long")
   void tokenOfARestoredDiskIsNotSatisfiedByTheOtherWriteWithItsNumber() throws Exception {
     try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       Path database = directory.resolve("0/db.sqlite");

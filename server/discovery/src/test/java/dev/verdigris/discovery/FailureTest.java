@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -82,6 +83,7 @@ class FailureTest {
   }
 
   @Test
+  @Tag("long")
   void minorityKeepsLastKnownInstancesOnlyOfEmptyServicesAndRewritesItsRowsAfterHealing()
       throws Exception {
     TestNode a = nodes.add("a").start();

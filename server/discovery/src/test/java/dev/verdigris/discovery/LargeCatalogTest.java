@@ -7,6 +7,7 @@ import dev.verdigris.component.HealthProblem;
 import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -44,6 +45,7 @@ class LargeCatalogTest {
   }
 
   @Test
+  @Tag("long")
   void serviceThatDoesNotFitIsOmittedUntilItShrinks() throws Exception {
     try (var nodes = new TestNodes(directory)) {
       TestNode a = nodes.add("a");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -115,6 +116,7 @@ class PeerChecksTest {
   }
 
   @Test
+  @Tag("long")
   void whatPeersCannotCheckSurvivesARestartButNotACrash() throws Exception {
     register("header", port, http("/secret", ",'header':{'X-Key':['k']}"));
     register("off", port, "'meta':{'keep_unsupervised':'flase'}");

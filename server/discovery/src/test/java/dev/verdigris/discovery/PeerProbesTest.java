@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -202,6 +203,7 @@ class PeerProbesTest {
   }
 
   @Test
+  @Tag("long")
   void isolatedNodeDoesNotRestoreAnInstanceThatFailedItsRemoteProbes() throws Exception {
     nodes.add("c").start();
     ServerSocket closed = listen(0);

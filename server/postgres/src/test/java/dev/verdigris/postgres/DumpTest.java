@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Loads the output of `pg_dump` into one of two nodes, in the way that psql sends it.
@@ -157,6 +158,7 @@ class DumpTest {
   }
 
   @Test
+  @Tag("long")
   void loadsDumpAndReloadsItWithClean() {
     assertThat(load(dump())).hasSize(4).allMatch(message -> message.startsWith("N"));
     assertPeerHasDump();

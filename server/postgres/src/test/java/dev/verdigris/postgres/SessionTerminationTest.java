@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -146,6 +147,7 @@ class SessionTerminationTest {
   }
 
   @Test
+  @Tag("long")
   void cursorThatBlocksWalResetTerminatesSession() {
     try (WireClient slow = WireClient.logIn(node.port(), "read");
         WireClient writer = WireClient.logIn(node.port(), "write")) {
