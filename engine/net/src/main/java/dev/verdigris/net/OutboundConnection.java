@@ -54,6 +54,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   private final StreamPool<QuicStreamChannel> streamPool = new StreamPool<>();
   private @Nullable QuicChannel channel;
   private @Nullable ScheduledFuture<?> timer;
+  private long sampleDueNanos;
   private boolean established;
   private boolean ended;
   private boolean pumping;
@@ -214,6 +215,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       context.trust().recordAccepted(peer.address());
       stopTimer();
       peer.onEstablished(this, TlsContexts.acceptsCompression(quic));
+      sampleDueNanos = System.nanoTime();
       sample();
     }
   }
@@ -394,6 +396,13 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     if (ended || quic == null) {
       return;
     }
+    // After a long pause of this process, the peer may have closed the connection as idle. This end
+    // does not notice if it first reads packets that arrived during the pause.
+    long lateNanos = System.nanoTime() - sampleDueNanos;
+    if (!isReplaced && lateNanos > context.times().idleTimeout().toNanos() / 2) {
+      peer.reconnect();
+      return;
+    }
     long allowed = quic.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL);
     if (!isReplaced && recyclePolicy.shouldRecycle(allowed, System.nanoTime())) {
       peer.recycle(this);
@@ -411,6 +420,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
               });
     }
     long delayNanos = context.samples().delayNanos(System.nanoTime(), path.intervalNanos());
+    sampleDueNanos = System.nanoTime() + delayNanos;
     timer = quic.eventLoop().schedule(this::sample, delayNanos, TimeUnit.NANOSECONDS);
   }
 

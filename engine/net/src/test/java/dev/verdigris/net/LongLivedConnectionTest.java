@@ -9,8 +9,12 @@ import dev.verdigris.net.tls.TlsIdentity;
 import io.netty.handler.codec.quic.QuicStreamType;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Connections last for months, so finished streams must not leak memory.
@@ -38,6 +42,34 @@ class LongLivedConnectionTest {
   @AfterEach
   void close() {
     nodes.close();
+  }
+
+  @Test
+  @Tag("long")
+  void reconnectsAfterAPauseInWhichThePeerMayHaveClosedTheConnection() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var times = Nodes.LONG_TIMEOUTS.withIdle(Duration.ofSeconds(10));
+    var sender = nodes.start(times, Nodes.MUTUAL_TLS, senderEvents);
+    sender.sendUni(receiver.localAddress(), bytes("before"));
+    await().until(() -> receiverEvents.frames.contains("before"));
+    long dials = sender.stats().dials();
+
+    // The next packet blocks the event loop for most of the idle timeout.
+    var isPaused = new AtomicBoolean();
+    sender.filterPackets(
+        (_, _) -> {
+          if (isPaused.compareAndSet(false, true)) {
+            new CompletableFuture<>().completeOnTimeout(true, 7, TimeUnit.SECONDS).join();
+          }
+          return true;
+        });
+
+    await()
+        .untilAsserted(
+            () -> {
+              sender.sendUni(receiver.localAddress(), bytes("after"));
+              assertThat(sender.stats().dials()).isGreaterThan(dials);
+            });
   }
 
   @Test
