@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,7 @@ class LoadCommandTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("savedForms")
+  @Tag("long")
   void savedFormGivesSameRowsAsCleanFile(String name, byte[] input, String[] options) {
     var creating = new ArrayList<>(List.of(options));
     creating.add("--create");

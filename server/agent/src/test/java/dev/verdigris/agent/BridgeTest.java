@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// What the bridges of several nodes copy and reject. The module `server/bridge` tests one gateway.
 class BridgeTest extends BridgeFixture {
   @Test
+  @Tag("long")
   void copiesRowsBetweenRegionsAndWritesNothingWhileIdle() throws Exception {
     var eu = startRegion("eu", "eu", 2, BOTH);
     var us = startRegion("us", "us", 1, BOTH);

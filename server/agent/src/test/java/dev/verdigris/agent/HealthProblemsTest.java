@@ -392,6 +392,7 @@ class HealthProblemsTest {
   }
 
   @Test
+  @Tag("long")
   void nodeRemovalByNameClearsTheCatalogAndTheExpectedBootstrapPeer() throws Exception {
     Agent gone = start("a", DISCOVERY.formatted("a"));
     String settings = bootstrap(gone.gossipAddress().getPort()) + DISCOVERY.formatted("b");

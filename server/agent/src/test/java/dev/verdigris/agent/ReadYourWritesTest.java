@@ -52,6 +52,7 @@ class ReadYourWritesTest {
   }
 
   @Test
+  @Tag("long")
   void readsWithTokensNeverMissAcrossPartitionsAndRestarts() throws Exception {
     try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       for (int id = 1; id <= 50; id++) {

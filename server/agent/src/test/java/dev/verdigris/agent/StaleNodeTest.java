@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ class StaleNodeTest {
   }
 
   @Test
+  @Tag("long")
   void staleNodeRestartsAsNewActorAndReplaysItsWrites() throws Exception {
     try (var cluster =
         new TestCluster(3, directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);")) {

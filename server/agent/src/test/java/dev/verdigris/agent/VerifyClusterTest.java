@@ -91,6 +91,7 @@ class VerifyClusterTest {
   }
 
   @Test
+  @Tag("long")
   void backgroundPassRepairsAnAlteredValueAndLiveQueriesSeeIt() throws Exception {
     try (var cluster = new TestCluster(3, directory, SCHEMA)) {
       cluster.agent(0).node().verifier().reconfigure(OFF);

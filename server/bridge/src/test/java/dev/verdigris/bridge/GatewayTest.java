@@ -31,6 +31,7 @@ class GatewayTest extends GatewayFixture {
   }
 
   @Test
+  @Tag("long")
   void gatewayWaitsWhileItsRegionalNodeHasNotCaughtUp() {
     regional.context.problems().raise(ProblemCode.NOT_CAUGHT_UP, "starting");
     start(1, UP);

@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -73,6 +74,7 @@ class AnnouncementsTest {
   }
 
   @Test
+  @Tag("long")
   void resultsMaintenanceAndDeregistrationTakeEffectWhileBothWritersAreStalled() throws Exception {
     stallWriters();
 
@@ -126,6 +128,7 @@ class AnnouncementsTest {
   }
 
   @Test
+  @Tag("long")
   void resultOfANewAddressDoesNotReviveTheRowOfTheOldOne() throws Exception {
     b.registry().updateTtl(CHECK, Status.CRITICAL, "");
     a.expect("web", "b/web=critical");

@@ -29,6 +29,7 @@ class LargeCatalogTest {
   }
 
   @Test
+  @Tag("long")
   void largeNodeIsLoadedWithItsChecksFromChangesAndAfterARestart() throws Exception {
     try (var nodes = new TestNodes(directory)) {
       TestNode a = nodes.add("a").start();

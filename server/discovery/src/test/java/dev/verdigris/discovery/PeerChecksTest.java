@@ -102,6 +102,7 @@ class PeerChecksTest {
   }
 
   @Test
+  @Tag("long")
   void tcpCheckOfAHungApplicationFailsAlthoughItsPortIsOpen() throws Exception {
     try (var hung = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
       String check = "'check':{'tcp':'127.0.0.1:%d','interval':'1s'}";

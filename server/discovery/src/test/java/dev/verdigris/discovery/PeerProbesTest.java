@@ -86,6 +86,7 @@ class PeerProbesTest {
   }
 
   @Test
+  @Tag("long")
   void instanceOutlivesItsAgentUntilItsPortClosesAndOnlyTheOwnerBringsItBack() throws Exception {
     registerInstance("1");
     ServerSocket second = registerInstance("2");
@@ -175,6 +176,7 @@ class PeerProbesTest {
   }
 
   @Test
+  @Tag("long")
   void forgedRowWithAnOverlongIdIsNotProbed() throws Exception {
     ServerSocket port = registerInstance("1");
     a.expect("web", "b/1=passing");
@@ -234,6 +236,7 @@ class PeerProbesTest {
   }
 
   @Test
+  @Tag("long")
   void instanceThatAsksForRemoteProbesIsLeftOutWhileTheyFail() throws Exception {
     ServerSocket closed = listen(0);
     closed.close();

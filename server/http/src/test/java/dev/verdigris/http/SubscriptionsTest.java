@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -295,6 +296,7 @@ class SubscriptionsTest {
   }
 
   @Test
+  @Tag("long")
   void disconnectsStalledSubscriber() throws IOException {
     var limits = new HttpLimits.Streams(10, Duration.ofSeconds(2), Duration.ofHours(1));
     try (HttpNode shortTimeoutNode =

@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -338,6 +339,7 @@ class TransportTest {
   }
 
   @Test
+  @Tag("long")
   void case20AcceptsBodyOf64Mebibytes() {
     String row = "(x'" + "00".repeat(1 << 20) + "')"; // Each row is 2 MiB of text.
     var sql = new StringBuilder("[\"INSERT INTO big VALUES").append(row);

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -48,6 +49,7 @@ class JdbcTest {
   @ParameterizedTest(name = "{0} {1}")
   @MethodSource("cases")
   @Timeout(value = 1, unit = TimeUnit.MINUTES)
+  @Tag("long")
   void pgjdbcPassesCompatibilityCase(Case testCase, Map<String, String> mode) throws Exception {
     var properties = new Properties();
     properties.putAll(mode);

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -176,6 +177,7 @@ class LogPruningTest {
   }
 
   @Test
+  @Tag("long")
   void runningStorePrunesAutomaticallyAcrossRestarts(@TempDir Path directory) {
     StoreConfig config =
         StoreConfig.of(ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 3)));
