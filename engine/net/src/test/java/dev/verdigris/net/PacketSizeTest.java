@@ -1,7 +1,6 @@
 package dev.verdigris.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,19 +25,12 @@ class PacketSizeTest {
   }
 
   @Test
-  void ethernetAddressIsLimitedToItsLink() throws SocketException {
-    var ethernet = NetworkInterface.networkInterfaces().filter(PacketSizeTest::isEthernet).toList();
-    assumeTrue(!ethernet.isEmpty(), "this host has no interface with an MTU of 1,500");
-    InetAddress address = ethernet.getFirst().inetAddresses().findFirst().orElseThrow();
-
-    assertThat(sentBytesMaxAt(address)).isEqualTo(1_452);
-  }
-
-  private static boolean isEthernet(NetworkInterface link) {
-    try {
-      return link.getMTU() == 1_500 && link.inetAddresses().findAny().isPresent();
-    } catch (SocketException _) {
-      return false;
+  void eachAddressOfThisHostIsLimitedToItsLink() throws SocketException {
+    for (NetworkInterface link : NetworkInterface.networkInterfaces().toList()) {
+      int expected = TransportConfig.payloadBytesOf(link.getMTU());
+      for (InetAddress address : link.inetAddresses().toList()) {
+        assertThat(sentBytesMaxAt(address)).as(link.getName()).isEqualTo(expected);
+      }
     }
   }
 
