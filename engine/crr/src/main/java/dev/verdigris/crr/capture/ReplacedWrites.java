@@ -129,7 +129,7 @@ public final class ReplacedWrites {
       added.clear();
     }
     // The transaction's own version has no log yet.
-    VersionLog.Header header = added.add(last) ? log.header(site, number) : null;
+    VersionLog.Header header = added.add(last) ? log.cachedHeader(site, number) : null;
     if (header != null) {
       context.add(sites.actor(site), number, header.timestamp(), header.context());
     }

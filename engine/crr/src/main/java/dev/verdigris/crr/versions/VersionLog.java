@@ -13,7 +13,9 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.wire.ContextCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,16 @@ public final class VersionLog {
   private static final int OTHER_TABLE = 0x40;
   private static final int SHARED_MASK = 0x3f;
 
+  private static final int CACHED_HEADERS_MAX = 1_024;
+
+  /// The number of rows from which a version's header is cached. SQLite reads a whole chunk to find it.
+  private static final int CACHED_FROM_ROWS = 100;
+
+  private record Key(long site, long version) {}
+
   private final EngineSql sql;
+  private final Map<Key, Header> largeVersions = new HashMap<>();
+
   private byte[] out = new byte[1024];
   private int size;
   private byte[] lastKey = new byte[64];
@@ -206,7 +217,9 @@ public final class VersionLog {
   }
 
   private void store(long site, long version, Header header) {
+    largeVersions.remove(new Key(site, version)); // The number is used again after a rollback.
     CausalContext context = header.context();
+
     Statement insert =
         sql.get(
             "INSERT INTO __vg_log(site, version, first_seq, last_seq, ts, "
@@ -259,6 +272,23 @@ public final class VersionLog {
     try (LogCursor cursor = open(site, version, 0)) {
       return cursor == null ? null : cursor.header();
     }
+  }
+
+  /// Like [#header], but faster for large versions. This instance must write all new versions, and a
+  /// clock must refer to this one, because pruning does not update the cache.
+  public @Nullable Header cachedHeader(long site, long version) {
+    var key = new Key(site, version);
+    Header header = largeVersions.get(key);
+    if (header == null) {
+      header = header(site, version);
+      if (header != null && header.last().value() >= CACHED_FROM_ROWS) {
+        if (largeVersions.size() == CACHED_HEADERS_MAX) {
+          largeVersions.clear();
+        }
+        largeVersions.put(key, header);
+      }
+    }
+    return header;
   }
 
   /// Opens a version's log at a sequence number, or returns null if it has none. Only one cursor

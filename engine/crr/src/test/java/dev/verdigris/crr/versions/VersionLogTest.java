@@ -5,23 +5,49 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.Seq;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Authorizer;
 import dev.verdigris.sqlite.Connection;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class VersionLogTest {
+  private static final String TABLE =
+      """
+      CREATE TABLE __vg_log(site INTEGER NOT NULL, version INTEGER NOT NULL,
+        first_seq INTEGER NOT NULL, last_seq, ts, entries, context,
+        PRIMARY KEY (site, version, first_seq)) WITHOUT ROWID\
+      """;
+
+  @Test
+  void cachedHeaderIsReplacedWhenARolledBackVersionIsWrittenAgain() {
+    try (var connection = Connection.openMemory();
+        var sql = new EngineSql(connection)) {
+      connection.exec(TABLE);
+      var log = new VersionLog(sql);
+      var rows = List.of(new VersionLog.Entry(new Seq(0), 1, new byte[] {1}));
+      var rolledBack = new VersionLog.Header(new Timestamp(1), new Seq(999), null);
+      var committed = new VersionLog.Header(new Timestamp(2), new Seq(999), null);
+      connection.exec("BEGIN");
+      log.write(Sites.OWN, 1, rolledBack, rows);
+      assertThat(log.cachedHeader(Sites.OWN, 1))
+          .isEqualTo(rolledBack)
+          .isSameAs(log.cachedHeader(Sites.OWN, 1));
+      connection.exec("ROLLBACK");
+
+      log.write(Sites.OWN, 1, committed, rows);
+
+      assertThat(log.cachedHeader(Sites.OWN, 1)).isEqualTo(committed);
+    }
+  }
+
   /// Each local update reads the log. Compiling that query again would cost a sixth of the update.
   @Test
   void readingTheLocalSiteDoesNotCompileTheQueriesAgain() {
     try (var connection = Connection.openMemory();
         var sql = new EngineSql(connection)) {
-      connection.exec(
-          """
-          CREATE TABLE __vg_log(site INTEGER NOT NULL, version INTEGER NOT NULL,
-            first_seq INTEGER NOT NULL, last_seq, ts, entries, context,
-            PRIMARY KEY (site, version, first_seq)) WITHOUT ROWID\
-          """);
+      connection.exec(TABLE);
       var compiledColumns = new AtomicInteger();
       connection.authorizer(
           (_, _, _, _, _) -> {
