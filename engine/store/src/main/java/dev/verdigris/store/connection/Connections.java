@@ -126,8 +126,9 @@ public final class Connections {
     Connection connection = Connection.open(file, OpenMode.READ_WRITE);
     try {
       connection.exec("PRAGMA wal_autocheckpoint = 0");
-      // Until its first read, a connection has not opened the WAL and would copy nothing.
-      connection.exec("SELECT 1 FROM sqlite_schema");
+      // Until its first read, a connection has not opened the WAL and would copy nothing. This
+      // read does not parse the schema.
+      connection.exec("PRAGMA schema_version");
       return connection;
     } catch (Throwable e) {
       connection.close();
@@ -139,6 +140,15 @@ public final class Connections {
   /// file cache, if it still has the pages.
   public static void releaseMemory(Connection connection) {
     connection.exec("PRAGMA shrink_memory");
+  }
+
+  /// Also frees the parsed schema, which takes about 4 kB per replicated column. The next statement
+  /// parses it again, so this is for connections that are rarely used.
+  ///
+  /// Sources: sqlite.org/pragma.html#pragma_writable_schema.
+  public static void releaseMemoryAndSchema(Connection connection) {
+    connection.exec("PRAGMA writable_schema = RESET");
+    releaseMemory(connection);
   }
 
   private static void applyCommonSettings(Connection connection, int cacheKib) {

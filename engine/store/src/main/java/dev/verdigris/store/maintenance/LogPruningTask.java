@@ -68,6 +68,7 @@ public final class LogPruningTask implements AutoCloseable {
     this.growthAtLastSweep =
         new VersionLog.Growth(
             growth.bytes() - bytesSinceSweep, growth.overwriting() - bytesSinceSweep);
+    Connections.releaseMemoryAndSchema(connection);
   }
 
   /// Requests a sweep regardless of growth, because removing tombstones has made log entries
@@ -89,6 +90,9 @@ public final class LogPruningTask implements AutoCloseable {
     position = found.next();
     keptBytes += found.keptBytes();
     boolean finished = position == null;
+    if (finished) {
+      Connections.releaseMemoryAndSchema(connection);
+    }
     if (finished || !found.isEmpty()) {
       writer.call(
           replica -> {

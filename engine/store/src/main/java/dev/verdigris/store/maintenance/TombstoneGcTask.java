@@ -72,7 +72,9 @@ public final class TombstoneGcTask implements AutoCloseable {
     this.clock = clock;
     this.connection = Connections.internalReader(file, CACHE_KIB);
     this.reaper = new Reaper(new EngineSql(connection));
+    Connections.releaseMemoryAndSchema(connection);
     this.writer = writer;
+
     this.onRemoved = onRemoved;
     this.onCausalLengthRaised = onCausalLengthRaised;
   }
@@ -171,7 +173,9 @@ public final class TombstoneGcTask implements AutoCloseable {
   }
 
   private void finishScan() {
+    Connections.releaseMemoryAndSchema(connection);
     remaining = seenInScan - removedInScan;
+
     removed.add(removedInScan);
     long initialCausalLength = maxCausalLength + 1;
     if (initialCausalLength > 1) {

@@ -28,6 +28,9 @@ final class InlineReaderPool implements AutoCloseable {
 
   private static final long BACKOFF_NANOS = 50_000_000;
 
+  /// How long the pool stays closed after memory was short, so that it does not reopen repeatedly.
+  private static final long PRESSURE_BACKOFF_NANOS = 5_000_000_000L;
+
   private static final class Slot {
     private final ReentrantLock lock = new ReentrantLock();
     private ReaderPool.@Nullable Reader reader;
@@ -40,35 +43,46 @@ final class InlineReaderPool implements AutoCloseable {
       isStopped |= System.nanoTime() - startedNanos >= NANOS_MAX;
       return isStopped;
     }
+
+    /// The caller holds the lock, which this method releases.
+    private void closeAndUnlock() {
+      try {
+        if (reader != null) {
+          reader.close();
+          reader = null;
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
   }
 
   private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.HTTP);
 
   private final ReaderFactory factory;
-  private final StatementRegistry statements;
+
   private final LongSupplier schemaGeneration;
   private final List<Slot> slots = Stream.generate(Slot::new).limit(SLOT_COUNT).toList();
   private volatile long disabledUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
   /// @param schemaGeneration a counter that increases after each committed schema change
-  InlineReaderPool(
-      ReaderFactory factory, LongSupplier schemaGeneration, StatementRegistry statements) {
-    this.statements = statements;
+  InlineReaderPool(ReaderFactory factory, LongSupplier schemaGeneration) {
+
     this.factory = factory;
     this.schemaGeneration = schemaGeneration;
   }
 
   /// @return null if the query took too long or no connection is available
-  <T extends @Nullable Object, X extends Exception> @Nullable T read(QueryWork<T, X> work)
-      throws X {
+  <T extends @Nullable Object, X extends Exception> @Nullable T read(
+      StatementRegistry statements, QueryWork<T, X> work) throws X {
     if (System.nanoTime() - disabledUntilNanos < 0) {
       return null;
     }
     for (Slot slot : slots) {
       if (slot.lock.tryLock()) {
         try {
-          return closed ? null : read(slot, work);
+          return closed ? null : read(slot, statements, work);
         } finally {
           slot.lock.unlock();
         }
@@ -78,7 +92,7 @@ final class InlineReaderPool implements AutoCloseable {
   }
 
   private <T extends @Nullable Object, X extends Exception> @Nullable T read(
-      Slot slot, QueryWork<T, X> work) throws X {
+      Slot slot, StatementRegistry statements, QueryWork<T, X> work) throws X {
     ReaderPool.Reader reader = slot.reader;
     if (reader == null) {
       reader = ReaderPool.Reader.open("inline-reader", factory, CACHE_KIB);
@@ -116,20 +130,23 @@ final class InlineReaderPool implements AutoCloseable {
     }
   }
 
+  /// Frees the connections that are not in use. For a while, queries go to the reader threads.
+  void closeIdleConnections() {
+    disabledUntilNanos = System.nanoTime() + PRESSURE_BACKOFF_NANOS;
+    for (Slot slot : slots) {
+      if (slot.lock.tryLock()) {
+        slot.closeAndUnlock();
+      }
+    }
+  }
+
   /// Waits for running queries and closes the connections.
   @Override
   public void close() {
     closed = true;
     for (Slot slot : slots) {
       slot.lock.lock();
-      try {
-        if (slot.reader != null) {
-          slot.reader.close();
-          slot.reader = null;
-        }
-      } finally {
-        slot.lock.unlock();
-      }
+      slot.closeAndUnlock();
     }
   }
 }

@@ -61,10 +61,20 @@ public final class ReadService implements AutoCloseable {
     this.cacheKib = cacheKibPerReader(config);
     this.clientPool = new ReaderPool("reader", factory, config.readers(), SPARE_READERS, cacheKib);
     this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
-    this.statements = new StatementRegistry(clientPool::closeIdleConnections);
-    this.inlinePool = new InlineReaderPool(factory, schemaGeneration, statements);
+
+    this.inlinePool = new InlineReaderPool(factory, schemaGeneration);
     this.verifyReader = new VerifyReader(factory);
     this.monitoredReaders.addAll(clientPool.activities());
+    // Last, because its thread may call back at once.
+    this.statements = new StatementRegistry(this::closeIdleConnections);
+  }
+
+  /// Called when the process is short of memory. Each connection holds a parsed copy of the schema.
+  void closeIdleConnections() {
+    clientPool.closeIdleConnections();
+    internalPool.closeIdleConnections();
+    inlinePool.closeIdleConnections();
+    verifyReader.closeIdleConnection();
   }
 
   /// The readers share half of the page cache. The writer has the other half.
@@ -126,7 +136,7 @@ public final class ReadService implements AutoCloseable {
 
   /// See [dev.verdigris.store.ClientSql#tryQueryInline].
   public <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X {
-    return inlinePool.read(work);
+    return inlinePool.read(statements, work);
   }
 
   /// Runs `work` on the connection that is reserved for the node itself, and waits for the result.

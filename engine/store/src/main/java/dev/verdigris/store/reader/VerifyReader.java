@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// internal reader, and would evict that reader's cached pages. Thread-safe.
 final class VerifyReader implements AutoCloseable {
   private final ReaderPool pool;
-  private @Nullable ContentReader content; // confined to the pool's only thread
+
+  // Confined to the pool's only thread.
+  private ReaderPool.@Nullable Reader contentSource;
+  private @Nullable ContentReader content;
 
   VerifyReader(ReaderFactory factory) {
     pool = new ReaderPool("verify-reader", factory, 1, ReplicaConfig.CACHE_KIB_MIN);
@@ -20,11 +23,17 @@ final class VerifyReader implements AutoCloseable {
     return pool.<T, RuntimeException>call(
         Deadline.NONE,
         reader -> {
-          if (content == null) {
+          if (content == null || contentSource != reader) {
+            contentSource = reader;
+
             content = new ContentReader(reader.sql());
           }
           return work.apply(content);
         });
+  }
+
+  void closeIdleConnection() {
+    pool.closeIdleConnections();
   }
 
   @Override
