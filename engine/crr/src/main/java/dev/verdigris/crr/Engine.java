@@ -674,6 +674,7 @@ public final class Engine implements AutoCloseable {
     orphans.onRollback();
     sql.takeSkippedTriggers();
     uniqueness.onRollback();
+    log.onRollback();
     sites.clearCache();
     tables.invalidate();
     clearTableCaches();

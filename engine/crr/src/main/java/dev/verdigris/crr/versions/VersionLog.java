@@ -39,7 +39,6 @@ public final class VersionLog {
   private static final int SEQ_JUMP = 0x80;
   private static final int OTHER_TABLE = 0x40;
   private static final int SHARED_MASK = 0x3f;
-
   private static final int CACHED_HEADERS_MAX = 1_024;
 
   /// The number of rows from which a version's header is cached. SQLite reads a whole chunk to find it.
@@ -49,7 +48,6 @@ public final class VersionLog {
 
   private final EngineSql sql;
   private final Map<Key, Header> largeVersions = new HashMap<>();
-
   private byte[] out = new byte[1024];
   private int size;
   private byte[] lastKey = new byte[64];
@@ -217,9 +215,7 @@ public final class VersionLog {
   }
 
   private void store(long site, long version, Header header) {
-    largeVersions.remove(new Key(site, version)); // The number is used again after a rollback.
     CausalContext context = header.context();
-
     Statement insert =
         sql.get(
             "INSERT INTO __vg_log(site, version, first_seq, last_seq, ts, "
@@ -274,8 +270,8 @@ public final class VersionLog {
     }
   }
 
-  /// Like [#header], but faster for large versions. This instance must write all new versions, and a
-  /// clock must refer to this one, because pruning does not update the cache.
+  /// Like [#header], but faster for large versions. A clock must refer to the version, because
+  /// pruning does not update the cache.
   public @Nullable Header cachedHeader(long site, long version) {
     var key = new Key(site, version);
     Header header = largeVersions.get(key);
@@ -289,6 +285,11 @@ public final class VersionLog {
       }
     }
     return header;
+  }
+
+  /// Clears the cache, because the numbers of rolled back versions are used again.
+  public void onRollback() {
+    largeVersions.clear();
   }
 
   /// Opens a version's log at a sequence number, or returns null if it has none. Only one cursor

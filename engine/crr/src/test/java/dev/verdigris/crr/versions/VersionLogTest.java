@@ -21,7 +21,7 @@ class VersionLogTest {
       """;
 
   @Test
-  void cachedHeaderIsReplacedWhenARolledBackVersionIsWrittenAgain() {
+  void rollbackRemovesCachedHeaders() {
     try (var connection = Connection.openMemory();
         var sql = new EngineSql(connection)) {
       connection.exec(TABLE);
@@ -36,8 +36,10 @@ class VersionLogTest {
           .isSameAs(log.cachedHeader(Sites.OWN, 1));
       connection.exec("ROLLBACK");
 
-      log.write(Sites.OWN, 1, committed, rows);
+      log.onRollback();
 
+      assertThat(log.cachedHeader(Sites.OWN, 1)).isNull();
+      log.write(Sites.OWN, 1, committed, rows);
       assertThat(log.cachedHeader(Sites.OWN, 1)).isEqualTo(committed);
     }
   }

@@ -74,7 +74,6 @@ public final class TombstoneGcTask implements AutoCloseable {
     this.reaper = new Reaper(new EngineSql(connection));
     Connections.releaseMemoryAndSchema(connection);
     this.writer = writer;
-
     this.onRemoved = onRemoved;
     this.onCausalLengthRaised = onCausalLengthRaised;
   }
@@ -175,7 +174,6 @@ public final class TombstoneGcTask implements AutoCloseable {
   private void finishScan() {
     Connections.releaseMemoryAndSchema(connection);
     remaining = seenInScan - removedInScan;
-
     removed.add(removedInScan);
     long initialCausalLength = maxCausalLength + 1;
     if (initialCausalLength > 1) {

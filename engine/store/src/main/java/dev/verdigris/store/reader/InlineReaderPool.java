@@ -60,7 +60,6 @@ final class InlineReaderPool implements AutoCloseable {
   private static final StatementOrigin ORIGIN = StatementOrigin.of(StatementOrigin.Source.HTTP);
 
   private final ReaderFactory factory;
-
   private final LongSupplier schemaGeneration;
   private final List<Slot> slots = Stream.generate(Slot::new).limit(SLOT_COUNT).toList();
   private volatile long disabledUntilNanos = System.nanoTime();
@@ -68,7 +67,6 @@ final class InlineReaderPool implements AutoCloseable {
 
   /// @param schemaGeneration a counter that increases after each committed schema change
   InlineReaderPool(ReaderFactory factory, LongSupplier schemaGeneration) {
-
     this.factory = factory;
     this.schemaGeneration = schemaGeneration;
   }
@@ -123,7 +121,7 @@ final class InlineReaderPool implements AutoCloseable {
       reader.authorizer().disable();
       long now = System.nanoTime();
       boolean isSlow = now - slot.startedNanos >= NANOS_MAX;
-      if (isSlow && slot.wasSlow) {
+      if (isSlow && slot.wasSlow && now - disabledUntilNanos >= 0) {
         disabledUntilNanos = now + BACKOFF_NANOS;
       }
       slot.wasSlow = isSlow;

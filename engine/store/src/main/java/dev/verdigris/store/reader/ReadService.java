@@ -61,7 +61,6 @@ public final class ReadService implements AutoCloseable {
     this.cacheKib = cacheKibPerReader(config);
     this.clientPool = new ReaderPool("reader", factory, config.readers(), SPARE_READERS, cacheKib);
     this.internalPool = new ReaderPool("own-reader", factory, INTERNAL_READERS, cacheKib);
-
     this.inlinePool = new InlineReaderPool(factory, schemaGeneration);
     this.verifyReader = new VerifyReader(factory);
     this.monitoredReaders.addAll(clientPool.activities());
@@ -70,7 +69,7 @@ public final class ReadService implements AutoCloseable {
   }
 
   /// Called when the process is short of memory. Each connection holds a parsed copy of the schema.
-  void closeIdleConnections() {
+  private void closeIdleConnections() {
     clientPool.closeIdleConnections();
     internalPool.closeIdleConnections();
     inlinePool.closeIdleConnections();

@@ -25,7 +25,6 @@ final class VerifyReader implements AutoCloseable {
         reader -> {
           if (content == null || contentSource != reader) {
             contentSource = reader;
-
             content = new ContentReader(reader.sql());
           }
           return work.apply(content);
