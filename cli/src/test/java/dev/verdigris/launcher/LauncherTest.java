@@ -89,6 +89,18 @@ class LauncherTest {
     assertThat(recordings()).hasSize(2);
   }
 
+  /// `ls` prints the time of a file differently once that is six months old.
+  @Test
+  void cacheDoesNotDependOnTheOutputOfLs() throws Exception {
+    Files.createFile(Files.createDirectories(directory.resolve("jdk/lib")).resolve("modules"));
+    Path tools = Files.createDirectory(directory.resolve("tools"));
+    Shell.executable(tools.resolve("ls"), "echo $$");
+    environment.put("PATH", tools + ":/usr/bin:/bin");
+    run("--version");
+    run("--version");
+    assertThat(recordings()).hasSize(1);
+  }
+
   @Test
   void failedRecordingIsSilentAndNotRetried() throws Exception {
     environment.put("BROKEN", "yes");
