@@ -12,11 +12,28 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /// Handles the single request of a connection. As in Corrosion, `/health` returns `OK` and every
 /// other path returns the metrics.
 final class ScrapeHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final System.Logger LOG = System.getLogger(ScrapeHandler.class.getName());
+
+  /// Formats on a platform thread, which ends when it is idle. On a virtual thread, the JDK's
+  /// `BufferedWriter` copies its buffer for each of the first 2,000 writes. That is 20 MB of garbage
+  /// per scrape, and the young collections for it would keep the periodic ones from running.
+  private static final Executor FORMATTER =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(), // holds one task for each waiting scrape
+          Thread.ofPlatform().name("metrics-formatter").daemon().factory());
 
   private final Metrics metrics;
   private final MetricsSnapshot.Source source;
@@ -53,7 +70,8 @@ final class ScrapeHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       if (snapshot == null) {
         respond(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is stopping\n");
       } else {
-        respond(ctx, HttpResponseStatus.OK, metrics.text(snapshot));
+        var text = CompletableFuture.supplyAsync(() -> metrics.text(snapshot), FORMATTER);
+        respond(ctx, HttpResponseStatus.OK, text.join());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

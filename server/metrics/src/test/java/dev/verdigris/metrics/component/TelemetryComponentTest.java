@@ -145,6 +145,13 @@ class TelemetryComponentTest {
             "# TYPE verdigris_test_total counter\nverdigris_test_total 8");
   }
 
+  /// On a virtual thread, a scrape allocates several times as much.
+  @Test
+  void scrapeIsFormattedOnAPlatformThread() throws Exception {
+    start(ON, ON);
+    assertThat(scrape()).contains("\nverdigris_test_is_virtual 0");
+  }
+
   private static Telemetry withMissingCertificate() {
     Path missing = directory.resolve("missing.pem");
     return new Telemetry(ANY_PORT, null, new KeyFiles(missing, missing));
@@ -161,7 +168,11 @@ class TelemetryComponentTest {
               case "componentMetrics" ->
                   List.of(
                       Metric.counter("corro_test", "A counter.", () -> 7),
-                      Metric.counter("verdigris_test_total", "A counter.", () -> 8));
+                      Metric.counter("verdigris_test_total", "A counter.", () -> 8),
+                      Metric.gauge(
+                          "verdigris_test_is_virtual",
+                          "A gauge.",
+                          () -> Thread.currentThread().isVirtual() ? 1 : 0));
               default -> null;
             };
     var context =
