@@ -25,11 +25,11 @@ final class FleetPrediction implements AutoCloseable {
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
   private static final int SAMPLES_PER_SECOND = 10;
 
-  /// The benchmark needs about this long to start each agent.
+  /// The agents start one by one, as in the benchmark.
   private static final Duration START_INTERVAL = Duration.ofSeconds(2);
 
-  /// The benchmark waits for the first checks, for 5 s of right answers, and for another 10 s.
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(20);
+  /// The benchmark waits for the first checks, for 5 s of right answers, and for another minute.
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(70);
 
   /// After each phase, the benchmark waits for its last queries.
   private static final Duration PAUSE = Duration.ofSeconds(1);

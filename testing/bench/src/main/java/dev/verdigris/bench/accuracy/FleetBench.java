@@ -46,7 +46,9 @@ public record FleetBench(Path directory, FleetPlan plan, Consumer<String> progre
       testbed.start(
           select(testbed, plan.asking()),
           id -> DnsConnection.ednsQuery(id, Instance.SERVICE + id % FleetPlan.SERVICES));
-      Thread.sleep(Duration.ofSeconds(10)); // the last hosts still discover their paths' MTU
+      // Peers may have suspected the last hosts while those started, and remember that for a
+      // minute.
+      Thread.sleep(Duration.ofMinutes(1));
       for (FleetPlan.Phase phase : plan.phases(product == Product.CONSUL ? leader(testbed) : 0)) {
         progress.accept(label + ": " + phase.title());
         rows.add(measure(testbed, bridge, phase));

@@ -145,6 +145,19 @@ final class Host {
     throw failed("the agent did not start within " + START_TIMEOUT.toSeconds() + " s");
   }
 
+  /// Waits until a started agent serves its API, and has then used less than a fifth of a core for a second.
+  void awaitIdleAgent() throws IOException, InterruptedException {
+    awaitAgent();
+    for (int second = 0; second < START_TIMEOUT.toSeconds(); second++) {
+      Duration before = agentCpuTime();
+      Thread.sleep(Duration.ofSeconds(1));
+      if (agentCpuTime().minus(before).toMillis() < 200) {
+        return;
+      }
+    }
+    throw failed("the agent is still busy " + START_TIMEOUT.toSeconds() + " s after its start");
+  }
+
   /// Sends SIGKILL to the agent, if one has been started, without waiting for it to exit.
   void killAgent() {
     state.set(AgentState.STOPPED);

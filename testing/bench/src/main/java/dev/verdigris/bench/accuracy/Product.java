@@ -71,9 +71,13 @@ public enum Product {
     }
   }
 
+  /// The agents of a large cluster start one by one. Otherwise the last ones get so little CPU time that
+  /// their peers suspect them repeatedly, and therefore detect their crash later.
   private static void awaitTurn(Host host, List<Host> hosts)
       throws IOException, InterruptedException {
-    if (host.number > 2) {
+    if (hosts.size() > Testbed.HOSTS && host.number > 1) {
+      hosts.get(host.number - 2).awaitIdleAgent();
+    } else if (host.number > 2) {
       hosts.get(host.number - 3).awaitAgent();
     }
   }
