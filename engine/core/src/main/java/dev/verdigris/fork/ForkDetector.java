@@ -203,7 +203,7 @@ public final class ForkDetector {
 
   /// Sends the epochs that the client of a sync session may be missing.
   ///
-  /// @param peer null if the client does not support epochs
+  /// @param peer null if the client has sent no digest
   public void sendEpochs(SyncId session, @Nullable EpochDigest peer, Consumer<? super Effect> out) {
     List<Epoch> missing = peer == null ? List.of() : history.missingFrom(peer);
     for (int from = 0; from < missing.size(); from += EPOCHS_PER_MESSAGE_MAX) {

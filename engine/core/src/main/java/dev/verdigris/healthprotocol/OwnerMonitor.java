@@ -40,14 +40,14 @@ import org.jspecify.annotations.Nullable;
 /// | down after leaving | it is a member, and its log no longer says so | returned |
 /// | any with an outage | another actor takes over its node | down. The successor continues the outage, as returned if it is alive |
 final class OwnerMonitor {
-  /// A member that is reported down without a suspicion has usually left. But nodes of 0.1.0 also
-  /// spread false verdicts when a partition heals, so it has this long to rejoin.
+  /// A member that is reported down without a suspicion has usually left. But a verdict on a generation
+  /// that this node has not seen is accepted unchecked, and may be false, so the member has this long to rejoin.
   static final Duration DOUBT_PERIOD = Duration.ofSeconds(2);
 
   /// How long an owner that has returned may take to announce itself, before its rows count alone.
   static final Duration ANNOUNCEMENT_WAIT = Duration.ofSeconds(10);
 
-  /// The same for an owner that has never announced, and probably runs an earlier release.
+  /// The same for an owner that has never announced, and may not run discovery at all.
   static final Duration FIRST_ANNOUNCEMENT_WAIT = Duration.ofSeconds(1);
 
   /// How long an isolated node returns last known instances, unless peers keep instances for longer.

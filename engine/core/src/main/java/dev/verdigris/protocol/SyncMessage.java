@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface SyncMessage {
   /// @param clock the sender's hybrid time, which keeps the clocks synchronized
   /// @param digest the digest of the sender's [SyncState]
-  /// @param epochDigest null if the sender does not support [Epochs]
+  /// @param epochDigest null if the sender does not compare [Epochs], as in a verification session
   /// @param recordsHash the hash of the sender's [ActorRecords]; 0 if it does not compare groups.
   ///     Requires `epochDigest`
-  /// @param gcDigest null if the sender does not support [GcState]. Requires `recordsHash`
+  /// @param gcDigest null if the sender does not compare [GcState]. Requires `recordsHash`
   record Start(
       ActorId from,
       ClusterId cluster,

@@ -10,7 +10,7 @@ public record PeerStatus(State state, String detail) {
     COMPARED,
     /// One of the two nodes is missing so many versions that a comparison is pointless for now.
     BEHIND,
-    /// The peer runs a release without verification.
+    /// One of the two nodes does not know a message of the other.
     UNSUPPORTED,
     UNREACHABLE,
     /// The peer or the local node rejected a request or could not read its database.

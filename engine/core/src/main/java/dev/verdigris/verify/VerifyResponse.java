@@ -21,7 +21,7 @@ public sealed interface VerifyResponse {
     /// The peer has too many sessions, is shutting down, or belongs to another cluster.
     REJECTED,
     UNREACHABLE,
-    /// The peer runs a release without verification.
+    /// One of the two nodes does not know a message of the other.
     UNSUPPORTED
   }
 

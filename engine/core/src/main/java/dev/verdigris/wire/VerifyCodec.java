@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Encodes and decodes the frames of a verification session.
 public final class VerifyCodec {
   /// The digest in a sync `Start` that opens a verification session instead: "VERIFY01" in ASCII.
-  /// A release without verification responds as to any sync, which identifies it.
   public static final long START_DIGEST = 0x5645_5249_4659_3031L;
 
   private static final int REQUEST = 30;

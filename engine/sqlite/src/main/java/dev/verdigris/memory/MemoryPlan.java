@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// [uses][MemoryUse] share what those three leave of three quarters. The last quarter is for replication queues, small objects
 /// and garbage collection.
 ///
-/// A small limit changes these rules, and no others:
+/// The launcher sets the heap to a third of the limit up to 128 MiB, or to a quarter if that is more, as
+/// the JVM does in a container. Beyond that, a small limit changes only these rules:
 ///
 /// | Limit below | Rule |
 /// |---|---|

@@ -26,7 +26,7 @@ final class PeerSession implements AutoCloseable {
 
   private static final VerifyResponse UNSUPPORTED =
       new VerifyResponse.Failed(
-          VerifyResponse.Cause.UNSUPPORTED, "the peer runs a release without verification");
+          VerifyResponse.Cause.UNSUPPORTED, "this node does not know the peer's response");
 
   private final QuicTransport transport;
   private final InetSocketAddress address;

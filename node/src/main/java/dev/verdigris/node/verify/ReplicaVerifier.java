@@ -29,7 +29,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,7 +77,6 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
 
   // Confined to the background thread.
   private final CpuBudget budget = new CpuBudget(System.nanoTime());
-  private final Set<Identity> unsupportedPeers = new HashSet<>();
   private @Nullable Long lastAttemptNanos;
   private long nextRecheckNanos = System.nanoTime();
 
@@ -193,9 +191,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
 
   private void runPass() throws InterruptedException {
     ClusterView cluster = cluster();
-    unsupportedPeers.retainAll(cluster.active()); // a peer has a new identity after its upgrade
     var candidates = new ArrayList<>(cluster.active());
-    candidates.removeAll(unsupportedPeers);
     if (candidates.isEmpty()) {
       return;
     }
@@ -227,10 +223,6 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
                     "cannot read a table to compare it with a peer table={0} reason={1}",
                     table.name(),
                     error));
-    if (status.state() == PeerStatus.State.UNSUPPORTED) {
-      unsupportedPeers.add(peer);
-      return;
-    }
     lastAttemptNanos = System.nanoTime();
     if (status.state() != PeerStatus.State.COMPARED) {
       LOG.log(

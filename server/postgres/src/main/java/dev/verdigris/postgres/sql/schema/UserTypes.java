@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Defines how the enums and schemas that PostgreSQL clients create are stored.
 ///
-/// Each is an empty table, so it is created, replicated and merged like any other, also by nodes of
-/// release 0.1.0. An enum has one column for each label, whose default is the label's sort position.
+/// Each is an empty table, so it is created, replicated and merged like any other.
+/// An enum has one column for each label, whose default is the label's sort position.
 public final class UserTypes {
   private static final String ENUM_TABLE = "vg_enum_";
   private static final String SCHEMA_TABLE = "vg_schema_";
@@ -28,7 +28,7 @@ public final class UserTypes {
   /// Column names are case-insensitive, but labels are not.
   private static final Pattern ESCAPED_IN_LABEL = Pattern.compile("[A-Z$]");
 
-  /// Matches what would need quotes, or would make SQLite or release 0.1.0 see a number type.
+  /// Matches what would need quotes, or would look like a number type. Stored declarations depend on it.
   private static final Pattern ESCAPED_IN_TYPE =
       Pattern.compile("(?i)[\\p{ASCII}&&\\W]|i(?=nt)|s(?=erial)");
 
