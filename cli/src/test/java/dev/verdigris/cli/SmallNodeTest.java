@@ -9,11 +9,13 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SmallNodeTest {
   @Test
+  @Tag("long")
   void rejectsManyLargeValuesInOneRowOnEveryRoute(@TempDir Path directory) throws Exception {
     var wide = Statement.of("SELECT 1" + ", zeroblob(1000000) || 'x'".repeat(32) + " FROM things");
     String reason = "its share of this small node's memory";

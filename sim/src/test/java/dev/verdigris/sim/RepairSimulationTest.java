@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ class RepairSimulationTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void alteredRowsAreRepairedWhileOtherNodesWrite(long seed) {
     try (var cluster = new SimCluster(ALTERED, seed)) {
       assertThat(cluster.runWorkload().crashes())

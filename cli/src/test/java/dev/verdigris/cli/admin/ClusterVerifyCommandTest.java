@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the output and exit codes of `cluster verify` against two in-process nodes.
+@Tag("long")
 class ClusterVerifyCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `doctor` against a real node, with each fault caused as it would be in production.
+@Tag("long")
 class DoctorCommandTest {
   @TempDir private Path directory;
   private Path config;

@@ -423,6 +423,7 @@ class JoinCommandTest {
   }
 
   @Test
+  @Tag("long")
   void renewsAShortLivedCertificateAutomatically() throws Exception {
     String token = setUp("a", "init").strip().replace("verdigris join ", "");
     Files.writeString(

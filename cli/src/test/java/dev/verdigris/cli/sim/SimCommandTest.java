@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +76,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("long")
   void crashScenarioIsComparedWithARunWithoutCrashes() {
     String options = "--scenario crash --nodes 10 --duration 15";
     Map<Object, Object> report = report(options);

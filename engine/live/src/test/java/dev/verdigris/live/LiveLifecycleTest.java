@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -266,6 +267,7 @@ class LiveLifecycleTest {
   }
 
   @Test
+  @Tag("long")
   void walRestartsDespiteHeldSnapshots() {
     var subscriber = node.subscribe(ALL);
     subscriber.lines();

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -387,6 +388,7 @@ class SchemaChangeTest {
   /// SQLite allows at most 2,000 columns.
   @ParameterizedTest
   @CsvSource({"1, 1999", "46, 1954", "62, 62"})
+  @Tag("long")
   void tableMayHaveAsManyColumnsAsSqliteAllows(int keyCount, int columnCount) {
     String columns =
         IntStream.range(0, columnCount).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));

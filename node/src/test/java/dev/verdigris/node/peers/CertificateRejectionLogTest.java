@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,7 @@ class CertificateRejectionLogTest {
   }
 
   @Test
+  @Tag("long")
   void bothSidesLogCertificateForWrongAddress() throws Exception {
     assertConnectLogs(
         identity(authority, "127.0.0.1"),

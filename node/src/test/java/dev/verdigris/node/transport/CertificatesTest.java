@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -63,6 +64,7 @@ class CertificatesTest {
   }
 
   @Test
+  @Tag("long")
   void loadsFilesThatWereMissingAtReconfigurationOnceTheyAppear() throws Exception {
     write(FileTime.from(now));
     try (Certificates certificates = certificates()) {

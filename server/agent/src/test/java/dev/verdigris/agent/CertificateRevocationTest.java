@@ -23,12 +23,14 @@ import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a node with password-protected private keys and a certificate revocation list.
 @Timeout(120)
+@Tag("long")
 class CertificateRevocationTest {
   private static final String CONFIG =
       """

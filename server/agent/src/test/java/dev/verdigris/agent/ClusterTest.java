@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,7 @@ class ClusterTest {
   }
 
   @Test
+  @Tag("long")
   void concurrentDdlConvergesAfterPartitionHeals() throws Exception {
     try (var cluster = new TestCluster(2, directory, "")) {
       client(cluster.agent(0))
@@ -176,6 +178,7 @@ class ClusterTest {
   }
 
   @Test
+  @Tag("long")
   void restartedNodeCatchesUp() throws Exception {
     try (var cluster = new TestCluster(3, directory, SCHEMA)) {
       write(cluster.agent(0), "INSERT INTO t VALUES (1, 'before', '')");

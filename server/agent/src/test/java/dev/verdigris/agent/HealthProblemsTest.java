@@ -276,6 +276,7 @@ class HealthProblemsTest {
   }
 
   @Test
+  @Tag("long")
   void templatesLeaveTheirFilesAloneUntilTheNodeHasCaughtUp() throws Exception {
     Path source =
         Files.writeString(
@@ -423,6 +424,7 @@ class HealthProblemsTest {
   }
 
   @Test
+  @Tag("long")
   void removalIsRejectedForLiveMembersAndReachesANodeThatWasOffline() throws Exception {
     ActorId gone;
     try (Agent first = start("a", "")) {

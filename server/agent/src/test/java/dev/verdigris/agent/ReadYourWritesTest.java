@@ -116,6 +116,7 @@ class ReadYourWritesTest {
 
   /// Node 0 has row 2 from a destroyed node, whose first version no node has.
   @Test
+  @Tag("long")
   void partlyUnchangedTransactionWaitsForFoundRowsButNotForLostVersions() throws Exception {
     try (var cluster = new TestCluster(2, directory, SCHEMA)) {
       cluster.stop(0);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What one gateway copies, and how it reacts to its nodes' problems and to an operator.
+@Tag("long")
 class GatewayTest extends GatewayFixture {
   private static final String STATUS = "SELECT status FROM bridge_regions";
 
@@ -31,7 +32,6 @@ class GatewayTest extends GatewayFixture {
   }
 
   @Test
-  @Tag("long")
   void gatewayWaitsWhileItsRegionalNodeHasNotCaughtUp() {
     regional.context.problems().raise(ProblemCode.NOT_CAUGHT_UP, "starting");
     start(1, UP);
@@ -63,7 +63,6 @@ class GatewayTest extends GatewayFixture {
   }
 
   @Test
-  @Tag("long")
   void badSchemaChangeAtTheSourceLeavesTheTargetUnchanged() {
     start(20, UP, DOWN);
     String count = "SELECT count(*), sum(healthy) FROM all_apps";
@@ -82,7 +81,6 @@ class GatewayTest extends GatewayFixture {
   }
 
   @Test
-  @Tag("long")
   void copiesEveryTypeAndSkipsOnlyTheRowsWithoutAUsableKey() {
     String sql = "SELECT k AS \"a%s`b\", v, v AS t, v AS r FROM odd";
     start(0, new Query("odd", true, sql, "odd copy", List.of(), UP.limits()));

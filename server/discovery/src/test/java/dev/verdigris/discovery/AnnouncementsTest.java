@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests that the health of `b`'s instance reaches both nodes without their databases.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class AnnouncementsTest {
   private static final String CHECK = "service:web";
   private static final String STATUS = "SELECT status FROM discovery_instances";
@@ -74,7 +75,6 @@ class AnnouncementsTest {
   }
 
   @Test
-  @Tag("long")
   void resultsMaintenanceAndDeregistrationTakeEffectWhileBothWritersAreStalled() throws Exception {
     stallWriters();
 
@@ -128,7 +128,6 @@ class AnnouncementsTest {
   }
 
   @Test
-  @Tag("long")
   void resultOfANewAddressDoesNotReviveTheRowOfTheOldOne() throws Exception {
     b.registry().updateTtl(CHECK, Status.CRITICAL, "");
     a.expect("web", "b/web=critical");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests what the catalog shows when nodes die, return, or are partitioned.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class FailureTest {
   private static final String STATUSES = "SELECT status FROM discovery_instances ORDER BY node";
 
@@ -83,7 +84,6 @@ class FailureTest {
   }
 
   @Test
-  @Tag("long")
   void minorityKeepsLastKnownInstancesOnlyOfEmptyServicesAndRewritesItsRowsAfterHealing()
       throws Exception {
     TestNode a = nodes.add("a").start();

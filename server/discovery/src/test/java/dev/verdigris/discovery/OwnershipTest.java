@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests who writes a node's rows, with two real nodes.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class OwnershipTest {
   private static final String TTL = "'check':{'ttl':'1h','status':'passing'}";
 

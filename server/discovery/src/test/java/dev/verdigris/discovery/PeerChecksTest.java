@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests how node `a` runs the checks of node `b`, over real sockets. The simulation covers the timing.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class PeerChecksTest {
   @TempDir private Path directory;
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -102,7 +103,6 @@ class PeerChecksTest {
   }
 
   @Test
-  @Tag("long")
   void tcpCheckOfAHungApplicationFailsAlthoughItsPortIsOpen() throws Exception {
     try (var hung = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
       String check = "'check':{'tcp':'127.0.0.1:%d','interval':'1s'}";
@@ -117,7 +117,6 @@ class PeerChecksTest {
   }
 
   @Test
-  @Tag("long")
   void whatPeersCannotCheckSurvivesARestartButNotACrash() throws Exception {
     register("header", port, http("/secret", ",'header':{'X-Key':['k']}"));
     register("off", port, "'meta':{'keep_unsupervised':'flase'}");

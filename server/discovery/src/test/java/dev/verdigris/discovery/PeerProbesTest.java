@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Tests how node `a` judges the instances of node `b` by their ports.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class PeerProbesTest {
   private static final String STATUSES = "SELECT status FROM discovery_instances ORDER BY id";
 
@@ -86,7 +87,6 @@ class PeerProbesTest {
   }
 
   @Test
-  @Tag("long")
   void instanceOutlivesItsAgentUntilItsPortClosesAndOnlyTheOwnerBringsItBack() throws Exception {
     registerInstance("1");
     ServerSocket second = registerInstance("2");
@@ -176,7 +176,6 @@ class PeerProbesTest {
   }
 
   @Test
-  @Tag("long")
   void forgedRowWithAnOverlongIdIsNotProbed() throws Exception {
     ServerSocket port = registerInstance("1");
     a.expect("web", "b/1=passing");
@@ -205,7 +204,6 @@ class PeerProbesTest {
   }
 
   @Test
-  @Tag("long")
   void isolatedNodeDoesNotRestoreAnInstanceThatFailedItsRemoteProbes() throws Exception {
     nodes.add("c").start();
     ServerSocket closed = listen(0);
@@ -236,7 +234,6 @@ class PeerProbesTest {
   }
 
   @Test
-  @Tag("long")
   void instanceThatAsksForRemoteProbesIsLeftOutWhileTheyFail() throws Exception {
     ServerSocket closed = listen(0);
     closed.close();

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +176,7 @@ class StatementLimitsTest {
     "/v1/subscriptions, READING",
     "/v1/subscriptions?skip_rows=true, READING"
   })
+  @Tag("long")
   void statementStopsWhenItsClientDisconnects(String path, State state) throws IOException {
     String body = state == State.WRITING ? ENDLESS_WRITE : '"' + ENDLESS + " LEFT JOIN tests\"";
     try (RawClient client = send(path, body)) {

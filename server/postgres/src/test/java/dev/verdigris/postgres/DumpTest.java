@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Loads the output of `pg_dump` into one of two nodes, in the way that psql sends it.
+@Tag("long")
 class DumpTest {
   /// The statements that `--clean --if-exists` adds to the dump.
   private static final String CLEAN =
@@ -158,7 +159,6 @@ class DumpTest {
   }
 
   @Test
-  @Tag("long")
   void loadsDumpAndReloadsItWithClean() {
     assertThat(load(dump())).hasSize(4).allMatch(message -> message.startsWith("N"));
     assertPeerHasDump();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that sessions and functions stay within their 16 MiB of a budget of 32 MiB.
 @Isolated // Native memory is measured for the whole process.
+@Tag("long")
 class SessionMemoryTest {
   private static final String SHORTAGE = "exceeded the memory budget";
 

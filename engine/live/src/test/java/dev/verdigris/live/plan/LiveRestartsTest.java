@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,6 +52,7 @@ class LiveRestartsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void subscribersConvergeAcrossRestartsAndSchemaChanges(long seed) throws Exception {
     var random = new Random(seed);
     var config = LiveConfig.of(directory.resolve("live"));

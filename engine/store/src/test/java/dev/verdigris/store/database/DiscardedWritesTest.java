@@ -83,6 +83,7 @@ class DiscardedWritesTest {
           UPDATE t SET v = 'same' | UPDATE t SET v = 'b'; UPDATE t SET v = 'same' | ""
           DELETE FROM t | DELETE FROM t | ""
           """)
+  @Tag("long")
   void authorListsItsWriteThatLost(String loser, String winner, String expected) {
     runEach(a, loser);
     runEach(b, winner);

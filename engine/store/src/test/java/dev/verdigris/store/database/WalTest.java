@@ -94,6 +94,7 @@ class WalTest {
   }
 
   @Test
+  @Tag("long")
   void queryThatBlocksWalIsLoggedAndThenInterrupted() throws InterruptedException {
     var running = new CountDownLatch(1);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -28,9 +28,11 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class XdsListenerTest {
   private static final Cluster CDS = Cluster.getDefaultInstance();
   private static final InetSocketAddress ANY_PORT =

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -58,6 +59,7 @@ class StatementReaderTest {
   /// Truncates and mutates a valid body at random. Each variant must be parsed or rejected cleanly.
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("long")
   void mutatedBodiesAreParsedOrRejected(long seed) {
     var random = new Random(seed);
     byte[] valid =

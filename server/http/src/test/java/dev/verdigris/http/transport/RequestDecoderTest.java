@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RequestDecoderTest {
@@ -70,6 +71,7 @@ class RequestDecoderTest {
   }
 
   @Test
+  @Tag("long")
   void matchesNettyOnFragmentedAndCorruptedInput() {
     for (long seed = 1; seed <= 3_000; seed++) {
       List<String> fragments = fragments(new SplittableRandom(seed));

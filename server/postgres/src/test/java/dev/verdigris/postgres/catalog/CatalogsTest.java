@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ class CatalogsTest {
   }
 
   @Test
+  @Tag("long")
   void connectionsShareOneImage() {
     List<DatabaseImage> first = catalogs.images(session());
     for (int i = 1; i < 100; i++) {

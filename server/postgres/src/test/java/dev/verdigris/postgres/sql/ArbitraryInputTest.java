@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -139,6 +140,7 @@ class ArbitraryInputTest {
 
   @ParameterizedTest
   @MethodSource("repeated")
+  @Tag("long")
   void longInputIsParsedOrRejectedInTime(String piece) {
     String rest = piece.repeat(LONG_CHARS / piece.length());
     for (String start : List.of("", "SELECT ", "SELECT 1 ")) {

@@ -12,6 +12,7 @@ import dev.verdigris.time.HybridClock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,6 +48,7 @@ class InventedValuesTest {
           date[]; []
           bytea[]; []
           """)
+  @Tag("long")
   void binaryFormatAcceptsThem(String type, String value) {
     String table = "CREATE TABLE t(id INTEGER PRIMARY KEY, v " + type + " NOT NULL";
     var clock = new HybridClock(() -> 1L << 60);
