@@ -54,7 +54,7 @@ final class Peer {
 
   private int failedDials;
 
-  /// Whether the last connection or dial got no response, and no packet has arrived since.
+  /// Whether a connection or dial got no response, and no [packet][#retryNow] has arrived since.
   private boolean wasSilent;
 
   private long nextDialNanos = System.nanoTime();
@@ -119,21 +119,19 @@ final class Peer {
   /// has restarted. Queued data is sent on a new connection.
   void reconnect() {
     retryNow();
+    loop.execute(this::replaceConnection);
+  }
+
+  /// Thread-safe. Reconnects, unless the connection was established after the peer had been silent.
+  /// It then leads to the present process, and closing it would lose the first messages.
+  void onPeerRestarted() {
     loop.execute(
         () -> {
-          OutboundConnection previous = connection;
-          if (state != State.UP || previous == null || closing != null) {
-            return; // a dial in progress reaches the current process anyway
-          }
-          connection = null;
-          state = State.IDLE;
-          context.counters().openOutgoing.decrement();
-          previous.close(() -> {});
-          closeOthers();
-          if (!outbox.isEmpty()) {
-            dial();
+          if (!wasSilent) {
+            replaceConnection();
           }
         });
+    retryNow();
   }
 
   /// Thread-safe. Closes the connections that the current policy does not accept.
@@ -187,7 +185,6 @@ final class Peer {
       acceptsCompression = peerAcceptsCompression;
       state = State.UP;
       failedDials = 0;
-      wasSilent = false;
       minRttNanos = 0;
       context.counters().openOutgoing.increment();
       notifyHandler(handler -> handler.reachable(address));
@@ -319,6 +316,21 @@ final class Peer {
     context.counters().dials.increment();
     connection = new OutboundConnection(context, this);
     connection.dial(socket);
+  }
+
+  private void replaceConnection() {
+    OutboundConnection previous = connection;
+    if (state != State.UP || previous == null || closing != null) {
+      return; // a dial in progress reaches the current process anyway
+    }
+    connection = null;
+    state = State.IDLE;
+    context.counters().openOutgoing.decrement();
+    previous.close(() -> {});
+    closeOthers();
+    if (!outbox.isEmpty()) {
+      dial();
+    }
   }
 
   /// Closes the successor or predecessor along with the current connection.

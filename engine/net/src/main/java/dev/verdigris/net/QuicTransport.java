@@ -219,8 +219,17 @@ public final class QuicTransport implements AutoCloseable {
     }
   }
 
-  /// Closes the connection to an address, because the node there has restarted. Otherwise data
-  /// would be sent on the old connection until it times out.
+  /// Like [#reconnect], but keeps a connection that was established after the node had stopped responding.
+  /// A node that returns from a partition also looks restarted.
+  public void onPeerRestarted(InetSocketAddress address) {
+    Peer peer = peers.get(address);
+    if (peer != null && !closed) {
+      peer.onPeerRestarted();
+    }
+  }
+
+  /// Closes the connection to an address, because it may be dead. Otherwise data would be sent on it
+  /// until it times out.
   public void reconnect(InetSocketAddress address) {
     Peer peer = peers.get(address);
     if (peer != null && !closed) {

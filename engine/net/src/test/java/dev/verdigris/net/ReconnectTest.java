@@ -43,6 +43,42 @@ class ReconnectTest {
   }
 
   @Test
+  void restartReplacesAnyConnectionButOneThatEndedASilence() throws Exception {
+    try (var nodes = new Nodes()) {
+      InetSocketAddress target = nodes.start(Nodes.MUTUAL_TLS, received).localAddress();
+      QuicTransport sender = nodes.start(times(Duration.ofSeconds(1)), Nodes.MUTUAL_TLS, sent);
+      try (var relay = new UdpRelay(target)) {
+        InetSocketAddress address = relay.address();
+        relay.cut();
+        sender.sendDatagram(address, Recorder.bytes("during"));
+        Nodes.await().until(() -> !sent.unreachable.isEmpty());
+        relay.restore(target);
+        deliver(sender, address, "healed");
+        long dials = sender.stats().dials();
+
+        sender.onPeerRestarted(address);
+        deliver(sender, address, "kept");
+        assertThat(sender.stats().dials()).isEqualTo(dials);
+
+        sender.onPeerRestarted(address);
+        Nodes.await()
+            .until(() -> sender.stats().openOutgoing() == 0 || sender.stats().dials() > dials);
+        deliver(sender, address, "replaced");
+        assertThat(sender.stats().dials()).isEqualTo(dials + 1);
+      }
+    }
+  }
+
+  private void deliver(QuicTransport sender, InetSocketAddress to, String text) {
+    Nodes.await()
+        .until(
+            () -> {
+              sender.sendDatagram(to, Recorder.bytes(text));
+              return received.datagrams.contains(text);
+            });
+  }
+
+  @Test
   void packetFromSilentPeerRestartsThePendingDial() throws Exception {
     try (var nodes = new Nodes()) {
       InetSocketAddress target = nodes.start(Nodes.MUTUAL_TLS, received).localAddress();

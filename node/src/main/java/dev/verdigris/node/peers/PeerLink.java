@@ -144,7 +144,7 @@ public final class PeerLink implements TransportHandler {
     }
     InetSocketAddress address = Addresses.socket(packet.sender().address());
     if (restartDetector.hasRestarted(packet.sender(), connection)) {
-      currentTransport.reconnect(address);
+      currentTransport.onPeerRestarted(address);
     } else {
       currentTransport.retryNow(address);
     }
