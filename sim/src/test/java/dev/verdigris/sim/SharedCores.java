@@ -5,7 +5,8 @@ import java.time.Duration;
 /// Models hosts that share the cores of one machine, as those of a benchmark do. Only the work that
 /// comes in bursts counts. It pauses its host, and for longer if more hosts are busy than there are cores.
 final class SharedCores {
-  // Each cost is the machine's CPU time in a burst, per operation. It includes the kernel, the hosts'
+  // Each cost is the machine's CPU time in a burst, per operation. It includes the kernel, the
+  // hosts'
   // other work, and the JIT compilers, because this code has rarely run before.
 
   /// From a run with 12 hosts.
