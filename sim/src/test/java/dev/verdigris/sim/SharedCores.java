@@ -6,8 +6,7 @@ import java.time.Duration;
 /// comes in bursts counts. It pauses its host, and for longer if more hosts are busy than there are cores.
 final class SharedCores {
   // Each cost is the machine's CPU time in a burst, per operation. It includes the kernel, the
-  // hosts'
-  // other work, and the JIT compilers, because this code has rarely run before.
+  // hosts' other work, and the JIT compilers, because this code has rarely run before.
 
   /// From a run with 12 hosts.
   static final Duration PORT_TEST = Duration.ofMillis(1);

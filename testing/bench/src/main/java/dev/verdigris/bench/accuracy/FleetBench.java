@@ -46,8 +46,7 @@ public record FleetBench(Path directory, FleetPlan plan, Consumer<String> progre
       testbed.start(
           select(testbed, plan.asking()),
           id -> DnsConnection.ednsQuery(id, Instance.SERVICE + id % FleetPlan.SERVICES));
-      // Peers may have suspected the last hosts while those started, and remember that for a
-      // minute.
+      // Lets the flap damping of hosts that were suspected during their start expire.
       Thread.sleep(Duration.ofMinutes(1));
       for (FleetPlan.Phase phase : plan.phases(product == Product.CONSUL ? leader(testbed) : 0)) {
         progress.accept(label + ": " + phase.title());
