@@ -36,6 +36,9 @@ class LauncherTest {
       exit 7\
       """;
 
+  private static final String MEMORY_RULES =
+      "engine/sqlite/src/main/resources/dev/verdigris/memory/memory-rules";
+
   @TempDir private Path directory;
   private Path app = Path.of("");
   private Path recordings = Path.of("");
@@ -49,6 +52,7 @@ class LauncherTest {
     var build = Shell.root().resolve("build");
     Shell.install(app.resolve("bin/verdigris"), Files.readString(build.resolve("launcher")));
     Shell.install(app.resolve("bin/find-jdk"), Files.readString(build.resolve("find-jdk")));
+    Files.copy(Shell.root().resolve(MEMORY_RULES), app.resolve("lib/memory-rules"));
     Files.writeString(app.resolve("lib/verdigris.jar"), "jar");
     recordings = directory.resolve("recordings");
     environment =

@@ -15,13 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// [uses][MemoryUse] share what those three leave of three quarters. The last quarter is for replication queues, small objects
 /// and garbage collection.
 ///
-/// The launcher sets the heap to a third of the limit up to 128 MiB, or to a quarter if that is more, as
-/// the JVM does in a container. Beyond that, a small limit changes only these rules:
-///
-/// | Limit below | Rule |
-/// |---|---|
-/// | 384 MiB | [half the SQLite connections][#scaleConnections], and [smaller rows][#holdsLargestRows] |
-/// | 256 MiB | also a [budget for values][#valueBudgetBytes]; the launcher disables C2 and limits `malloc` |
+/// The resource `memory-rules` holds the heap's size, and all rules that change with the limit.
 public final class MemoryPlan {
   /// The environment variable that sets the limit. The launcher derives the heap size from it.
   public static final String SETTING = "VERDIGRIS_MEMORY_LIMIT_MIB";
@@ -40,8 +34,7 @@ public final class MemoryPlan {
   /// A safety margin for mapped files, and for what a statement allocates until it is stopped.
   private static final long RESERVE_BYTES = 32L << 20;
 
-  private static final long SMALL_LIMIT_BYTES = 256L << 20;
-  private static final long FULL_POOLS_LIMIT_BYTES = 384L << 20;
+  private static final MemoryRules RULES = MemoryRules.load();
   private static final long USUAL_PAGE_CACHE_BYTES = 64L << 20;
 
   private final long heapBytes;
@@ -102,21 +95,22 @@ public final class MemoryPlan {
   }
 
   /// Returns the budget for the values that a client's statement computes for one row, or 0 if it
-  /// needs none. A small process can be killed before a poll notices them.
+  /// needs none.
   public int valueBudgetBytes() {
-    return limitBytes < SMALL_LIMIT_BYTES ? (int) RESERVE_BYTES / 2 : 0;
+    return limitBytes < RULES.smallLimitBytes() ? RULES.smallValueBudgetBytes() : 0;
   }
 
   /// Returns the size of a pool of SQLite connections: `preferred`, or half of it in a small
   /// process. Each connection has its own copy of the schema, and holds a few values at once.
   public int scaleConnections(int preferred) {
-    return limitBytes < FULL_POOLS_LIMIT_BYTES ? Math.ceilDiv(preferred, 2) : preferred;
+    return limitBytes < RULES.fullLimitBytes() ? Math.ceilDiv(preferred, 2) : preferred;
   }
 
   /// Returns whether the process can receive a burst of rows of the maximum size.
   public boolean holdsLargestRows() {
-    // A limit of 384 MiB has a heap of 128, of which the serial collector reports a little less.
-    return limitBytes >= FULL_POOLS_LIMIT_BYTES && heapBytes >= 120L << 20;
+    // The heap is a third of that limit, of which the serial collector reports a little less.
+    long fullHeapBytes = RULES.fullLimitBytes() / 3 - (8 << 20);
+    return limitBytes >= RULES.fullLimitBytes() && heapBytes >= fullHeapBytes;
   }
 
   /// Returns how much the process can still grow, as the kernel measures it. The result turns

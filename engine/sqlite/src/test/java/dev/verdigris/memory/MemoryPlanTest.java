@@ -62,6 +62,16 @@ class MemoryPlanTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"383, 127, 2, false", "384, 120, 4, true", "384, 119, 4, false"})
+  void connectionsAndRowsAreReducedBelowTheFullLimit(
+      String limitMib, long heapMib, int connections, boolean holdsLargestRows) {
+    var sized = new MemoryPlan(heapMib * MIB, 0, limitMib);
+
+    assertThat(sized.scaleConnections(4)).isEqualTo(connections);
+    assertThat(sized.holdsLargestRows()).isEqualTo(holdsLargestRows);
+  }
+
+  @ParameterizedTest
   @CsvSource({"192, 64, 3072", "1024, 256, 16384"})
   void otherPageCachesShrinkOnlyInASmallProcess(String limitMib, long heapMib, int kib) {
     assertThat(new MemoryPlan(heapMib * MIB, 0, limitMib).scaleCacheKib(16_384)).isEqualTo(kib);
