@@ -63,6 +63,11 @@
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <!-- The oldest JDK that can compile and run Verdigris; `build/find-jdk` has the same limit. -->
     <jdk.range>[25,)</jdk.range>
+    <!-- A module that uses another module's test fixtures sets this to their directory. They are shared as
+         source, because a test jar would be missing in builds that skip the tests. -->
+    <test.fixtures>${project.build.testSourceDirectory}</test.fixtures>
+    <crr.fixtures>${maven.multiModuleProjectDirectory}/engine/crr/src/test/java/dev/verdigris/crr/testing</crr.fixtures>
+    <store.fixtures>${maven.multiModuleProjectDirectory}/engine/store/src/test/java/dev/verdigris/store/testing</store.fixtures>
 
     <assertj.version>3.27.7</assertj.version>
     <aws.version>2.59.7</aws.version>
@@ -578,6 +583,17 @@
               <arg>-J-Xlog:aot*=off,cds*=off,pagesize=off</arg>
             </compilerArgs>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compileSourceRoots>
+                  <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
+                  <compileSourceRoot>${test.fixtures}</compileSourceRoot>
+                </compileSourceRoots>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -14,6 +14,10 @@
   <name>Verdigris live</name>
   <description>Live queries: incrementally maintained results and their change streams.</description>
 
+  <properties>
+    <test.fixtures>${store.fixtures}</test.fixtures>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>

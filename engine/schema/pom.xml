@@ -15,6 +15,7 @@
   <description>Validates and migrates the schema of replicated tables.</description>
 
   <properties>
+    <test.fixtures>${crr.fixtures}</test.fixtures>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
   </properties>
 
@@ -37,9 +38,8 @@
     </dependency>
   </dependencies>
 
-  <!-- The tests share the CRDT engine's fixture as source, because a test jar would be missing in
-       builds that skip the tests. They run on the class path, because the fixture uses packages that
-       the CRDT engine does not export to this module. -->
+  <!-- The tests run on the class path, because the CRDT engine's fixture uses packages that it does not
+       export to this module. -->
   <build>
     <plugins>
       <plugin>
@@ -50,10 +50,6 @@
             <id>default-testCompile</id>
             <configuration>
               <useModulePath>false</useModulePath>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
-                <compileSourceRoot>${maven.multiModuleProjectDirectory}/engine/crr/src/test/java/dev/verdigris/crr/testing</compileSourceRoot>
-              </compileSourceRoots>
             </configuration>
           </execution>
         </executions>

@@ -14,6 +14,10 @@
   <name>Verdigris backup</name>
   <description>Backup and restore of a node's database.</description>
 
+  <properties>
+    <test.fixtures>${store.fixtures}</test.fixtures>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>

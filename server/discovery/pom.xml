@@ -15,6 +15,7 @@
   <description>Service discovery in the server: threads, probes, definition files, DNS, the Consul API and xDS.</description>
 
   <properties>
+    <test.fixtures>${store.fixtures}</test.fixtures>
     <test.classes.at.a.time>4</test.classes.at.a.time>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>The HTTP API: transactions, queries and subscriptions.</description>
 
   <properties>
+    <test.fixtures>${store.fixtures}</test.fixtures>
     <test.classes.at.a.time>4</test.classes.at.a.time>
   </properties>
 

@@ -14,6 +14,10 @@
   <name>Verdigris postgres</name>
   <description>Serves a node's database over the PostgreSQL wire protocol.</description>
 
+  <properties>
+    <test.fixtures>${store.fixtures}</test.fixtures>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>

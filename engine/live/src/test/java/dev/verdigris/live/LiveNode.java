@@ -1,6 +1,5 @@
 package dev.verdigris.live;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.schema.Permission;
@@ -8,10 +7,8 @@ import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
-import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
-import dev.verdigris.time.HybridClock;
+import dev.verdigris.store.testing.TestStores;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -54,14 +50,7 @@ final class LiveNode implements AutoCloseable {
 
   LiveNode(Path directory, long actor, int queriesMax, long historyBytesMax) {
     this.results = directory.resolve("live-" + actor);
-    var clock = new HybridClock(() -> 1_000_000_000L);
-    store =
-        Store.open(
-            StoreConfig.of(
-                ReplicaConfig.file(directory.resolve(actor + ".db"), new ActorId(0, actor))),
-            clock,
-            _ -> {});
-    store.applySchema(Deadline.NONE, List.of(SCHEMA));
+    store = TestStores.open(directory.resolve(actor + ".db"), actor, List.of(SCHEMA));
     live =
         LiveQueries.open(
             store,
@@ -106,14 +95,7 @@ final class LiveNode implements AutoCloseable {
 
   /// Runs the statements in one transaction.
   LocalResult<Boolean> write(String... statements) {
-    return store.transact(
-        Deadline.NONE,
-        session -> {
-          for (String sql : statements) {
-            session.execute(sql);
-          }
-          return true;
-        });
+    return TestStores.write(store, statements);
   }
 
   Subscriber subscribe(String sql) {
@@ -158,13 +140,7 @@ final class LiveNode implements AutoCloseable {
   }
 
   void apply(List<Changeset> changes) {
-    var done = new CountDownLatch(1);
-    store.apply(changes, _ -> done.countDown());
-    try {
-      done.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    TestStores.apply(store, changes);
   }
 
   @Override

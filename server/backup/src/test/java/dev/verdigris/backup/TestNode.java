@@ -2,9 +2,9 @@ package dev.verdigris.backup;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
+import dev.verdigris.store.testing.TestStores;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +12,7 @@ import java.util.Objects;
 /// An open node store with a single table `t` of strings.
 final class TestNode implements AutoCloseable {
   private static final long WAL_BYTES = 64 << 20;
+  private static final String SCHEMA = "CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT)";
 
   private final Store store;
 
@@ -20,16 +21,8 @@ final class TestNode implements AutoCloseable {
   }
 
   static TestNode start(Path database, ActorId initialActor) {
-    var config =
-        new StoreConfig(
-            ReplicaConfig.file(database, initialActor),
-            StoreConfig.READERS_DEFAULT,
-            StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
-            WAL_BYTES);
-    var node = new TestNode(Store.open(config, Snapshots.clock(), _ -> {}));
-    node.store.applySchema(
-        Deadline.NONE, List.of("CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT)"));
-    return node;
+    var config = TestStores.config(database, initialActor, StoreConfig.READERS_DEFAULT, WAL_BYTES);
+    return new TestNode(TestStores.open(config, Snapshots.clock(), List.of(SCHEMA)));
   }
 
   /// Opens the store, executes the statements and closes it.
@@ -42,7 +35,7 @@ final class TestNode implements AutoCloseable {
   }
 
   void write(String sql) {
-    store.transact(Deadline.NONE, session -> session.execute(sql));
+    TestStores.write(store, sql);
   }
 
   Store store() {

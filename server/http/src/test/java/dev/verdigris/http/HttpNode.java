@@ -11,10 +11,9 @@ import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Health;
-import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
-import dev.verdigris.time.HybridClock;
+import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,10 +26,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -76,15 +72,13 @@ final class HttpNode implements AutoCloseable {
       @Nullable String endpointName, Identities identities, HttpLimits limits, int readers)
       throws IOException {
     directory = Files.createTempDirectory("verdigris-http");
-    var replica = ReplicaConfig.file(directory.resolve("db.sqlite"), ACTOR);
     var config =
-        new StoreConfig(
-            replica,
+        TestStores.config(
+            directory.resolve("db.sqlite"),
+            ACTOR,
             readers,
-            StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
             StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
-    store = Store.open(config, new HybridClock(HttpNode::unixNanos), _ -> {});
-    store.applySchema(Deadline.NONE, SCHEMA);
+    store = TestStores.open(config, TestStores.systemClock(), SCHEMA);
     live = LiveQueries.open(store, LiveConfig.of(directory.resolve("subscriptions")));
     server =
         HttpServer.start(
@@ -108,11 +102,6 @@ final class HttpNode implements AutoCloseable {
   /// not wait for it.
   static ConditionFactory await() {
     return Awaitility.await().atMost(Duration.ofSeconds(60));
-  }
-
-  private static long unixNanos() {
-    Instant now = Instant.now();
-    return now.getEpochSecond() * 1_000_000_000L + now.getNano();
   }
 
   static HttpNode start() throws IOException {
@@ -194,12 +183,6 @@ final class HttpNode implements AutoCloseable {
     server.close();
     live.close();
     store.close();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException failure) {
-      throw new AssertionError(failure);
-    }
+    TestStores.deleteDirectory(directory);
   }
 }

@@ -10,11 +10,9 @@ import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.sql.command.Dialect;
 import dev.verdigris.postgres.startup.ListenerConfig;
 import dev.verdigris.postgres.transaction.SessionListener;
-import dev.verdigris.store.Deadline;
-import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
-import dev.verdigris.time.HybridClock;
+import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -22,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -48,17 +45,13 @@ final class PostgresNode implements AutoCloseable {
   PostgresNode(String... schema) {
     try {
       directory = Files.createTempDirectory("verdigris-postgres");
-      var clock = new HybridClock(() -> System.currentTimeMillis() / 1000 << 32);
-      store =
-          Store.open(
-              new StoreConfig(
-                  ReplicaConfig.file(directory.resolve("db"), new ActorId(0, 1)),
-                  StoreConfig.READERS_DEFAULT,
-                  StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
-                  StoreConfig.WAL_THRESHOLD_BYTES_MIN),
-              clock,
-              _ -> {});
-      store.applySchema(Deadline.NONE, List.of(schema));
+      var config =
+          TestStores.config(
+              directory.resolve("db"),
+              new ActorId(0, 1),
+              StoreConfig.READERS_DEFAULT,
+              StoreConfig.WAL_THRESHOLD_BYTES_MIN);
+      store = TestStores.open(config, TestStores.systemClock(), List.of(schema));
       List<ListenerConfig> listeners =
           List.of(
               listener(false, true, LONG_IDLE_TIMEOUT),
@@ -138,10 +131,6 @@ final class PostgresNode implements AutoCloseable {
   public void close() {
     server.close();
     store.close();
-    try (var files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    TestStores.deleteDirectory(directory);
   }
 }

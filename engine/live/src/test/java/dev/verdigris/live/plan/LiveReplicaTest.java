@@ -6,13 +6,10 @@ import dev.verdigris.live.EventStream;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.Start;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
-import dev.verdigris.time.HybridClock;
+import dev.verdigris.store.testing.TestStores;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,10 +64,10 @@ class LiveReplicaTest {
                         client.consume();
                         assertThat(client.rows())
                             .as(sql)
-                            .containsExactlyInAnyOrderElementsOf(TwoNodes.select(one, sql));
+                            .containsExactlyInAnyOrderElementsOf(TestStores.select(one, sql));
                       }));
       Map<String, String> last = lastUpdates(updates);
-      for (String id : TwoNodes.select(one, "SELECT id FROM items")) {
+      for (String id : TestStores.select(one, "SELECT id FROM items")) {
         assertThat(last.remove(id)).as("the last event for %s", id).isEqualTo("update");
       }
       assertThat(last.values()).containsOnly("delete");
@@ -78,11 +75,7 @@ class LiveReplicaTest {
   }
 
   private Store open(int id) {
-    var config =
-        StoreConfig.of(ReplicaConfig.file(directory.resolve(id + ".db"), new ActorId(0, id)));
-    Store store = Store.open(config, new HybridClock(() -> 1_000_000_000L), _ -> {});
-    store.applySchema(Deadline.NONE, List.of(SCHEMA));
-    return store;
+    return TestStores.open(directory.resolve(id + ".db"), id, List.of(SCHEMA));
   }
 
   private static Map<String, ClientResult> subscribeAll(LiveQueries live) {
@@ -112,15 +105,15 @@ class LiveReplicaTest {
                 }));
       }
       while (!writers.stream().allMatch(Future::isDone)) {
-        TwoNodes.exchange(one, other);
-        TwoNodes.exchange(other, one);
+        TestStores.replicate(one, other);
+        TestStores.replicate(other, one);
       }
       for (Future<?> writer : writers) {
         writer.get();
       }
     }
-    TwoNodes.exchange(one, other);
-    TwoNodes.exchange(other, one);
+    TestStores.replicate(one, other);
+    TestStores.replicate(other, one);
   }
 
   private static String statement(Random random) {

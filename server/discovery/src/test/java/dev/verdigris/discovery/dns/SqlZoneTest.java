@@ -10,10 +10,9 @@ import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
-import dev.verdigris.time.HybridClock;
+import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,19 +38,13 @@ class SqlZoneTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    var replica =
-        ReplicaConfig.file(
-            directory.resolve("db.sqlite"), ActorId.parse("0f0e0d0c0b0a49088706050403020100"));
-    store =
-        Store.open(
-            new StoreConfig(
-                replica,
-                1,
-                StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
-                StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT),
-            new HybridClock(() -> System.currentTimeMillis() * 1_000_000),
-            _ -> {});
-    store.applySchema(Deadline.NONE, List.of(RECORDS));
+    var config =
+        TestStores.config(
+            directory.resolve("db.sqlite"),
+            new ActorId(0, 1),
+            1,
+            StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
+    store = TestStores.open(config, TestStores.systemClock(), List.of(RECORDS));
     live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
   }
 

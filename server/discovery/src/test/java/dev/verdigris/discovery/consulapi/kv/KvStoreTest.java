@@ -8,10 +8,9 @@ import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
-import dev.verdigris.time.HybridClock;
+import dev.verdigris.store.testing.TestStores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KvStoreTest {
   private static final KeyRange KEY = KeyRange.of("k");
+  private static final String SCHEMA =
+      "CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER"
+          + " NOT NULL DEFAULT 0)";
 
   private Store store;
   private LiveQueries live;
@@ -30,24 +32,14 @@ class KvStoreTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    var replica =
-        ReplicaConfig.file(
-            directory.resolve("db.sqlite"), ActorId.parse("0f0e0d0c0b0a49088706050403020100"));
-    store =
-        Store.open(
-            new StoreConfig(
-                replica,
-                1,
-                StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
-                StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT),
-            new HybridClock(() -> System.currentTimeMillis() * 1_000_000),
-            _ -> {});
+    var config =
+        TestStores.config(
+            directory.resolve("db.sqlite"),
+            new ActorId(0, 1),
+            1,
+            StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
+    store = TestStores.open(config, TestStores.systemClock(), List.of(SCHEMA));
     live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
-    store.applySchema(
-        Deadline.NONE,
-        List.of(
-            "CREATE TABLE discovery_kv (key TEXT PRIMARY KEY NOT NULL, value BLOB, flags INTEGER"
-                + " NOT NULL DEFAULT 0)"));
     kv = new KvStore(store, live, new AtomicLong()::incrementAndGet);
     await().atMost(Duration.ofMinutes(1)).until(kv::isReady);
   }
