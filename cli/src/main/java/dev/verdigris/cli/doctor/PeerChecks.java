@@ -112,8 +112,9 @@ public final class PeerChecks {
           Finding.notice(
               "the process was paused "
                   + Finding.count(members.number("pauses"), "time", "times")
-                  + " for so long that peers may have declared it down",
-              "check for swapping, a suspended virtual machine, or a heap that is too small"));
+                  + " for more than 200 ms; peers suspect a node that pauses for seconds",
+              "once during a start is harmless; otherwise check for a busy or suspended host,"
+                  + " swapping, or a heap that is too small"));
     }
     if (members.number("members_refused") > 0) {
       findings.add(

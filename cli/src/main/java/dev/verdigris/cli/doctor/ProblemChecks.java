@@ -74,6 +74,7 @@ final class ProblemChecks {
                   "watch the progress with `verdigris sync lag`; if the node has no peers, check"
                       + " gossip.bootstrap"));
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
+      case ROW_TOO_LARGE -> fault(text, "see \"Large rows\" in docs/reference/http.md");
       case NO_QUORUM -> fault(text, "see docs/operations/tombstones.md before you confirm");
       case ISOLATED ->
           List.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,5 +28,13 @@ class ProblemChecksTest {
         .returns(level, Finding::level)
         .returns("the cause (" + code + ")", Finding::problem);
     assertThat(ProblemChecks.preventsOtherChecks(problems)).isEqualTo(endsTheExamination);
+  }
+
+  @Test
+  void pointsToTheManualForARowThatTheLogCannotName() {
+    var problem = new AdminResponse(Map.of("code", "row_too_large", "message", "the cause"));
+    assertThat(ProblemChecks.examine(List.of(problem)).toString())
+        .contains("Large rows")
+        .doesNotContain("log");
   }
 }

@@ -1,7 +1,6 @@
 package dev.verdigris.memory;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Properties;
@@ -9,7 +8,7 @@ import java.util.Properties;
 /// The sizes in the resource `memory-rules`, which explains them. The launcher reads the same file.
 record MemoryRules(long fullLimitBytes, long smallLimitBytes, int smallValueBudgetBytes) {
   static MemoryRules load() {
-    try (InputStream in = MemoryRules.class.getResourceAsStream("memory-rules")) {
+    try (var in = MemoryRules.class.getResourceAsStream("memory-rules")) {
       var rules = new Properties();
       rules.load(Objects.requireNonNull(in));
       return new MemoryRules(

@@ -92,7 +92,7 @@ final class RowSizePolicy {
           .raise(
               ProblemCode.ROW_TOO_LARGE,
               "peers have a row above 3 MiB, and this node lacks its transaction; raise its memory"
-                  + " limit to 384 MiB, or delete the row on another node");
+                  + " limit to 384 MiB, or delete the row on another node and wait 2 minutes");
     } else if (skipped > 0 && System.nanoTime() - skippedAtNanos > PROBLEM_NANOS) {
       node.problems().clear(ProblemCode.ROW_TOO_LARGE);
     }
