@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// [uses][MemoryUse] share what those three leave of three quarters. The last quarter is for replication queues, small objects
 /// and garbage collection.
 ///
-/// The resource `memory-rules` holds the heap's size, and all rules that change with the limit.
+/// The resource `memory-rules` holds the heap's size, and the thresholds for small limits.
 public final class MemoryPlan {
   /// The environment variable that sets the limit. The launcher derives the heap size from it.
   public static final String SETTING = "VERDIGRIS_MEMORY_LIMIT_MIB";
@@ -36,6 +36,9 @@ public final class MemoryPlan {
 
   private static final MemoryRules RULES = MemoryRules.load();
   private static final long USUAL_PAGE_CACHE_BYTES = 64L << 20;
+
+  /// The smallest heap of a node that none of the rules for small limits restricts.
+  public static final long FULL_HEAP_BYTES = RULES.fullLimitBytes() / 3;
 
   private final long heapBytes;
   private final long limitBytes;
@@ -108,9 +111,8 @@ public final class MemoryPlan {
 
   /// Returns whether the process can receive a burst of rows of the maximum size.
   public boolean holdsLargestRows() {
-    // The heap is a third of that limit, of which the serial collector reports a little less.
-    long fullHeapBytes = RULES.fullLimitBytes() / 3 - (8 << 20);
-    return limitBytes >= RULES.fullLimitBytes() && heapBytes >= fullHeapBytes;
+    // The serial collector reports a little less than the size of the heap.
+    return limitBytes >= RULES.fullLimitBytes() && heapBytes >= FULL_HEAP_BYTES - (8 << 20);
   }
 
   /// Returns how much the process can still grow, as the kernel measures it. The result turns

@@ -12,7 +12,7 @@ public final class LargeRowLimits {
 
   /// Merging a transaction of large rows holds up to five of them, and sending holds three. A smaller
   /// heap does only one or the other.
-  private static final long DUPLEX_HEAP_BYTES_MIN = 128L << 20;
+  private static final long DUPLEX_HEAP_BYTES_MIN = MemoryPlan.FULL_HEAP_BYTES;
 
   /// The largest row that a small node holds: 3 MiB, and some space for its key and other columns.
   public static final int SMALL_NODE_ROW_BYTES = (3 << 20) + (64 << 10);
