@@ -59,6 +59,12 @@ public final class TestStores {
     return open(config, fixedClock(), schema);
   }
 
+  /// Opens a store with a single read connection and a [#systemClock].
+  public static Store openWithOneReader(Path file, List<String> schema) {
+    var config = config(file, new ActorId(0, 1), 1, StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
+    return open(config, systemClock(), schema);
+  }
+
   public static Store open(StoreConfig config, HybridClock clock, List<String> schema) {
     Store store = Store.open(config, clock, _ -> {});
     store.applySchema(Deadline.NONE, schema);
@@ -131,7 +137,7 @@ public final class TestStores {
   public static void deleteDirectory(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
+        Files.deleteIfExists(file);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -7,10 +7,8 @@ import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
@@ -38,13 +36,7 @@ class SqlZoneTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    var config =
-        TestStores.config(
-            directory.resolve("db.sqlite"),
-            new ActorId(0, 1),
-            1,
-            StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
-    store = TestStores.open(config, TestStores.systemClock(), List.of(RECORDS));
+    store = TestStores.openWithOneReader(directory.resolve("db.sqlite"), List.of(RECORDS));
     live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
   }
 

@@ -5,10 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.store.testing.TestStores;
 import java.nio.file.Path;
@@ -32,13 +30,7 @@ class KvStoreTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    var config =
-        TestStores.config(
-            directory.resolve("db.sqlite"),
-            new ActorId(0, 1),
-            1,
-            StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
-    store = TestStores.open(config, TestStores.systemClock(), List.of(SCHEMA));
+    store = TestStores.openWithOneReader(directory.resolve("db.sqlite"), List.of(SCHEMA));
     live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")));
     kv = new KvStore(store, live, new AtomicLong()::incrementAndGet);
     await().atMost(Duration.ofMinutes(1)).until(kv::isReady);
