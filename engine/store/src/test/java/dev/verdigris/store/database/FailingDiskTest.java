@@ -61,8 +61,10 @@ class FailingDiskTest {
   }
 
   @Test
-  void failedCommitLeavesVersionVectorUnchanged() throws IOException {
-    try (var limit = new FileSizeLimit(Files.size(Path.of(node.file + "-wal")) + 8_192)) {
+  void failedCommitLeavesVersionVectorUnchanged() {
+    // The limit is below the 64 KiB of the store's disk probe. Otherwise a probe could fit into a
+    // restarted WAL, and commits would count as working again before the test has seen them fail.
+    try (var limit = new FileSizeLimit(32 * 1_024)) {
       assertThat(limit).isNotNull();
       node.assertFails(ResultCode.IOERR, LARGE);
     }
