@@ -173,8 +173,11 @@ class BridgeTest extends BridgeFixture {
     var other =
         regions.addGateway("eu", "", "discovery = false\n" + UP.replace("app, n,", "app, 9 AS n,"));
 
-    awaitProblem(us, "would close a cycle");
     awaitProblem(other, "fills all_apps from another query");
+    await()
+        .during(Duration.ofSeconds(4)) // A failing bridge retries every second.
+        .until(() -> us.global().problems().contains("would close a cycle"));
+    awaitFlowing(eu);
     assertThat(eu.global().query("SELECT n FROM all_apps")).containsExactly("0");
   }
 

@@ -92,29 +92,29 @@ final class Bridge implements Runnable {
   private final class Run implements Reconciler.Sides {
     private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
     private final Semaphore inboxRoom = new Semaphore(QUEUED_EVENTS_MAX, true);
-    private final GatewayView first;
     private final Cluster from;
     private final Cluster to;
     private final Statement select;
     private final TargetTable table;
     private final Reconciler reconciler;
+    private GatewayView checked;
 
     Run(GatewayView view, ShutdownStack resources) {
-      first = view;
+      checked = view;
       gateway.checkSource(query);
       Gateway.Clusters clusters = gateway.clusters();
       from = query.isUp() ? clusters.regional() : clusters.global();
       to = query.isUp() ? clusters.global() : clusters.regional();
-      Cycles.check(query, view, from);
-      String region = view.self().region();
+      query.checkNoCycle(view, /* isRunning= */ false);
+      checkNoViews();
       select =
           query.isExport()
               ? Statement.of(query.sql(), view.self().node())
               : Statement.of(query.sql());
       Subscription rows = resources.add("source", from.subscribe(select));
       List<String> columns = ((LiveEvent.Start) rows.iterator().next()).columns();
-      table = new TargetTable(query, region, columns, to);
-      var breaker = new BreakerRow(clusters.global(), query, region);
+      table = new TargetTable(query, view.self().region(), columns, to);
+      var breaker = new BreakerRow(clusters.global(), query, view.self().region());
       MemoryAccount memory = resources.add("rows", MemoryPlan.PROCESS.open(MemoryUse.CATALOG));
       reconciler =
           new Reconciler(
@@ -130,6 +130,17 @@ final class Bridge implements Runnable {
               follow(resources, rows, reconciler::onSource);
             }
           });
+    }
+
+    /// A view could hide a cycle.
+    private void checkNoViews() {
+      String sql = "SELECT lower(name) FROM sqlite_schema WHERE type = 'view'";
+      for (Row view : from.query(Statement.of(sql))) {
+        String name = view.text(0);
+        if (query.reads("").contains(":" + name) && !name.startsWith("discovery_")) {
+          throw new IllegalStateException("the query reads the view " + name + "; inline it");
+        }
+      }
     }
 
     private void follow(
@@ -195,9 +206,13 @@ final class Bridge implements Runnable {
         inbox.drainTo(events);
         events.forEach(Runnable::run);
         GatewayView view = gateway.view();
-        if (view == null || view.term() != first.term()) {
+        if (view == null || view.term() != checked.term()) {
           return;
         }
+        if (!view.all().equals(checked.all())) {
+          query.checkNoCycle(view, /* isRunning= */ true);
+        }
+        checked = view;
         gateway.checkSource(query);
         int rank = view.rank(query.writes(view.self().region()), query.definition());
         waitMillis =

@@ -1,7 +1,9 @@
 package dev.verdigris.bridge;
 
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.bridge.BridgeLimits;
+import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
@@ -9,6 +11,8 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.parser.Sql;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +73,20 @@ public record BridgeConfig(
     /// Returns the target table, in the form of [#reads].
     String writes(String region) {
       return (isUp ? "" : region) + ":" + Name.folded(table);
+    }
+
+    /// Rejects a cycle that no single gateway's configuration shows.
+    void checkNoCycle(GatewayView view, boolean isRunning) {
+      var sources = new HashMap<String, List<String>>();
+      for (Map<?, ?> each : view.bridgesWithPrecedence(isRunning).toList()) {
+        sources
+            .computeIfAbsent(JsonFields.text(each, "writes"), _ -> new ArrayList<>())
+            .addAll(JsonFields.texts(each, "reads"));
+      }
+      if (isInCycle(view.self().region(), sources)) {
+        throw new IllegalStateException(
+            "it would close a cycle with the bridges of other gateways");
+      }
     }
 
     /// Returns whether the rows of this bridge can return to its source.

@@ -1,9 +1,10 @@
 package dev.verdigris.discovery.bridge;
 
+import static dev.verdigris.discovery.bridge.GatewayRow.BY_ROUND;
 import static dev.verdigris.discovery.bridge.GatewayRow.OLDEST_FIRST;
 
 import java.time.Duration;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -99,11 +100,7 @@ public final class Coordinator {
     overdue = now - askedNanos > ANSWER_NANOS ? asked : overdue;
     List<GatewayRow> siblings =
         local.values().stream()
-            .map(
-                row ->
-                    all.getOrDefault(row.id(), row).round() > row.round()
-                        ? all.getOrDefault(row.id(), row)
-                        : row)
+            .map(row -> Collections.max(List.of(row, all.getOrDefault(row.id(), row)), BY_ROUND))
             .filter(row -> !row.id().equals(me.id()))
             .filter(row -> live.containsKey(row.id()) || row.round() >= overdue)
             .sorted(OLDEST_FIRST)
@@ -117,7 +114,7 @@ public final class Coordinator {
         || last.globalNodes() != me.globalNodes()) {
       counted = raised;
     }
-    String conflict = conflict(me, local, all.values(), siblings);
+    String conflict = conflict(me, local, all, siblings);
     String standby = standby(me, local.size(), all.size(), siblings);
     String state = !conflict.isEmpty() ? "conflict" : standby.isEmpty() ? "active" : "standby";
     if (isRoundWanted.getAndSet(false) || !me.with(state, me.round()).equals(last)) {
@@ -144,10 +141,11 @@ public final class Coordinator {
     List<GatewayRow> earlier =
         active.stream().filter(row -> OLDEST_FIRST.compare(row, me) < 0).toList();
     term += view(now) == null ? 1 : 0;
-    view = current.isActive() ? new GatewayView(term, now, current, earlier, all.values()) : null;
+    List<GatewayRow> rows = List.copyOf(all.values());
+    view = current.isActive() ? new GatewayView(term, now, current, earlier, rows) : null;
     List<Row> regions = regional.regions();
     if (!current.isRejected() && (current.isActive() ? earlier : active).isEmpty()) {
-      Freshness.write(regional, regions, current, all.values(), live);
+      Freshness.write(regional, regions, current, rows, live);
     }
     for (GatewayRow row : local.values()) { // removed gateways, and this one's earlier actors
       boolean isDead =
@@ -192,10 +190,10 @@ public final class Coordinator {
   private static String conflict(
       GatewayRow me,
       Map<String, GatewayRow> local,
-      Collection<GatewayRow> all,
+      Map<String, GatewayRow> all,
       List<GatewayRow> siblings) {
     return Stream.concat(
-            all.stream()
+            all.values().stream()
                 .filter(row -> row.region().equals(me.region()) && !row.isRejected())
                 .min(OLDEST_FIRST)
                 .stream()

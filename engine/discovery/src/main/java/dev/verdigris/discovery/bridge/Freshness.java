@@ -2,7 +2,6 @@ package dev.verdigris.discovery.bridge;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +23,7 @@ public final class Freshness {
       GatewayTables regional,
       List<Row> rows,
       GatewayRow self,
-      Collection<GatewayRow> all,
+      List<GatewayRow> all,
       Map<String, List<Duration>> live) {
     var previous = new TreeMap<String, Row>();
     rows.forEach(row -> previous.put(row.text(0), row));

@@ -27,6 +27,7 @@ public record GatewayRow(
     long round) {
   static final Comparator<GatewayRow> OLDEST_FIRST =
       Comparator.comparingLong(GatewayRow::created).thenComparing(GatewayRow::id);
+  static final Comparator<GatewayRow> BY_ROUND = Comparator.comparingLong(GatewayRow::round);
 
   /// @param r the values in the order of the components
   public static GatewayRow of(Row r) {
@@ -52,12 +53,12 @@ public record GatewayRow(
     return state.equals("active");
   }
 
-  public boolean isRejected() {
+  boolean isRejected() {
     return state.equals("conflict");
   }
 
   /// Returns the descriptions of the bridges whose status matches.
-  public Stream<Map<?, ?>> bridges(Predicate<String> status) {
+  Stream<Map<?, ?>> bridges(Predicate<String> status) {
     var found = new ArrayList<Map<?, ?>>();
     try {
       if (Json.parse(bridges) instanceof Map<?, ?> all) {

@@ -1,22 +1,18 @@
 package dev.verdigris.discovery.bridge;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What an active gateway knows about the others.
 ///
 /// @param term changes whenever the gateway may have missed changes
 /// @param earlier the active gateways of this region that are older than this one, oldest first
-/// @param all the gateways of all regions
+/// @param all the gateways of all regions, including this one
 public record GatewayView(
-    long term,
-    long createdNanos,
-    GatewayRow self,
-    List<GatewayRow> earlier,
-    Collection<GatewayRow> all) {
+    long term, long createdNanos, GatewayRow self, List<GatewayRow> earlier, List<GatewayRow> all) {
   /// Returns how many earlier gateways run the bridge that `writes` a table.
   ///
   /// @throws IllegalStateException if the first of them has another definition of it
@@ -34,6 +30,17 @@ public record GatewayView(
       }
     }
     return rank;
+  }
+
+  /// Returns the bridges with which a bridge of this gateway must not form a cycle. They include
+  /// this gateway's failing ones, because those retry together. A running bridge yields only to the
+  /// running bridges of older gateways, so that one of two gateways that started together stops.
+  public Stream<Map<?, ?>> bridgesWithPrecedence(boolean isRunning) {
+    var ignored = isRunning ? Set.of("failing", "starting") : Set.of("failing");
+    return all.stream()
+        .filter(each -> !each.isRejected())
+        .filter(each -> !isRunning || GatewayRow.OLDEST_FIRST.compare(each, self) <= 0)
+        .flatMap(each -> each.bridges(status -> each.equals(self) || !ignored.contains(status)));
   }
 
   Set<String> regions() {
