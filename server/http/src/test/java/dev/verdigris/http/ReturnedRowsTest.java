@@ -159,7 +159,7 @@ class ReturnedRowsTest {
           RawClient.post(
               TransactionHandler.PATH,
               "[\"INSERT INTO tests(id) VALUES (1), (2)" + " RETURNING hex(zeroblob(3500000))\"]"));
-      HttpNode.await().until(() -> shortTimeoutNode.server.openConnections() == 1);
+      assertThat(client.readUntil("\r\n")).startsWith("HTTP/1.1 200");
       HttpNode.await().until(() -> shortTimeoutNode.server.openConnections() == 0);
     }
   }
