@@ -5,6 +5,7 @@ module dev.verdigris.core {
   exports dev.verdigris.versionvector;
   exports dev.verdigris.broadcast;
   exports dev.verdigris.crdt;
+  exports dev.verdigris.deletion;
   exports dev.verdigris.fork;
   exports dev.verdigris.hash;
   exports dev.verdigris.healthprotocol;
@@ -12,7 +13,7 @@ module dev.verdigris.core {
   exports dev.verdigris.model;
   exports dev.verdigris.statemachine;
   exports dev.verdigris.protocol;
-  exports dev.verdigris.stability;
+  exports dev.verdigris.removal;
   exports dev.verdigris.swim;
   exports dev.verdigris.sync;
   exports dev.verdigris.time;

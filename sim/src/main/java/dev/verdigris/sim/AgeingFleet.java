@@ -1,12 +1,10 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.UniformLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
-import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.wire.SyncCodec;
@@ -83,7 +81,6 @@ public final class AgeingFleet {
   private boolean isReplacing = true;
   private int step;
   private int pastHosts;
-  private int decisions;
   private long lastId;
   private long syncBytes;
   private long writes;
@@ -103,8 +100,7 @@ public final class AgeingFleet {
     var config =
         new WorldConfig(
             UniformLatency.lan(days * (stepsPerDay + 1) + SIGNERS + WORKERS),
-            ProtocolConfig.DEFAULT.with(
-                new StabilityConfig(true, RETENTION, StabilityConfig.DEFAULT.slack())),
+            ProtocolConfig.DEFAULT.withRetention(RETENTION),
             ServiceTimes.MEASURED,
             (_, actor) -> new SqliteStore(actor, ClientDdl.NONE).forLongRuns(),
             new SyncCounter(),
@@ -156,8 +152,7 @@ public final class AgeingFleet {
         costs.add(costs(day));
       }
     }
-    return new AgeingReport(
-        world.counters.actorResets, decisions, costs.getFirst(), costs.getLast());
+    return new AgeingReport(world.counters.missedDeletions, costs.getFirst(), costs.getLast());
   }
 
   private void scheduleFaults(int start) {
@@ -243,10 +238,6 @@ public final class AgeingFleet {
     while (workers.size() < workersWanted) {
       addWorker(false);
     }
-    if (partitioned.isEmpty() && process(signers.getFirst()).node().stability().needsDecision()) {
-      signers.getFirst().store.saveGcState(process(signers.getFirst()).node().confirmMembers());
-      decisions++;
-    }
 
     cpuBefore = meter.cpuNanos();
     bytesBefore = syncBytes;
@@ -296,8 +287,6 @@ public final class AgeingFleet {
           () -> host + " has not caught up on day " + step / stepsPerDay);
       world.run(Duration.ofMillis(100));
     }
-    Set<ActorId> actors = signers.stream().map(signer -> signer.actor).collect(Collectors.toSet());
-    hosts().stream().filter(SimHost::isUp).forEach(each -> process(each).node().setSigners(actors));
   }
 
   private void writeInstances() {

@@ -2,11 +2,10 @@ package dev.verdigris.sim;
 
 /// The result of an [AgeingFleet] run.
 ///
-/// @param rebuilds how often a stale host rebuilt its database
-/// @param decisions how often the simulated operator had to confirm the members
+/// @param missedDeletions the rows that stale hosts removed by comparing their keys
 /// @param early the costs in the week up to day 30
 /// @param late the costs in the last week
-public record AgeingReport(long rebuilds, int decisions, Costs early, Costs late) {
+public record AgeingReport(long missedDeletions, Costs early, Costs late) {
   /// @param day the last day of the week
   /// @param pastHosts the hosts that were replaced until then
   /// @param tombstones those on the first signer at the end of the week

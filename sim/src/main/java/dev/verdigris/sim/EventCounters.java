@@ -5,4 +5,7 @@ final class EventCounters {
   long batches;
   long crashes;
   long actorResets;
+
+  /// The rows that comparisons of keys have removed.
+  long missedDeletions;
 }

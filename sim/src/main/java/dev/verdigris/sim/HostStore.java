@@ -1,12 +1,14 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -14,6 +16,8 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +61,7 @@ interface HostStore extends AutoCloseable {
   @Nullable Commit transact(List<Workload.Sql> statements);
 
   /// Applies remote changesets and returns the version vector entries that changed.
-  SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs);
+  SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect);
 
   default EpochState loadEpochs() {
     return EpochState.NONE;
@@ -91,26 +95,18 @@ interface HostStore extends AutoCloseable {
     return TombstoneGcState.NEW;
   }
 
-  /// Garbage-collects the tombstones of deletions older than `before`.
-  ///
-  /// @return the initial causal length of new rows from now on
-  default long collectTombstones(long before) {
-    return 1;
+  /// Scans once for the tombstones of deletions older than `before`, and returns the horizon.
+  default GcHorizon collectTombstones(long before) {
+    return GcHorizon.EMPTY;
   }
 
-  /// Performs [Effect.RaiseInitialCausalLength].
-  default List<Commit> raiseInitialCausalLength(long from) {
+  default LocalRows localRows() {
     throw new UnsupportedOperationException("this store has no rows");
   }
 
-  /// Retires the database and creates an empty one for a new actor. The host must be down.
-  default void restartAsNewActor(ActorId newActor, TombstoneGcState gcState) {
+  /// Responds to a peer's request.
+  default VerifyResponse verify(VerifyRequest request) {
     throw new UnsupportedOperationException("this store has no rows");
-  }
-
-  /// Replays the local writes that exist only in retired databases.
-  default List<Commit> replayLocalWrites() {
-    return List.of();
   }
 
   /// Runs a query and returns each value as a string.

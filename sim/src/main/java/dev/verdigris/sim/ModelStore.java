@@ -5,12 +5,12 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.SyncState;
@@ -85,7 +85,8 @@ final class ModelStore implements HostStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
+  public SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect) {
+    List<Changeset> batch = effect.batch();
     var updated = new TreeMap<ActorId, ActorVersions>();
     for (Changeset changeset : batch) {
       ActorVersions before = get(changeset.actor());

@@ -3,7 +3,6 @@ package dev.verdigris.sim;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sim.check.InvariantChecker;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.WallClock;
@@ -97,14 +96,6 @@ final class SimHost {
       process = null;
       store.crash();
     }
-  }
-
-  /// Retires the database and creates an empty one for a new actor. The host must be down.
-  void restartAsNewActor(ActorId newActor, long gcWatermark) {
-    actor = newActor;
-    store.restartAsNewActor(
-        newActor, TombstoneGcState.joining(gcWatermark, unixNanos() / 1_000_000_000));
-    checker.onDataLoss();
   }
 
   /// Gives the database a new actor if the previous one has ended. The host must be down.

@@ -5,7 +5,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
@@ -252,7 +251,7 @@ final class SimProcess {
       case Effect.Send(var to, var message) -> send(to, message);
       case Effect.StartTimer(var key, var after) -> startTimer(key, after);
       case Effect.StopTimer(var key) -> stopTimer(key);
-      case Effect.Apply(var batch, var epochs) -> apply(batch, epochs);
+      case Effect.Apply apply -> apply(apply);
       case Effect.Reissue reissue -> write(0, () -> reissue(reissue));
       case Effect.WaitEnded _ ->
           throw new IllegalStateException("simulated clients do not wait for positions");
@@ -276,21 +275,9 @@ final class SimProcess {
           later(RESOLVE_TIME, () -> handle(new Input.BootstrapResolved(world.bootstrapOf(host))));
       case Effect.SaveMembers(var members) -> host.store.saveMembers(members);
       case Effect.SaveGcState(var gcState) -> host.store.saveGcState(gcState);
-      case Effect.AllowTombstoneGc(var before, _) ->
-          write(
-              0,
-              () ->
-                  handle(
-                      new Input.InitialCausalLengthRaised(host.store.collectTombstones(before))));
-      case Effect.RaiseInitialCausalLength(var from) ->
-          write(
-              0,
-              () -> {
-                host.store.raiseInitialCausalLength(from).forEach(this::committed);
-                handle(new Input.InitialCausalLengthRaised(from));
-              });
-      case Effect.JoinCompleted() ->
-          write(0, () -> host.store.replayLocalWrites().forEach(this::committed));
+      case Effect.AllowTombstoneGc(var now, var retention) -> collect(now, retention);
+      case Effect.CompareKeys task -> new SimKeyComparison(world, this, task).start();
+      case Effect.AdoptHorizon task -> write(0, () -> adoptHorizon(task));
       case Effect.EmitEvent(var event) -> world.onEvent(host, event);
     }
   }
@@ -335,15 +322,48 @@ final class SimProcess {
         });
   }
 
+  private void collect(long now, Duration retention) {
+    if (now > 0 && retention.isPositive()) {
+      write(
+          0,
+          () ->
+              handle(
+                  new Input.HorizonRaised(
+                      host.store.collectTombstones(now - retention.toSeconds()))));
+    }
+  }
+
+  private void adoptHorizon(Effect.AdoptHorizon task) {
+    host.store.localRows().adopt(task);
+    handle(new Input.HorizonRaised(task.horizon()));
+    handle(new Input.KeysCompared(true));
+  }
+
+  /// Queues work for the writer that changes rows like a merge.
+  void repair(Runnable work) {
+    write(
+        0,
+        () -> {
+          work.run();
+          publishResolutions();
+        });
+  }
+
+  /// Handles the local commits with which the store has resolved constraint violations.
+  void publishResolutions() {
+    host.store.takeOrphanCommits().forEach(this::committed);
+  }
+
   private void reissue(Effect.Reissue reissue) {
     var versions = new ArrayList<Changeset.Full>();
     var reissuer = new Reissuer(reissue.newActor(), versions::add);
     reissue.contested().forEach(need -> host.store.read(need, reissuer::add));
     DbVersion head = reissuer.finish();
     for (Changeset.Full version : versions) {
-      SortedMap<ActorId, ActorVersions> updated = host.store.apply(List.of(version), List.of());
+      SortedMap<ActorId, ActorVersions> updated =
+          host.store.apply(new Effect.Apply(List.of(version)));
       updated.forEach(host.checker::updated);
-      host.store.takeOrphanCommits().forEach(this::committed);
+      publishResolutions();
       handle(new Input.VersionsReloaded(updated));
     }
     var chunks = new ArrayList<Changeset>();
@@ -357,7 +377,8 @@ final class SimProcess {
             !chunks.isEmpty() && chunks.getLast() instanceof Changeset.Full last ? last : null));
   }
 
-  private void apply(List<Changeset> batch, List<Epoch> epochs) {
+  private void apply(Effect.Apply effect) {
+    List<Changeset> batch = effect.batch();
     write(
         rowsOf(batch),
         () -> {
@@ -369,9 +390,12 @@ final class SimProcess {
           }
           SortedMap<ActorId, ActorVersions> updated =
               host.store.apply(
-                  world.worldConfig.bugInjection().filterBatch(host.index, batch), epochs);
+                  new Effect.Apply(
+                      world.worldConfig.bugInjection().filterBatch(host.index, batch),
+                      effect.epochs(),
+                      effect.pushed()));
           updated.forEach(host.checker::updated);
-          host.store.takeOrphanCommits().forEach(this::committed);
+          publishResolutions();
           world.worldConfig.observer().applied(host, updated);
           handle(
               new Input.Applied(

@@ -2,12 +2,14 @@ package dev.verdigris.sim;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -18,9 +20,10 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.ReplicaConfig;
-import dev.verdigris.store.database.LocalWriteReplayer;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,9 +56,6 @@ class SqliteStore implements HostStore {
   private long collectedBefore;
   private boolean hasParked;
   private @Nullable Replica replica;
-
-  /// Retired databases whose local writes have not been replayed yet.
-  private final List<ReplicaConfig.Location> retired = new ArrayList<>();
 
   private final List<Commit> orphanCommits = new ArrayList<>();
 
@@ -200,8 +200,8 @@ class SqliteStore implements HostStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
-    return record(replica().apply(batch, epochs));
+  public SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect) {
+    return record(replica().apply(effect));
   }
 
   /// Keeps the local commits that a merge has caused, and returns the entries that it has changed.
@@ -276,55 +276,23 @@ class SqliteStore implements HostStore {
   }
 
   @Override
-  public long collectTombstones(long before) {
+  public GcHorizon collectTombstones(long before) {
     if (Math.abs(before - collectedBefore) >= collectionStep) {
       collectedBefore = before;
       replica().reap(_ -> new Reaper.Rule(before, null));
       replica().pruneLog();
     }
-    return replica().initialCausalLength();
+    return replica().loadGcState().horizon();
   }
 
   @Override
-  public List<Commit> raiseInitialCausalLength(long from) {
-    replica().raiseInitialCausalLength(from);
-    return replica().upgradeLocalRows();
+  public LocalRows localRows() {
+    return replica().localRows(this::record);
   }
 
   @Override
-  public void restartAsNewActor(ActorId newActor, TombstoneGcState gcState) {
-    retired.add(disk);
-    try (Replica created =
-        Replica.open(
-            new ReplicaConfig(empty(newActor), null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
-            new HybridClock(() -> 0))) {
-      created.saveGcState(gcState);
-      disk = new ReplicaConfig.Location.Image(created.image());
-    }
-  }
-
-  @Override
-  public List<Commit> replayLocalWrites() {
-    var commits = new ArrayList<Commit>();
-    for (ReplicaConfig.Location location : retired) {
-      try (Replica old =
-          Replica.open(
-              new ReplicaConfig(location, null, CACHE_KIB, ReplicaConfig.Durability.NORMAL),
-              new HybridClock(() -> 0))) {
-        LocalWriteReplayer.replay(
-            old,
-            replica().versionVector(),
-            work -> {
-              @Nullable Commit commit = replica().transact(work).commit();
-              if (commit != null) {
-                commits.add(commit);
-              }
-            });
-      }
-    }
-    retired.clear();
-    syncDisk();
-    return commits;
+  public VerifyResponse verify(VerifyRequest request) {
+    return replica().verify(request, this::addOrphanCommit);
   }
 
   @Override

@@ -98,15 +98,6 @@ final class World {
     } else if (event instanceof Event.ActorForked(_, var isSelf) && isSelf
         || event instanceof Event.DuplicateActorId) {
       endActor(host, Long.MAX_VALUE);
-    } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
-      @Nullable SimProcess staleProcess = host.process();
-      schedule.after(
-          RESTART_TIME,
-          () -> {
-            if (host.process() == staleProcess) {
-              restartAsNewActor(host, gcWatermark);
-            }
-          });
     }
   }
 
@@ -123,17 +114,6 @@ final class World {
             start(host);
           }
         });
-  }
-
-  /// Restarts a stale node as a new actor, as the agent does.
-  private void restartAsNewActor(SimHost host, long gcWatermark) {
-    if (host.isUp()) {
-      crash(host);
-      host.restartAsNewActor(
-          new ActorId(newActorIds.nextLong(), newActorIds.nextLong()), gcWatermark);
-      counters.actorResets++;
-      start(host);
-    }
   }
 
   List<NodeAddress> bootstrapOf(SimHost host) {

@@ -24,8 +24,7 @@ class AgeingSimulationTest {
   @Test
   void fleetKeepsItsRowsAndCollectsTombstonesThroughAllFaults() {
     AgeingReport report = AgeingFleet.run(104, 4, Long.getLong("verdigris.sim.seed", 1), NO_METER);
-    assertThat(report.rebuilds()).as("only the host that was offline for a month").isEqualTo(1);
-    assertThat(report.decisions()).as("only after most hosts have vanished at once").isEqualTo(1);
+    assertThat(report.missedDeletions()).as("rows of the hosts that returned stale").isPositive();
     assertThat(report.late().tombstones()).isLessThan(report.early().tombstones() * 6 / 5);
     assertThat(report.early().tombstones())
         .as("at most 12 days of deletions")

@@ -10,9 +10,9 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
@@ -183,16 +183,16 @@ final class DiscoveryStore implements HostStore, DiscoveryAgent.Database {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
-    SortedMap<ActorId, ActorVersions> updated = replica().apply(batch, epochs).updatedVersions();
+  public SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect) {
+    SortedMap<ActorId, ActorVersions> updated = replica().apply(effect).updatedVersions();
     Subscription current = subscription;
     if (current != null
-        && batch.stream()
+        && effect.batch().stream()
             .anyMatch(
                 each -> each instanceof Changeset.Full full && !full.coversWholeTransaction())) {
       current.hasLostKeys = true; // the last chunk also applies those that were buffered
     }
-    report(batch);
+    report(effect.batch());
     return updated;
   }
 

@@ -4,8 +4,8 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.check.RowKey;
@@ -16,8 +16,6 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
-import dev.verdigris.verify.VerifyRequest;
-import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,8 +148,8 @@ final class FaultyStore extends SqliteStore {
   }
 
   @Override
-  public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch, List<Epoch> epochs) {
-    RemoteResult result = replica().apply(batch, epochs);
+  public SortedMap<ActorId, ActorVersions> apply(Effect.Apply effect) {
+    RemoteResult result = replica().apply(effect);
     Commit schemaCommit = result.schema() == null ? null : result.schema().commit();
     LazyAssert.check(
         schemaCommit == null || writesOnlyRandomDefaults(schemaCommit),
@@ -230,12 +228,5 @@ final class FaultyStore extends SqliteStore {
   /// Returns all rows that a client can see.
   SortedMap<RowKey, SortedMap<String, SqlValue>> rows() {
     return ComparedRows.rows(replica(), schemaChanged);
-  }
-
-  /// Performs a request of the comparison between replicas.
-  VerifyResponse verify(VerifyRequest request) {
-    return replica()
-        .verify(
-            request, _ -> LazyAssert.check(false, () -> "a repair unexpectedly wrote a version"));
   }
 }

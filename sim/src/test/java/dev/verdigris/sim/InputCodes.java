@@ -18,7 +18,7 @@ final class InputCodes {
       case Input.Received(Message.Push push) -> kind(20, push.rumors().size());
       case Input.Received(Message.Progress _) -> kind(80, 0);
       case Input.BeginWait _ -> kind(81, 0);
-      case Input.WritesReplayed _ -> kind(83, 0);
+      case Input.KeysCompared(var succeeded) -> kind(83, succeeded ? 1 : 0);
       case Input.CancelWait _ -> kind(82, 0);
       case Input.TimerFired _ -> kind(21, 0);
       case Input.Committed(var own, _) -> kind(22, own.head().value());
@@ -39,7 +39,7 @@ final class InputCodes {
       case Input.ChangeCluster(var cluster) -> kind(32, cluster.value());
       case Input.Connected _ -> kind(33, 0);
       case Input.ConnectionFailed _ -> kind(34, 0);
-      case Input.InitialCausalLengthRaised(var from) -> kind(36, from);
+      case Input.HorizonRaised(var added) -> kind(36, added.size());
     };
   }
 
@@ -75,7 +75,8 @@ final class InputCodes {
       case SyncMessage.GroupDigests(var digests) -> kind(73, digests.size());
       case SyncMessage.SplitGroups(var groups) -> kind(74, groups.size());
       case SyncMessage.ListGroups(var groups) -> kind(75, groups.size());
-      case SyncMessage.GcState(_, var quorum) -> kind(76, quorum.voters().size());
+      case SyncMessage.Retention(var retention) -> kind(76, retention.seconds());
+      case SyncMessage.Horizon(var horizon) -> kind(90, horizon.size());
       case SyncMessage.Removals(var removals) -> kind(71, removals.entries().size());
       case SyncMessage.WantSnapshot _, SyncMessage.SnapshotPart _, SyncMessage.SnapshotDone _ ->
           kind(48, 0);

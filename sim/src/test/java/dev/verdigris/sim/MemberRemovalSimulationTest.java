@@ -2,7 +2,6 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.statemachine.ProtocolConfig;
 import java.time.Duration;
 import java.util.List;
@@ -13,8 +12,8 @@ class MemberRemovalSimulationTest {
   private static final int GONE = 3;
   private static final Duration RETENTION = Duration.ofMinutes(30);
 
-  /// Long enough to collect a tombstone, and twice is still less than the retention.
-  private static final Duration COLLECTION_TIME = Duration.ofMinutes(12);
+  /// Less than the retention.
+  private static final Duration ABSENCE = Duration.ofMinutes(12);
 
   private static final String CLOCKS = "SELECT id FROM service__vg_clock ORDER BY id";
   private static final String INSERT = "INSERT INTO service VALUES (?, 'a', ?, '')";
@@ -23,14 +22,13 @@ class MemberRemovalSimulationTest {
     var cluster =
         new SimCluster(
             SimConfig.withoutFaults(4),
-            ProtocolConfig.DEFAULT.with(
-                new StabilityConfig(true, RETENTION, Duration.ofMinutes(4))),
+            ProtocolConfig.DEFAULT.withRetention(RETENTION),
             1,
             BugInjection.NONE);
     cluster.run(Duration.ofSeconds(20));
     cluster.write(0, INSERT, 1, 1);
     cluster.write(0, INSERT, 2, 2);
-    cluster.run(RETENTION); // collection starts only after one retention period
+    cluster.run(Duration.ofSeconds(5));
     return cluster;
   }
 
@@ -41,7 +39,7 @@ class MemberRemovalSimulationTest {
       cluster.write(GONE, "UPDATE service SET name = 'late' WHERE id = 1");
       cluster.write(GONE, INSERT, 3, 3);
       cluster.write(0, "DELETE FROM service WHERE id = 1");
-      cluster.run(COLLECTION_TIME);
+      cluster.run(ABSENCE);
       cluster.crash(GONE);
       assertThat(cluster.query(1, CLOCKS)).contains(List.of("1"));
 
@@ -50,7 +48,7 @@ class MemberRemovalSimulationTest {
       cluster.removeMember(0, GONE);
       cluster.crash(0);
       List.of(0, 1, 2).forEach(cluster::restart);
-      cluster.run(RETENTION); // a removal does not end the wait that an absence has begun
+      cluster.run(RETENTION);
       for (int node = 0; node < GONE; node++) {
         assertThat(cluster.query(node, CLOCKS)).as("node %d", node).containsExactly(List.of("2"));
         assertThat(cluster.isRemoved(node, GONE)).as("node %d", node).isTrue();
@@ -68,7 +66,7 @@ class MemberRemovalSimulationTest {
   }
 
   @Test
-  void memberThatReturnsInTimeIsAwaitedAgain() {
+  void memberThatReturnsIsNoLongerRemoved() {
     try (SimCluster cluster = clusterWithRowsOneAndTwo()) {
       cluster.crash(GONE);
       cluster.run(Duration.ofSeconds(40));
@@ -77,10 +75,7 @@ class MemberRemovalSimulationTest {
       cluster.restart(GONE);
       cluster.run(Duration.ofMinutes(3));
 
-      cluster.crash(GONE);
-      cluster.write(0, "DELETE FROM service WHERE id = 1");
-      cluster.run(COLLECTION_TIME);
-      assertThat(cluster.query(1, CLOCKS)).contains(List.of("1"));
+      assertThat(cluster.isRemoved(1, GONE)).isFalse();
     }
   }
 }

@@ -337,7 +337,7 @@ public final class SimCluster implements AutoCloseable {
 
   boolean isRemoved(int host, int member) {
     SimProcess process = Objects.requireNonNull(world.hosts.get(host).process());
-    return process.node().stability().isRemoved(world.hosts.get(member).actor);
+    return process.node().isRemoved(world.hosts.get(member).actor);
   }
 
   public void restart(int host) {

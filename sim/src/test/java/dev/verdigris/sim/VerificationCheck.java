@@ -1,20 +1,13 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Setting;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.verify.Difference;
-import dev.verdigris.verify.ReplicaAccess;
-import dev.verdigris.verify.TableRef;
-import dev.verdigris.verify.Verification;
 import dev.verdigris.verify.VerifyOptions;
-import dev.verdigris.verify.VerifyRequest;
-import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -26,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// steps of a pass. The methods must therefore not be called from a scheduled action.
 final class VerificationCheck {
   private static final int PASSES_PER_WORKLOAD = 3;
-  private static final Duration REQUEST_TIME_MAX = Duration.ofMillis(60);
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
   /// How long the concurrent writes of [#damageAndRepair] get to reach every host.
   private static final Duration REPLICATION_TIME = Duration.ofSeconds(3);
@@ -81,12 +72,12 @@ final class VerificationCheck {
       return;
     }
     SimHost host = up.get(random.nextInt(up.size()));
-    var pass = new Pass(host);
+    var pass = passOf(host);
     for (Difference found : pass.run(otherThan(host, up), VerifyOptions.Repair.NONE)) {
       // The only version that overwrote a write may be on a host that could not be asked. Merging
       // the older write is harmless then, but a dispute is always a false alarm.
       boolean isExcused =
-          pass.missedAHost
+          pass.missedAHost()
               && found.outcome() == Difference.Outcome.REPAIRABLE
               && found.kind() != Difference.Kind.EXTRA_ROW
               && found.kind() != Difference.Kind.ALTERED_VALUE;
@@ -108,13 +99,13 @@ final class VerificationCheck {
     for (int i = 0; i < 3; i++) {
       SimHost writer = otherThan(victim, up);
       world.schedule.after(
-          SeededRandom.between(Duration.ZERO, SETTLE_TIME.multipliedBy(2), random),
+          SeededRandom.between(Duration.ZERO, VerificationPass.SETTLE_TIME.multipliedBy(2), random),
           () -> write.accept(writer));
     }
     if (random.nextBoolean()) {
-      new Pass(victim).run(otherThan(victim, up), VerifyOptions.Repair.LOCAL);
+      passOf(victim).run(otherThan(victim, up), VerifyOptions.Repair.LOCAL);
     } else {
-      new Pass(otherThan(victim, up)).run(victim, VerifyOptions.Repair.ALL);
+      passOf(otherThan(victim, up)).run(victim, VerifyOptions.Repair.ALL);
     }
     world.run(REPLICATION_TIME);
   }
@@ -132,7 +123,7 @@ final class VerificationCheck {
   void repairAll() {
     List<SimHost> up = upHosts();
     up.subList(1, up.size())
-        .forEach(host -> new Pass(up.getFirst()).run(host, VerifyOptions.Repair.ALL));
+        .forEach(host -> passOf(up.getFirst()).run(host, VerifyOptions.Repair.ALL));
     ledger.setDamaged(false);
   }
 
@@ -146,7 +137,7 @@ final class VerificationCheck {
         if (host == damaged
             || first == damaged && host == up.get(1)
             || host.store.digest().rows() != first.store.digest().rows()) {
-          new Pass(first).run(host, VerifyOptions.Repair.ALL);
+          passOf(first).run(host, VerifyOptions.Repair.ALL);
         }
       }
     }
@@ -166,89 +157,15 @@ final class VerificationCheck {
     }
   }
 
+  private VerificationPass passOf(SimHost host) {
+    return new VerificationPass(world, host, rangeRows, random);
+  }
+
   private List<SimHost> upHosts() {
     return world.hosts.stream().filter(SimHost::isUp).toList();
   }
 
   private SimHost otherThan(SimHost host, List<SimHost> among) {
     return among.get((among.indexOf(host) + 1 + random.nextInt(among.size() - 1)) % among.size());
-  }
-
-  /// One pass of one host. It loses its means of communication if the host's process ends.
-  private final class Pass implements ReplicaAccess {
-    private final SimHost host;
-    private final ActorId self;
-    private final @Nullable SimProcess process;
-    private boolean missedAHost;
-
-    Pass(SimHost host) {
-      this.host = host;
-      self = host.actor;
-      process = host.process();
-    }
-
-    List<Difference> run(SimHost peer, VerifyOptions.Repair repair) {
-      var found = new ArrayList<Difference>();
-      var options = new VerifyOptions(repair, rangeRows, world.hosts.size(), SETTLE_TIME);
-      var verification = new Verification(this, List.of(peer.actor), options, found::add);
-      try {
-        for (TableRef table : verification.listTables()) {
-          verification.compare(table);
-        }
-      } catch (InterruptedException e) {
-        throw new IllegalStateException("the simulator never blocks", e);
-      }
-      return found;
-    }
-
-    @Override
-    public ActorId self() {
-      return self;
-    }
-
-    @Override
-    public List<ActorId> peers() {
-      return world.hosts.stream().filter(other -> other != host).map(other -> other.actor).toList();
-    }
-
-    @Override
-    public VerifyResponse ask(ActorId node, VerifyRequest request) {
-      return askAll(List.of(node), request).getFirst();
-    }
-
-    /// The hosts respond one after another, all within the time of one request.
-    @Override
-    public List<VerifyResponse> askAll(List<ActorId> nodes, VerifyRequest request) {
-      var responses = new ArrayList<VerifyResponse>();
-      for (ActorId node : nodes) {
-        world.run(
-            SeededRandom.between(Duration.ZERO, REQUEST_TIME_MAX.dividedBy(nodes.size()), random));
-        responses.add(respond(node, request));
-      }
-      return responses;
-    }
-
-    private VerifyResponse respond(ActorId node, VerifyRequest request) {
-      SimHost target =
-          world.hosts.stream().filter(other -> other.actor.equals(node)).findFirst().orElse(null);
-      if (host.process() != process
-          || target == null
-          || !target.isUp()
-          || target != host && world.network.isCutEitherWay(host.index, target.index)) {
-        missedAHost = true;
-        return new VerifyResponse.Failed(VerifyResponse.Cause.UNREACHABLE, "no connection");
-      }
-      if (request instanceof VerifyRequest.Recheck
-          || request instanceof VerifyRequest.Repair
-              && world.worldConfig.bugInjection().dropsRepairs()) {
-        return new VerifyResponse.Accepted();
-      }
-      return FaultyStore.of(target).verify(request);
-    }
-
-    @Override
-    public void pause(Duration duration) {
-      world.run(duration);
-    }
   }
 }

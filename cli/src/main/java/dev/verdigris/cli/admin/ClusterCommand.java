@@ -49,10 +49,8 @@ public final class ClusterCommand extends CommandGroup {
   @Command(
       name = "confirm-members",
       description =
-          "Declare that the hosts that are down are not running behind a network partition, so that"
-              + " tombstone collection continues without them. It resolves the problem no_quorum."
-              + " If they are running, deleted rows can remain on them, or they must rebuild their"
-              + " databases.")
+          "Do nothing, and succeed. Scripts for release 0.4.0 may call it; tombstone collection"
+              + " needs no quorum.")
   void confirmMembers() {
     send(BasicCommand.CONFIRM_MEMBERS);
   }
@@ -60,8 +58,8 @@ public final class ClusterCommand extends CommandGroup {
   @Command(
       name = "remove",
       description =
-          "Declare that a node is permanently gone, so that tombstone collection on all nodes stops"
-              + " waiting for it. `node remove` also removes its certificate and its services.")
+          "Declare that a node is permanently gone, so that no node expects it"
+              + " any more. `node remove` also removes its certificate and its services.")
   void remove(
       @Parameters(paramLabel = "ACTOR", description = "Actor ID or name of a member that is down.")
           String actor) {

@@ -191,11 +191,13 @@ public final class PeerChecks {
     if (deletions.has("keeps_growing") && deletions.flag("keeps_growing")) {
       findings.add(
           Finding.notice(
-              "the cluster has no retention, so it keeps the tombstones of all deleted rows,"
-                  + " including those of replaced hosts and instances",
-              "upgrade all nodes, then set reaper.retention = \"7d\" on one node and run `verdigris"
-                  + " reload`; a node that is offline for longer rebuilds its database"
-                  + " (docs/operations/tombstones.md)"));
+              "tables without a retention keep the tombstones of "
+                  + (deletions.has("without_retention")
+                      ? deletions.number("without_retention") + " "
+                      : "")
+                  + "deleted rows forever",
+              "set reaper.retention to more than your longest outage, such as \"30d\", on one node"
+                  + " and run `verdigris reload` (docs/operations/tombstones.md)"));
     }
   }
 }

@@ -75,7 +75,7 @@ final class ProblemChecks {
                       + " gossip.bootstrap"));
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
       case ROW_TOO_LARGE -> fault(text, "see \"Large rows\" in docs/reference/http.md");
-      case NO_QUORUM -> fault(text, "see docs/operations/tombstones.md before you confirm");
+      case STALE -> fault(text, "if this lasts, check the log (docs/operations/tombstones.md)");
       case ISOLATED ->
           List.of(
               Finding.notice(

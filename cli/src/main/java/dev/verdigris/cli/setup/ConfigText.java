@@ -186,17 +186,4 @@ record ConfigText(
             quote(pki.directory()),
             adminSocket == null ? "" : "\n[admin]\nuds_path = " + quote(adminSocket) + "\n");
   }
-
-  /// Returns the file of a cluster's first node with a retention, which the other nodes inherit.
-  static String withRetention(String text) {
-    return text.matches("(?ms).*^\\h*\\[?reaper\\b.*")
-        ? text
-        : text
-            + """
-
-            # Applies to the whole cluster. A node that is offline for longer rebuilds its database.
-            [reaper]
-            retention = "7d"
-            """;
-  }
 }

@@ -58,7 +58,6 @@ final class HostSetup {
   private final @Nullable String datacenter;
   private final @Nullable RegionalNode regional;
   private final String service;
-  private boolean replacesDatabase;
 
   HostSetup(CommandSpec spec, HostOptions options) throws PkiException, TlsException {
     this.spec = spec;
@@ -213,11 +212,6 @@ final class HostSetup {
     text =
         config.update(
             text, Files.exists(layout.pki().signer()) ? config.node().endpoint() : signer, peers);
-    boolean isFirstNode =
-        peers.isEmpty()
-            && signer.equals(config.node().endpoint())
-            && (replacesDatabase || !Files.exists(layout.database()));
-    text = isFirstNode ? ConfigText.withRetention(text) : text;
     if (isConfigEdited()) {
       Path copy =
           layout
@@ -329,7 +323,6 @@ final class HostSetup {
 
   /// Stops the single node that the package has started.
   void prepareToReplaceDatabase() throws IOException, InterruptedException {
-    replacesDatabase = true;
     if (hasService()) {
       systemctl("stop", Redirect.INHERIT); // if this fails, the database stays locked
     }

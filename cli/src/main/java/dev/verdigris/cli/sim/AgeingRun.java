@@ -20,10 +20,13 @@ final class AgeingRun implements AgeingReport.Meter {
       return PrettyJson.of(
               new TreeMap<>(
                   Map.of(
+                      "missed_deletions",
+                      report.missedDeletions(),
+                      // Neither occurs any more; scripts for release 0.4.0 read them.
                       "rebuilds",
-                      report.rebuilds(),
+                      0,
                       "decisions",
-                      report.decisions(),
+                      0,
                       "early",
                       early,
                       "late",
@@ -34,8 +37,8 @@ final class AgeingRun implements AgeingReport.Meter {
     early.forEach(
         (name, value) -> text.append("%-22s %12s %12s\n".formatted(name, value, late.get(name))));
     return text
-        + "No row was lost, and no deleted row returned. Stale hosts rebuilt: %d. Operator decisions: %d.\n"
-            .formatted(report.rebuilds(), report.decisions());
+        + "No row was lost, and no deleted row returned. Rows that stale hosts removed: %d.\n"
+            .formatted(report.missedDeletions());
   }
 
   private static Map<String, Object> fields(AgeingReport.Costs costs) {

@@ -2,6 +2,7 @@ package dev.verdigris.intake;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.RumorId;
@@ -179,8 +180,22 @@ public final class Intake {
       for (ApplyQueue.Item item : applying) {
         batch.add(item.changeset());
       }
-      out.accept(new Effect.Apply(batch));
+      out.accept(new Effect.Apply(batch, List.of(), pushedPositions()));
     }
+  }
+
+  private RangeSet pushedPositions() {
+    var runs = new ArrayList<RangeSet.Range>();
+    int first = 0;
+    for (int i = 0; i <= applying.size(); i++) {
+      if (i == applying.size() || applying.get(i).session() != null) {
+        if (first < i) {
+          runs.add(new RangeSet.Range(first, i - 1));
+        }
+        first = i + 1;
+      }
+    }
+    return RangeSet.ofAll(runs);
   }
 
   /// Returns whether changesets from this session are queued or being applied, which may block the

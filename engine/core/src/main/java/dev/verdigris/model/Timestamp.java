@@ -32,6 +32,11 @@ public record Timestamp(long ntp64) implements Comparable<Timestamp> {
     return (ntp64 >>> 32) * 1_000 + (fraction * 1_000 >>> 32);
   }
 
+  /// Returns the whole seconds since 1970.
+  public long unixSeconds() {
+    return ntp64 >>> Integer.SIZE;
+  }
+
   @Override
   public int compareTo(Timestamp other) {
     return Long.compareUnsigned(ntp64, other.ntp64);

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /// A contested transaction is reissued under an actor that only its issuer knows. So this node asks
 /// every live member to finish reissuing, and then waits for everything that those members have.
 final class RecoveryBarriers {
-  /// A report has the actors that started last. Those that reissue or replay a transaction are new.
+  /// A report has the actors that started last. Those that reissue a transaction are new.
   private static final int REPORTED_ACTORS_MAX = 32_768;
 
   private static final class Barrier {

@@ -5,6 +5,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.RangeSet;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,14 +24,16 @@ public sealed interface Effect {
   /// [Input.ApplyFailed]. At most one batch is in progress at a time.
   ///
   /// @param epochs to be stored in the same transaction; if there are any, `batch` may be empty
-  record Apply(List<Changeset> batch, List<Epoch> epochs) implements Effect {
+  /// @param pushed the positions in `batch` of the changesets that came by broadcast. The store leaves
+  ///     those to sync that update a row whose tombstone it may have collected
+  record Apply(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) implements Effect {
     public Apply {
       batch = List.copyOf(batch);
       epochs = List.copyOf(epochs);
     }
 
     public Apply(List<Changeset> batch) {
-      this(batch, List.of());
+      this(batch, List.of(), RangeSet.EMPTY);
     }
   }
 
@@ -108,22 +111,20 @@ public sealed interface Effect {
   /// Persists the tombstone GC state, replacing the previous one.
   record SaveGcState(TombstoneGcState gcState) implements Effect {}
 
-  /// Allows the store to garbage-collect the tombstones of deletions older than `before`. The value
-  /// decreases if a deletion arrives late.
+  /// Allows the store to collect the tombstones that are older than their retention at `now`.
   ///
-  /// @param before seconds since 1970, by the clock of the node that deleted the row
-  /// @param clusterRetention the retention of tables for which this node has none; zero to keep their
-  ///     tombstones
-  record AllowTombstoneGc(long before, Duration clusterRetention) implements Effect {}
+  /// @param now seconds since 1970, or 0 to collect nothing
+  /// @param clusterRetention the retention of tables for which this node has none; zero if there is none
+  record AllowTombstoneGc(long now, Duration clusterRetention) implements Effect {}
 
-  /// Sets the causal length given to rows that have no CRDT metadata, because peers may have
-  /// garbage-collected the tombstones of such rows. The store also applies it, in local
-  /// transactions, to rows that only this node has written. The result is
-  /// [Input.InitialCausalLengthRaised] once the change is durable.
-  record RaiseInitialCausalLength(long causalLength) implements Effect {}
+  /// Removes the local rows whose tombstones a peer has collected, and then adopts the peer's horizon.
+  /// The results are [Input.HorizonRaised] on success, and then [Input.KeysCompared].
+  record CompareKeys(ActorId peer, GcHorizon horizon) implements Effect {}
 
-  /// Signals that this joining node has caught up with the members, which now accept its changes.
-  record JoinCompleted() implements Effect {}
+  /// Like [CompareKeys], for a new node that joins through release 0.4.0 and has nothing to compare.
+  ///
+  /// @param initialCausalLength applies to all tables
+  record AdoptHorizon(GcHorizon horizon, long initialCausalLength) implements Effect {}
 
   /// Ends an [Input.BeginWait].
   ///

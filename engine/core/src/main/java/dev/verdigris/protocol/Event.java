@@ -124,16 +124,12 @@ public sealed interface Event {
   /// peers would mistake the new transactions for the ones they already have.
   record HistoryLost(ActorId peer, DbVersion peerHead, DbVersion localHead) implements Event {}
 
-  /// This node is stale: it was offline for so long that peers have garbage-collected tombstones
-  /// that it never received. Its data must not be merged with theirs.
+  /// This node has become stale, or has ceased to be so. A stale node lacks deletions whose tombstones
+  /// a peer has collected, and the two exchange no changes until it has compared its keys.
   ///
-  /// @param unsent the number of local transactions that the peer is missing
-  /// @param gcWatermark the peer's [GcWatermarks#gcWatermark]
-  record NodeStale(ActorId peer, long unsent, long gcWatermark) implements Event {}
-
-  /// One peer reports that this node is stale. This node accepts no changes from that peer, and
-  /// takes no further action until a second peer confirms the report.
-  record StalenessReported(ActorId peer) implements Event {}
+  /// @param peer that peer, or null if this node is no longer stale
+  /// @param needsUpgrade whether the peer runs release 0.4.0, which cannot compare keys
+  record Staleness(@Nullable ActorId peer, boolean needsUpgrade) implements Event {}
 
   /// A node that is expected to be running cannot be reached.
   ///

@@ -1,8 +1,7 @@
 package dev.verdigris.protocol;
 
-/// Tells a sync server which parts of the tombstone GC state the client already has.
+/// What a sync server needs to know about its client before it sends its state.
 ///
-/// @param quorumFoundedAt see [Quorum#foundedAt]
-/// @param quorumConfirmedAt see [Quorum#confirmedAt]
+/// @param comparesKeys whether the client heeds a [GcHorizon], which release 0.4.0 does not
 /// @param removals see [MemberRemovals#digest]
-public record GcDigest(long quorumFoundedAt, long quorumConfirmedAt, long removals) {}
+public record GcDigest(boolean comparesKeys, long removals) {}

@@ -1,6 +1,7 @@
 package dev.verdigris.protocol;
 
-/// The watermarks that a node advertises so that the cluster can garbage-collect tombstones.
+/// The watermarks by which release 0.4.0 collects tombstones. Later releases only pass the applied
+/// watermark on, so that 0.4.0 accepts their changes.
 ///
 /// Times are hybrid clock times in seconds since 1970; 0 means not set.
 ///

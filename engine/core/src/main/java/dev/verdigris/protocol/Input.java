@@ -4,7 +4,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import java.util.Collections;
 import java.util.List;
@@ -74,8 +73,11 @@ public sealed interface Input {
     }
   }
 
-  /// The store now gives this causal length to rows that have no CRDT metadata.
-  record InitialCausalLengthRaised(long causalLength) implements Input {}
+  /// The stored GC horizon now also covers these entries.
+  record HorizonRaised(GcHorizon added) implements Input {}
+
+  /// The last [Effect.CompareKeys] or [Effect.AdoptHorizon] has ended.
+  record KeysCompared(boolean succeeded) implements Input {}
 
   /// A peer opened a sync session with this node.
   ///
@@ -115,15 +117,6 @@ public sealed interface Input {
   ///
   /// @param reason a human-readable cause
   record ConnectionFailed(NodeAddress address, String reason) implements Input {}
-
-  /// The unreplicated writes of a retired database have been repeated as local transactions.
-  ///
-  /// @param epochs the epochs of the retired actor, and one more that contests those writes. Their positions then count as applied in the same way as after a fork
-  record WritesReplayed(List<Epoch> epochs) implements Input {
-    public WritesReplayed {
-      epochs = List.copyOf(epochs);
-    }
-  }
 
   /// A client begins to wait. The result is exactly one [Effect.WaitEnded].
   ///

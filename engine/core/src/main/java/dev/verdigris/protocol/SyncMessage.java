@@ -28,7 +28,7 @@ public sealed interface SyncMessage {
   /// @param epochDigest null if the sender does not compare [Epochs], as in a verification session
   /// @param recordsHash the hash of the sender's [ActorRecords]; 0 if it does not compare groups.
   ///     Requires `epochDigest`
-  /// @param gcDigest null if the sender does not compare [GcState]. Requires `recordsHash`
+  /// @param gcDigest null if the sender does not compare [Removals]. Requires `recordsHash`
   record Start(
       ActorId from,
       ClusterId cluster,
@@ -40,6 +40,11 @@ public sealed interface SyncMessage {
       implements SyncMessage {
     public Start(ActorId from, ClusterId cluster, Timestamp clock, long digest) {
       this(from, cluster, clock, digest, null, 0, null);
+    }
+
+    /// Returns whether the sender runs release 0.4.0 or an earlier one, and so cannot compare keys.
+    public boolean isFromLegacyMember() {
+      return gcDigest == null || !gcDigest.comparesKeys();
     }
 
     public Start withEpochDigest(EpochDigest other) {
@@ -106,10 +111,12 @@ public sealed interface SyncMessage {
   /// The members that operators have removed. Like [CatchingUp], it precedes the server's state.
   record Removals(MemberRemovals removals) implements SyncMessage {}
 
-  /// What nodes share about tombstone GC. Like [CatchingUp], it precedes the server's state.
-  ///
-  /// @param quorum [Quorum#NONE] if the client does not need it
-  record GcState(GcLimits limits, Quorum quorum) implements SyncMessage {}
+  /// The cluster's tombstone retention. Like [CatchingUp], it precedes the server's state.
+  record Retention(ClusterRetention retention) implements SyncMessage {}
+
+  /// The server's GC horizon for the actors that its [State] compares. It precedes that state unless
+  /// it is empty.
+  record Horizon(GcHorizon horizon) implements SyncMessage {}
 
   /// The two digests are equal, so there is nothing to sync.
   record Equal(Timestamp clock) implements SyncMessage {}

@@ -7,70 +7,31 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Tombstone GC state that survives a restart: the watermarks, and which members must learn of
-/// deletions.
+/// The state of tombstone GC and of member removal that survives a restart.
 ///
+/// @param horizon the store maintains it, so it is loaded but not saved with this state
+/// @param parked whether the database contains parked versions; not saved either
 /// @param appliedWatermark see [GcWatermarks#appliedWatermark]
-/// @param gcWatermark see [GcWatermarks#gcWatermark]
-/// @param joinWatermark the GC watermark that this node must reach before peers accept its changes;
-///     0 once reached
-/// @param initialCausalLength see [GcWatermarks#initialCausalLength]
-/// @param parked whether the database contains parked versions
-/// @param observedFor how long this node has been tracking the absence of members
 /// @param members the known members except this node, and the latest absent ones
 /// @param removals the members that operators have removed
 public record TombstoneGcState(
-    long appliedWatermark,
-    long gcWatermark,
-    long joinWatermark,
-    long initialCausalLength,
+    GcHorizon horizon,
     boolean parked,
-    Duration observedFor,
+    long appliedWatermark,
+    ClusterRetention retention,
     SortedMap<ActorId, Absence> members,
-    MemberRemovals removals,
-    Quorum quorum,
-    GcLimits limits) {
+    MemberRemovals removals) {
   public static final TombstoneGcState NEW =
-      new TombstoneGcState(0, 0, 0, 1, false, Duration.ZERO, Collections.emptySortedMap());
+      new TombstoneGcState(
+          GcHorizon.EMPTY,
+          false,
+          0,
+          ClusterRetention.NONE,
+          Collections.emptySortedMap(),
+          MemberRemovals.NONE);
 
   public TombstoneGcState {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
-  }
-
-  /// Creates a state without removals, quorum or limits.
-  public TombstoneGcState(
-      long appliedWatermark,
-      long gcWatermark,
-      long joinWatermark,
-      long initialCausalLength,
-      boolean parked,
-      Duration observedFor,
-      SortedMap<ActorId, Absence> members) {
-    this(
-        appliedWatermark,
-        gcWatermark,
-        joinWatermark,
-        initialCausalLength,
-        parked,
-        observedFor,
-        members,
-        MemberRemovals.NONE,
-        Quorum.NONE,
-        GcLimits.NONE);
-  }
-
-  /// Returns the state of a node that restarts as a new actor in a cluster that garbage-collects
-  /// tombstones. Such a node accepts no changes from stale nodes.
-  ///
-  /// @param now the current time in seconds since 1970
-  public static TombstoneGcState joining(long gcWatermark, long now) {
-    return new TombstoneGcState(
-        now, 0, gcWatermark, 1, false, Duration.ZERO, Collections.emptySortedMap());
-  }
-
-  /// Returns whether this node has caught up with the members.
-  public boolean hasJoined() {
-    return appliedWatermark > 0 && joinWatermark == 0;
   }
 
   /// @param duration how long the member has been offline, counting only time during which this

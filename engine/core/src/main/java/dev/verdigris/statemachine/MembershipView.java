@@ -5,14 +5,14 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.position.ClusterView;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.stability.Stability;
+import dev.verdigris.removal.RemovalTracker;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
 import dev.verdigris.sync.CatchUpTracker;
 import java.util.List;
 
 /// Gives the position waits access to the membership, which they must not depend on.
-record MembershipView(Swim swim, Stability stability, CatchUpTracker catchUp)
+record MembershipView(Swim swim, RemovalTracker removals, CatchUpTracker catchUp)
     implements ClusterView {
   @Override
   public Identity self() {
@@ -34,7 +34,7 @@ record MembershipView(Swim swim, Stability stability, CatchUpTracker catchUp)
 
   @Override
   public boolean mayReturn(ActorId member) {
-    return !stability.isRemoved(member)
+    return !removals.isRemoved(member)
         && swim.members().stream()
             .map(MemberView::identity)
             .anyMatch(known -> known.actor().equals(member) && !isInUse(known.address()));
@@ -55,6 +55,6 @@ record MembershipView(Swim swim, Stability stability, CatchUpTracker catchUp)
     return swim.peerCount() == 0
         && (catchUp.expectsPeers()
             || swim.members().stream()
-                .anyMatch(member -> !stability.isRemoved(member.identity().actor())));
+                .anyMatch(member -> !removals.isRemoved(member.identity().actor())));
   }
 }

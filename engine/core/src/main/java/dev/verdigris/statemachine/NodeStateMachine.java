@@ -16,10 +16,8 @@ import dev.verdigris.position.PositionWaits;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.GcDigest;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
-import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.ProgressBody;
@@ -32,7 +30,6 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.WaitGoal;
-import dev.verdigris.stability.Stability;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
 import dev.verdigris.sync.CachedSyncState;
@@ -40,6 +37,7 @@ import dev.verdigris.sync.CatchUpTracker;
 import dev.verdigris.sync.LagTracker;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
+import dev.verdigris.sync.SharedState;
 import dev.verdigris.sync.SyncClient;
 import dev.verdigris.sync.SyncServer;
 import dev.verdigris.time.HybridClock;
@@ -66,7 +64,7 @@ public final class NodeStateMachine {
   private final ForkDetector forks;
   private final LagTracker lag;
   private final PeerLag peerLag;
-  private final Stability stability;
+  private final SharedState shared;
   private final CatchUpTracker catchUp;
   private final SyncClient syncClient;
   private final SyncServer syncServer;
@@ -86,7 +84,7 @@ public final class NodeStateMachine {
   private DbVersion rebroadcastVersion = DbVersion.ZERO;
   private boolean wasIsolated = true;
   private long otherClusterPushes;
-  private long stalePushes;
+  private boolean hasParked;
 
   /// @param self a new identity for this start
   /// @param versionsByActor the version vector stored in the database
@@ -118,19 +116,17 @@ public final class NodeStateMachine {
         new ForkDetector(self.actor(), epochs, this.versionVector, swim::peerCount, clock, random);
     lag = new LagTracker(self.actor(), this.versionVector, clock);
     peerLag = new PeerLag(localState);
-    stability = new Stability(config.stability(), self, gcState, clock);
+    shared = new SharedState(self, gcState, config.retention(), forks::contested, clock);
+    hasParked = gcState.parked();
     catchUp =
-        new CatchUpTracker(
-            self.actor(),
-            localState,
-            config.catchUpTimeout(),
-            gcState.joinWatermark() > 0,
-            persistedMembers);
+        new CatchUpTracker(self.actor(), localState, config.catchUpTimeout(), persistedMembers);
+
     syncClient =
-        new SyncClient(config.sync(), self, localState, lag, stability, catchUp, clock, random);
+        new SyncClient(config.sync(), self, localState, lag, shared, catchUp, clock, random);
     syncServer =
-        new SyncServer(config.sync(), self.actor(), self.cluster(), localState, stability, clock);
-    membership = new MembershipView(swim, stability, catchUp);
+        new SyncServer(
+            config.sync(), self.actor(), self.cluster(), localState, shared.gate(), clock);
+    membership = new MembershipView(swim, shared.removals(), catchUp);
     waits = new PositionWaits(membership, this.versionVector, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
@@ -152,19 +148,8 @@ public final class NodeStateMachine {
   /// settings.
   public void reconfigure(ProtocolConfig config) {
     broadcast.setMode(config.broadcast().mode());
-    stability.reconfigure(config.stability());
+    shared.retention().reconfigure(config.retention());
     catchUp.setTimeout(config.catchUpTimeout());
-  }
-
-  /// See [Stability#setSigners].
-  public void setSigners(Set<ActorId> signers) {
-    stability.setSigners(signers);
-  }
-
-  /// See [Stability#confirmMembers]. Returns the state to store.
-  public TombstoneGcState confirmMembers() {
-    stability.confirmMembers(swim.membersToPersist());
-    return stability.state();
   }
 
   /// Processes one input and passes the resulting effects to `out`, in order.
@@ -176,7 +161,6 @@ public final class NodeStateMachine {
       case Input.BeginWait(var id, WaitGoal.Synced _) ->
           syncClient.beginWait(id, swim.peers(), now, out);
       case Input.BeginWait(var id, var goal) -> waits.begin(id, goal, out);
-      case Input.WritesReplayed(var epochs) -> forks.onEpochs(epochs, now, out);
       case Input.CancelWait(var id) -> {
         waits.cancel(id, out);
         syncClient.cancelWait(id, out);
@@ -189,7 +173,7 @@ public final class NodeStateMachine {
       case Input.EpochRenewed(var epoch) -> forks.onEpochRenewed(epoch);
       case Input.LocalChunkRead(var chunk) -> originate(chunk, now);
       case Input.Applied(var changed, var parked) -> {
-        stability.setParked(parked);
+        hasParked = parked;
         onApplied(changed, now, out);
       }
       case Input.VersionsReloaded(var versionsByActor) ->
@@ -202,8 +186,9 @@ public final class NodeStateMachine {
           broadcast.originate(lastChunk, now);
         }
       }
-      case Input.InitialCausalLengthRaised(var causalLength) ->
-          stability.onInitialCausalLengthRaised(causalLength, now, out);
+      case Input.HorizonRaised(var added) -> shared.gate().onHorizonRaised(added);
+      case Input.KeysCompared(var succeeded) ->
+          syncClient.onKeysCompared(succeeded, swim.peers(), now, withEpochs(out));
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
@@ -228,7 +213,7 @@ public final class NodeStateMachine {
       case Input.Rejoin _ -> swim.rejoin(now, out);
       case Input.ChangeCluster(var cluster) -> moveTo(cluster, now, out);
       case Input.RemoveMember(var member) -> {
-        stability.removeMember(member, swim.membersToPersist(), now, out);
+        shared.removeMember(member, swim.membersToPersist(), now, out);
         runBootstrap(now, out);
       }
       case Input.Leave _ -> leave(now, out);
@@ -249,11 +234,11 @@ public final class NodeStateMachine {
     return effect -> out.accept(forks.withEpochs(effect));
   }
 
-  /// Adds the applied watermark to a push if peers need it to accept the changes.
+  /// Adds the applied watermark to a push, without which release 0.4.0 rejects it.
   private Effect withWatermark(Effect effect) {
-    return stability.watermarks().gcWatermark() > 0
-            && effect instanceof Effect.Send(var to, Message.Push push)
-        ? new Effect.Send(to, push.withAppliedWatermark(stability.watermarks().appliedWatermark()))
+    long watermark = shared.gate().watermarks().appliedWatermark();
+    return watermark > 0 && effect instanceof Effect.Send(var to, Message.Push push)
+        ? new Effect.Send(to, push.withAppliedWatermark(watermark))
         : effect;
   }
 
@@ -284,14 +269,9 @@ public final class NodeStateMachine {
       otherClusterPushes++;
       return;
     }
-    if (!stability.acceptsPushFrom(push.sender(), push.appliedWatermark())) {
-      stalePushes++;
-      return;
-    }
     forks.onEpochs(push.epochs(), now, out);
     for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
-      holdIfLate(rumor.changeset(), now, out);
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
       switch (intake.offerPushed(rumor.changeset())) {
         case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), now);
@@ -306,13 +286,6 @@ public final class NodeStateMachine {
     }
     for (RumorId id : push.requested()) {
       broadcast.onRequested(id, push.sender(), now);
-    }
-  }
-
-  /// A host rebroadcasts its last version after each start, which must not renew a hold.
-  private void holdIfLate(Changeset.Full changeset, Moment now, Consumer<? super Effect> out) {
-    if (!versionVector.get(changeset.actor()).contains(changeset)) {
-      stability.onChangeset(changeset, now, out);
     }
   }
 
@@ -338,7 +311,7 @@ public final class NodeStateMachine {
       case TimerKey.SaveMembers _ -> {
         List<PersistedMember> members = swim.membersToPersist();
         memberPersistence.saveIfChanged(members, out);
-        stability.tick(members, now, out);
+        shared.tick(members, membership.isIsolated(), now, out);
         MemberPersistence.startTimer(out);
       }
       case TimerKey.PushDue _ -> broadcast.timerFired();
@@ -380,7 +353,7 @@ public final class NodeStateMachine {
   }
 
   private Set<NodeAddress> retiredAddresses() {
-    return stability.retiredAddresses(swim::membersToPersist);
+    return shared.absent().retiredAddresses(swim::membersToPersist);
   }
 
   private boolean isExpectedAt(NodeAddress address) {
@@ -423,7 +396,6 @@ public final class NodeStateMachine {
         if (message instanceof SyncMessage.Changes(var changeset)) {
           if (changeset instanceof Changeset.Full full) {
             broadcast.onSeen(full);
-            holdIfLate(full, now, out);
           }
           if (syncClient.acceptChangeset(id, changeset, now, reportingLostHistory(now, out))
               && !intake.offerSynced(id, changeset)) {
@@ -473,7 +445,8 @@ public final class NodeStateMachine {
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
           SyncMessage.Removals _,
-          SyncMessage.GcState _,
+          SyncMessage.Retention _,
+          SyncMessage.Horizon _,
           SyncMessage.Rejected _,
           SyncMessage.Request _,
           SyncMessage.RequestDone _,
@@ -490,15 +463,7 @@ public final class NodeStateMachine {
     if (catchingUp != null) {
       out.accept(new Effect.SendSync(id, catchingUp));
     }
-    GcDigest digest = client.gcDigest();
-    SyncMessage.GcState gcState = digest == null ? null : stability.stateFor(digest);
-    if (gcState != null) {
-      out.accept(new Effect.SendSync(id, gcState));
-    }
-    MemberRemovals removals = stability.takeRemovalsFor(client.from(), digest, now);
-    if (removals != null) {
-      out.accept(new Effect.SendSync(id, new SyncMessage.Removals(removals)));
-    }
+    shared.sendTo(id, client, now, out);
   }
 
   private void onSyncClosed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
@@ -513,7 +478,7 @@ public final class NodeStateMachine {
     broadcast.moveTo(cluster);
     syncClient.moveTo(cluster);
     syncServer.moveTo(cluster);
-    stability.onClusterChanged(now, out);
+    shared.onClusterChanged(now, out);
     bootstrap.resolve(true, out);
   }
 
@@ -550,9 +515,6 @@ public final class NodeStateMachine {
       memberPersistence.saveIfChanged(swim.membersToPersist(), out);
     }
     catchUp.flush(swim::peers, now, out);
-    if (catchUp.isCaughtUp()) {
-      stability.foundQuorum(swim::membersToPersist);
-    }
     syncClient.flush(
         swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
   }
@@ -575,7 +537,7 @@ public final class NodeStateMachine {
   /// Returns the [#members] without those that an operator has removed, unless they have returned.
   public List<MemberView> membersExceptRemoved() {
     return swim.members().stream()
-        .filter(each -> each.liveness().isActive() || !stability.isRemoved(each.identity().actor()))
+        .filter(each -> each.liveness().isActive() || !isRemoved(each.identity().actor()))
         .toList();
   }
 
@@ -649,8 +611,8 @@ public final class NodeStateMachine {
     }
     boolean isKnown =
         member.isPresent()
-            || stability.state().members().containsKey(actor)
-            || stability.isRemoved(actor)
+            || shared.absent().members().containsKey(actor)
+            || isRemoved(actor)
             || versionVector.get(actor).head().value() > 0;
     return isKnown
         ? Optional.empty()
@@ -658,9 +620,19 @@ public final class NodeStateMachine {
             "this node does not know it; `verdigris cluster membership-states` lists the members");
   }
 
-  /// Returns the tombstone GC tracker. The caller must not modify it.
-  public Stability stability() {
-    return stability;
+  /// Returns the state of tombstone GC and of member removal. The caller must not modify it.
+  public SharedState shared() {
+    return shared;
+  }
+
+  /// Returns whether an operator has removed the member and it has not returned since.
+  public boolean isRemoved(ActorId member) {
+    return shared.removals().isRemoved(member);
+  }
+
+  /// Returns whether the last merge left parked versions.
+  public boolean hasParkedVersions() {
+    return hasParked;
   }
 
   /// Returns whether changesets are waiting to be sent or applied. This is much cheaper than
@@ -682,8 +654,7 @@ public final class NodeStateMachine {
         intake.stats(),
         syncServer.addTo(syncClient.stats()),
         otherClusterPushes,
-        stalePushes,
-        swim.stats(stability.removedMembers()),
+        swim.stats(shared.removals().removedMembers()),
         forks.stats());
   }
 }

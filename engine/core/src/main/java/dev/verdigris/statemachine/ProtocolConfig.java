@@ -2,20 +2,20 @@ package dev.verdigris.statemachine;
 
 import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.intake.IntakeConfig;
-import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.swim.SwimConfig;
 import dev.verdigris.sync.SyncConfig;
 import java.time.Duration;
 
 /// The configuration of each protocol.
 ///
+/// @param retention the tombstone retention that this node sets for the whole cluster, or zero
 /// @param catchUpTimeout how long a node that has just started waits for a peer to catch up with
 public record ProtocolConfig(
     SwimConfig swim,
     BroadcastConfig broadcast,
     IntakeConfig intake,
     SyncConfig sync,
-    StabilityConfig stability,
+    Duration retention,
     Duration catchUpTimeout) {
   public static final ProtocolConfig DEFAULT =
       new ProtocolConfig(
@@ -23,26 +23,26 @@ public record ProtocolConfig(
           BroadcastConfig.DEFAULT,
           IntakeConfig.DEFAULT,
           SyncConfig.DEFAULT,
-          StabilityConfig.DEFAULT,
+          Duration.ZERO,
           Duration.ofMinutes(1));
 
   public ProtocolConfig with(SwimConfig other) {
-    return new ProtocolConfig(other, broadcast, intake, sync, stability, catchUpTimeout);
+    return new ProtocolConfig(other, broadcast, intake, sync, retention, catchUpTimeout);
   }
 
   public ProtocolConfig with(BroadcastConfig other) {
-    return new ProtocolConfig(swim, other, intake, sync, stability, catchUpTimeout);
+    return new ProtocolConfig(swim, other, intake, sync, retention, catchUpTimeout);
   }
 
   public ProtocolConfig with(IntakeConfig other) {
-    return new ProtocolConfig(swim, broadcast, other, sync, stability, catchUpTimeout);
+    return new ProtocolConfig(swim, broadcast, other, sync, retention, catchUpTimeout);
   }
 
-  public ProtocolConfig with(StabilityConfig other) {
+  public ProtocolConfig withRetention(Duration other) {
     return new ProtocolConfig(swim, broadcast, intake, sync, other, catchUpTimeout);
   }
 
   public ProtocolConfig withCatchUpTimeout(Duration other) {
-    return new ProtocolConfig(swim, broadcast, intake, sync, stability, other);
+    return new ProtocolConfig(swim, broadcast, intake, sync, retention, other);
   }
 }

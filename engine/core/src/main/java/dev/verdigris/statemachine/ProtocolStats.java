@@ -10,14 +10,11 @@ import dev.verdigris.sync.SyncStats;
 ///
 /// @param peers the number of other active members
 /// @param otherClusterPushes pushes dropped because they came from another cluster
-/// @param stalePushes pushes dropped because the sender is missing deletions whose tombstones may
-///     have been collected
 public record ProtocolStats(
     int peers,
     BroadcastStats broadcast,
     IntakeStats intake,
     SyncStats sync,
     long otherClusterPushes,
-    long stalePushes,
     SwimStats swim,
     ForkStats forks) {}

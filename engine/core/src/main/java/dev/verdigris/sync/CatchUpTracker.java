@@ -48,7 +48,6 @@ public final class CatchUpTracker {
 
   private final ActorId self;
   private final CachedSyncState localState;
-  private final boolean isRejoining;
   private final boolean startedWithData;
   private final List<PersistedMember> formerMembers;
 
@@ -107,19 +106,15 @@ public final class CatchUpTracker {
     }
   }
 
-  /// @param isRejoining whether this node has replaced a stale database, and so knows that it has
-  ///     peers even if it has no contacts
   /// @param formerMembers the members as they were when this node last ran
   public CatchUpTracker(
       ActorId self,
       CachedSyncState localState,
       Duration timeout,
-      boolean isRejoining,
       List<PersistedMember> formerMembers) {
     this.self = self;
     this.localState = localState;
     this.timeout = timeout;
-    this.isRejoining = isRejoining;
     this.startedWithData = !localState.state().actors().isEmpty();
     this.formerMembers = List.copyOf(formerMembers);
   }
@@ -147,7 +142,7 @@ public final class CatchUpTracker {
 
   /// Returns whether this node has been given peers to look for.
   public boolean expectsPeers() {
-    return isRejoining || hasUnresolvedNames || !contactAddresses.isEmpty();
+    return hasUnresolvedNames || !contactAddresses.isEmpty();
   }
 
   /// Returns what to tell a sync client before this node's state, or null if it is caught up.
@@ -371,10 +366,7 @@ public final class CatchUpTracker {
             .map(actorsByAddress::get)
             .toList();
     hasAllContacts =
-        isResolved
-            && !hasUnresolvedNames
-            && contacts.size() == contactAddresses.size()
-            && !(isRejoining && contacts.isEmpty());
+        isResolved && !hasUnresolvedNames && contacts.size() == contactAddresses.size();
   }
 
   private boolean isCovered(ActorId peer) {

@@ -3,9 +3,9 @@ package dev.verdigris.sync;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.Quorum;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
@@ -28,7 +28,7 @@ final class ClientSession {
   /// The peer's tombstone GC watermarks.
   GcWatermarks peerWatermarks = GcWatermarks.NONE;
 
-  Quorum peerQuorum = Quorum.NONE;
+  GcHorizon peerHorizon = GcHorizon.EMPTY;
 
   /// What the peer said about its own catch-up; null if it is caught up.
   SyncMessage.@Nullable CatchingUp peerCatchingUp;

@@ -1,7 +1,6 @@
 package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorGroup;
-import dev.verdigris.model.ActorRecord;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.protocol.SyncMessage;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ final class GroupComparison {
   private long listedActors;
   private long unknownActors;
   private boolean isComplete = true;
-  private boolean mayShareVersions;
 
   /// @param rotation decides which groups come first, so that sessions that reach a limit cover
   ///     different ones
@@ -52,8 +50,6 @@ final class GroupComparison {
         ActorGroup.Digest remote = digests.get(index * ActorGroup.FANOUT + digit);
         if (!remote.equals(own.get(digit))) {
           pursue(subgroup, remote.actors(), own.get(digit).actors() == 0, toSplit);
-        } else if (!mayShareVersions && remote.actors() > 0) {
-          mayShareVersions = local.stream(subgroup).anyMatch(ActorRecord::hasVersions);
         }
       }
     }
@@ -73,7 +69,6 @@ final class GroupComparison {
             ? listedActors >= LISTED_ACTORS_MAX
             : toSplit.size() == SyncMessage.SplitGroups.GROUPS_MAX)) {
       isComplete = false;
-      mayShareVersions |= !isUnknown;
     } else if (isSmall) {
       differing.add(group);
       listed.add(group);
@@ -98,10 +93,5 @@ final class GroupComparison {
   /// reached, and the next session continues.
   boolean isComplete() {
     return isComplete;
-  }
-
-  /// Returns whether the two nodes may have a version in common outside the [#differing] groups.
-  boolean mayShareVersions() {
-    return mayShareVersions;
   }
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.deletion.PeerState;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -10,6 +11,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcDigest;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.Peer;
@@ -18,7 +20,6 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
-import dev.verdigris.stability.Stability;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -70,7 +71,7 @@ public final class SyncClient {
   private ClusterId cluster;
   private final CachedSyncState localState;
   private final LagTracker lag;
-  private final Stability stability;
+  private final SharedState shared;
   private final CatchUpTracker catchUp;
   private final HybridClock clock;
   private final RoundBackoff backoff;
@@ -84,6 +85,9 @@ public final class SyncClient {
   /// The waits for a round, each with the first session that it does not wait for. The driver limits
   /// their number.
   private final TreeMap<Long, SyncId> waits = new TreeMap<>();
+
+  /// Whether only one other member was up when the last round began.
+  private boolean hasOnePeer;
 
   private boolean wasIsolated = true;
   private boolean leaving;
@@ -109,7 +113,7 @@ public final class SyncClient {
       Identity self,
       CachedSyncState localState,
       LagTracker lag,
-      Stability stability,
+      SharedState shared,
       CatchUpTracker catchUp,
       HybridClock clock,
       RandomGenerator random) {
@@ -120,7 +124,7 @@ public final class SyncClient {
 
     this.localState = localState;
     this.lag = lag;
-    this.stability = stability;
+    this.shared = shared;
     this.catchUp = catchUp;
     this.clock = clock;
     backoff = new RoundBackoff(config.roundMin(), config.roundMax(), random);
@@ -174,6 +178,14 @@ public final class SyncClient {
     }
   }
 
+  /// Resumes sync after a comparison of keys.
+  public void onKeysCompared(
+      boolean succeeded, List<Peer> peers, Moment now, Consumer<? super Effect> out) {
+    shared.gate().onCompared(succeeded, now, out);
+    backoff.reset();
+    beginRound(peers, now, out);
+  }
+
   /// Records that remote changes advanced the version vector. Local writes do not count as sync
   /// progress.
   public void recordProgress() {
@@ -201,6 +213,9 @@ public final class SyncClient {
         iterator.remove();
       }
     }
+    if (draining.isEmpty()) {
+      shared.gate().startComparison(out);
+    }
     while (!waits.isEmpty() && haveFinishedBefore(waits.firstEntry().getValue())) {
       out.accept(new Effect.WaitEnded(waits.pollFirstEntry().getKey(), true, 0));
     }
@@ -219,7 +234,7 @@ public final class SyncClient {
     if (state != null
         && session.hasAllDifferences()
         && Needs.between(localState.state(), state.state(), self).isEmpty()) {
-      recordCaughtUp(session, state.clock(), now, out);
+      recordCaughtUp(session, state.clock(), out);
     }
     boolean madeProgress = session.changesets > 0 && progress > session.progressAtStart;
     // Whatever this session did not deliver is now requested from other peers.
@@ -229,24 +244,32 @@ public final class SyncClient {
     return madeProgress && session.isFarBehind || session.isPeerGone;
   }
 
-  private void recordCaughtUp(
-      ClientSession session, Timestamp at, Moment now, Consumer<? super Effect> out) {
-    stability.onCaughtUp(session.peer, at, session.peerWatermarks, session.peerQuorum, now, out);
+  private void recordCaughtUp(ClientSession session, Timestamp at, Consumer<? super Effect> out) {
+    shared.gate().onCaughtUp(session.peer, session.peerWatermarks, out);
+    shared.retention().onCaughtUp(at);
   }
 
   private void beginRound(List<Peer> peers, Moment now, Consumer<? super Effect> out) {
     if (leaving || peers.isEmpty()) {
       return;
     }
-    if (isReceivingSnapshot()) {
+    if (isReceivingSnapshot() || shared.gate().isComparing()) {
       scheduleRound(now, out);
       return;
     }
     rounds++;
     lastRoundAt = now;
+    hasOnePeer = peers.size() == 1;
     var busy = new TreeSet<ActorId>();
     sessions.values().forEach(session -> busy.add(session.peer));
     int free = config.clientSessionsMax() - sessions.size() - draining.size();
+    for (Peer peer : peers) {
+      if (free > 0 && shared.gate().isStaleTowards(peer.actor()) && busy.add(peer.actor())) {
+        open(peer, now, out);
+        free--;
+        backoff.reset();
+      }
+    }
     // One session is left to the selector, in case the awaited peers are all overloaded.
     for (Peer peer : catchUp.awaitedPeers(peers, busy, free - 1)) {
       open(peer, now, out);
@@ -291,7 +314,7 @@ public final class SyncClient {
                 isLarge ? localState.recordsHash() : localState.digest(),
                 isLarge ? new EpochDigest(0, 0) : null,
                 localState.recordsHash(),
-                stability.digest())));
+                new GcDigest(true, shared.removals().digest()))));
     out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), TIMEOUT_CHECK_PERIOD));
   }
 
@@ -319,18 +342,17 @@ public final class SyncClient {
       case SyncMessage.CatchingUp catchingUp when !session.hasState ->
           session.peerCatchingUp = catchingUp;
       case SyncMessage.Removals(var removals) when !session.hasState ->
-          stability.mergeRemovals(removals, now, out);
-      case SyncMessage.GcState(var limits, var quorum) when !session.hasState -> {
-        stability.mergeLimits(limits, out);
-        session.peerQuorum = quorum;
-      }
+          shared.mergeRemovals(removals, now, out);
+      case SyncMessage.Retention(var retention) when !session.hasState ->
+          shared.retention().merge(retention);
+      case SyncMessage.Horizon(var horizon) when !session.hasState -> session.peerHorizon = horizon;
       case SyncMessage.GroupDigests(var digests) when !session.hasState ->
           compareGroups(id, session, digests, out);
       case SyncMessage.State state
           when !session.hasState && (session.comparison == null || session.comparison.hasEnded()) ->
           planRequests(id, session, state, now, out);
       case SyncMessage.Equal(var peerTime) when !session.hasState -> {
-        recordCaughtUp(session, peerTime, now, out);
+        recordCaughtUp(session, peerTime, out);
         catchUp.onEqualState(session.peer, session.peerCatchingUp);
         close(id, SyncEnd.DONE, out);
       }
@@ -357,7 +379,8 @@ public final class SyncClient {
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
           SyncMessage.Removals _,
-          SyncMessage.GcState _,
+          SyncMessage.Retention _,
+          SyncMessage.Horizon _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.RequestDone _,
@@ -441,59 +464,43 @@ public final class SyncClient {
     ActorVersions peerViewOfSelf =
         remote.actors().getOrDefault(self, listsSelf ? ActorVersions.EMPTY : localState.get(self));
     checkForLostHistory(id, session, peerViewOfSelf, out);
-    List<Need> needs = Needs.between(localState.state(), remote, self);
-    switch (stability.evaluatePeer(
-        session.peer,
-        session.peerWatermarks,
-        localState.state(),
-        sharesVersions(session, remote),
-        !needs.isEmpty() || !session.hasAllDifferences(),
-        now,
-        out)) {
-      case ACCEPT -> {
-        lag.onPeerState(remote, now);
-        if (session.comparison == null) {
-          catchUp.onState(session.peer, remote, session.peerCatchingUp);
-        } else {
-          catchUp.onDifferences(
-              session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
-        }
-        session.state = state;
-        List<Need> pieces = Needs.split(needs, config.versionsPerRequest(), PIECES_PLANNED_MAX);
-        session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
-        session.unrequested.addAll(pieces);
-        if (snapshotAttempts < SNAPSHOTS_MAX
-            && state.snapshotBytes() > 0
-            && isMissingMostData(needs)) {
-          session.snapshotBytes = state.snapshotBytes();
-        }
-      }
-      case REJECT -> catchUp.onUnusable(session.peer);
-      case STALE ->
-          out.accept(
-              new Effect.EmitEvent(
-                  new Event.NodeStale(
-                      session.peer,
-                      localState
-                          .get(self)
-                          .completeVersions()
-                          .minus(peerViewOfSelf.completeVersions())
-                          .count(),
-                      session.peerWatermarks.gcWatermark())));
+    var peer =
+        new PeerState(
+            session.peer,
+            session.comparedGroups(),
+            remote,
+            session.peerHorizon,
+            session.peerWatermarks,
+            session.peerCatchingUp == null,
+            hasOnePeer);
+    if (shared.gate().admits(peer, localState.state(), now, out)) {
+      acceptState(session, state, now);
+      sendNextRequests(id, session, out);
+    } else {
+      catchUp.onUnusable(session.peer);
+      List<SyncId> ending =
+          shared.gate().isComparing() ? List.copyOf(sessions.keySet()) : List.of(id);
+      ending.forEach(each -> close(each, SyncEnd.REJECTED, out));
     }
-    sendNextRequests(id, session, out);
   }
 
-  private boolean sharesVersions(ClientSession session, SyncState remote) {
-    return session.comparison != null && session.comparison.mayShareVersions()
-        || remote.actors().entrySet().stream()
-            .anyMatch(
-                entry ->
-                    !entry
-                        .getValue()
-                        .completeVersions()
-                        .intersect(localState.get(entry.getKey()).completeVersions())
-                        .isEmpty());
+  private void acceptState(ClientSession session, SyncMessage.State state, Moment now) {
+    SyncState remote = state.state();
+    lag.onPeerState(remote, now);
+    if (session.comparison == null) {
+      catchUp.onState(session.peer, remote, session.peerCatchingUp);
+    } else {
+      catchUp.onDifferences(
+          session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
+    }
+    session.state = state;
+    List<Need> needs = Needs.between(localState.state(), remote, self);
+    List<Need> pieces = Needs.split(needs, config.versionsPerRequest(), PIECES_PLANNED_MAX);
+    session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
+    session.unrequested.addAll(pieces);
+    if (snapshotAttempts < SNAPSHOTS_MAX && state.snapshotBytes() > 0 && isMissingMostData(needs)) {
+      session.snapshotBytes = state.snapshotBytes();
+    }
   }
 
   private boolean isMissingMostData(List<Need> needs) {

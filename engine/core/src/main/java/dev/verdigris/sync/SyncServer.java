@@ -1,5 +1,6 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.deletion.SyncGate;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecord;
@@ -9,6 +10,7 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
@@ -16,11 +18,11 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
-import dev.verdigris.stability.Stability;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -42,7 +44,7 @@ public final class SyncServer {
   private final ActorId self;
   private ClusterId cluster;
   private final CachedSyncState localState;
-  private final Stability stability;
+  private final SyncGate gate;
   private final HybridClock clock;
   private final TreeMap<SyncId, Session> sessions = new TreeMap<>();
 
@@ -57,6 +59,12 @@ public final class SyncServer {
     final ActorId peer;
     final ArrayDeque<List<Need>> waiting = new ArrayDeque<>();
     boolean serving;
+
+    /// Whether the client runs release 0.4.0, and so ignores the horizon.
+    boolean isLegacyMember;
+
+    /// The horizon that the client has received.
+    GcHorizon horizon = GcHorizon.EMPTY;
 
     /// The time and the watermarks at which a comparison of groups began; null unless the client has
     /// yet to ask for the state.
@@ -84,13 +92,13 @@ public final class SyncServer {
       ActorId self,
       ClusterId cluster,
       CachedSyncState localState,
-      Stability stability,
+      SyncGate gate,
       HybridClock clock) {
     this.config = config;
     this.self = self;
     this.cluster = cluster;
     this.localState = localState;
-    this.stability = stability;
+    this.gate = gate;
     this.clock = clock;
   }
 
@@ -121,20 +129,25 @@ public final class SyncServer {
     if (comparesGroups
         ? first.recordsHash() == localState.recordsHash()
         : first.digest() == localState.digest()) {
-      sendWatermarks(id, stability.watermarks(), out);
+      sendWatermarks(id, gate.watermarks(), out);
       out.accept(new Effect.SendSync(id, new SyncMessage.Equal(clock.now())));
       out.accept(new Effect.CloseSync(id, SyncEnd.DONE));
       return;
     }
     var session = new Session(first.from(), now);
 
+    session.isLegacyMember = first.isFromLegacyMember();
     sessions.put(id, session);
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, first.from())));
-    var start = new Comparison(clock.now(), stability.watermarks(), snapshotBytes);
+    // Such a client would merge its old rows into the snapshot without comparing their keys.
+    boolean withholdsSnapshot = session.isLegacyMember && !gate.horizon().isEmpty();
+    var start =
+        new Comparison(clock.now(), gate.watermarks(), withholdsSnapshot ? 0 : snapshotBytes);
     if (comparesGroups) {
       session.comparison = start;
       sendDigests(id, List.of(ActorGroup.ALL), out);
     } else {
+      sendHorizon(id, session, List.of(ActorGroup.ALL), out);
       sendState(id, session, localState.state(), start, out);
     }
     out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), config.idleTimeout()));
@@ -179,7 +192,25 @@ public final class SyncServer {
       int to = Math.min(epochs.size(), from + EPOCHS_PER_MESSAGE_MAX);
       out.accept(new Effect.SendSync(id, new SyncMessage.Epochs(epochs.subList(from, to))));
     }
+    sendHorizon(id, session, groups, out);
     sendState(id, session, new SyncState(versions), start, out);
+  }
+
+  /// The actors that have versions come first, because the client can request only those.
+  private void sendHorizon(
+      SyncId id, Session session, List<ActorGroup> groups, Consumer<? super Effect> out) {
+    if (session.isLegacyMember || gate.horizon().isEmpty()) {
+      return;
+    }
+    session.horizon =
+        GcHorizon.EMPTY.withAll(
+            groups.stream()
+                .flatMap(gate.horizon()::entries)
+                .sorted(
+                    Comparator.comparing(
+                        entry -> localState.get(entry.actor()).head().value() == 0))
+                .limit(AdvertisedSyncState.ACTORS_MAX));
+    out.accept(new Effect.SendSync(id, new SyncMessage.Horizon(session.horizon)));
   }
 
   private void sendState(
@@ -253,7 +284,8 @@ public final class SyncServer {
           SyncMessage.SplitGroups _,
           SyncMessage.ListGroups _,
           SyncMessage.Removals _,
-          SyncMessage.GcState _,
+          SyncMessage.Retention _,
+          SyncMessage.Horizon _,
           SyncMessage.Equal _,
           SyncMessage.Rejected _,
           SyncMessage.Changes _,
@@ -286,6 +318,13 @@ public final class SyncServer {
           servable.addAll(Needs.clip(remainder, localState.get(remainder.actor())));
         }
       }
+      if (servable.stream().anyMatch(need -> gate.mayOmitDeletions(need, session.horizon))) {
+        if (session.isLegacyMember) {
+          gate.onLegacyMemberRejected(session.peer);
+        }
+        close(id, SyncEnd.REJECTED, out);
+        return;
+      }
       if (servable.isEmpty()) {
         out.accept(new Effect.SendSync(id, new SyncMessage.RequestDone()));
       } else {
@@ -310,7 +349,7 @@ public final class SyncServer {
       session.isSendingSnapshot = false;
       session.lastActivityAt = now;
       serveNext(id, session, now, out);
-      if (!session.serving) {
+      if (!session.serving && sessions.containsKey(id)) {
         out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), config.idleTimeout()));
       }
     }

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param current its versions when this copy was read
 /// @param initialCausalLength see [VerifyResponse.Rows#initialCausalLength]
 /// @param droppedColumns see [VerifyResponse.Rows#droppedColumns]
+/// @param deletionBacklog see [VerifyResponse.Rows#deletionBacklog]
 record RowCopy(
     RowState row,
     MergedVersions earlier,
     MergedVersions current,
     long initialCausalLength,
-    List<String> droppedColumns) {
+    List<String> droppedColumns,
+    long deletionBacklog) {
 
   /// Returns whether the replica must show a write unless some copy shows a greater one.
   ///
@@ -50,10 +52,20 @@ record RowCopy(
   /// Returns this copy as if its clock were unreadable.
   RowCopy withoutClock() {
     var damaged = new RowState(row.key(), 0, null, Collections.emptySortedMap(), true, List.of());
-    return new RowCopy(damaged, earlier, current, initialCausalLength, droppedColumns);
+    return new RowCopy(
+        damaged, earlier, current, initialCausalLength, droppedColumns, deletionBacklog);
   }
 
   boolean claimsAll(RowState other) {
     return other.stamps().stream().allMatch(this::claims);
+  }
+
+  boolean claimsAny(RowState other) {
+    return other.stamps().stream().anyMatch(this::claims);
+  }
+
+  /// Returns whether this replica has applied every deletion that the other one had.
+  boolean hasDeletionsOf(RowCopy other) {
+    return current.containsAll(other.earlier) && deletionBacklog == other.deletionBacklog;
   }
 }

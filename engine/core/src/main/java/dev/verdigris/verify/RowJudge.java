@@ -87,11 +87,8 @@ final class RowJudge {
     if (top % 2 == 0) {
       return row.isAlive() ? applyDeletion(Kind.MISSED_WRITE) : Verdict.CORRECT;
     }
-    if (mayBeCollected && (row.causalLength() == 0 || row.causalLength() == top)) {
-      Verdict byVote = voteOnExistence();
-      if (byVote != null) {
-        return byVote;
-      }
+    if (mayBeCollected && row.causalLength() < top && mayLeadersBeStale()) {
+      return Verdict.IN_FLIGHT;
     }
     if (row.causalLength() == top) {
       return mergeCells(row.cells(), row.sentinel(), Kind.MISSED_WRITE);
@@ -156,8 +153,8 @@ final class RowJudge {
         : Verdict.IN_FLIGHT;
   }
 
-  /// A write that no leader has merged is not discarded. It may belong to a joining node, which
-  /// raises the causal length of its rows later.
+  /// A write that no leader has merged is not discarded. It may belong to a joining node of release
+  /// 0.4.0, which raises the causal length of its rows later.
   private boolean leadersHaveSeenSubject() {
     return leaders.stream()
         .anyMatch(leader -> row.stamps().stream().allMatch(leader.current()::contains));
@@ -171,44 +168,15 @@ final class RowJudge {
         .orElse(null);
   }
 
-  /// Decides between a row that some replicas have lost and a deletion that the others have missed.
-  /// The two look the same once the tombstone is collected.
-  ///
-  /// @return null if the row exists
-  private @Nullable Verdict voteOnExistence() {
+  /// Returns whether the replicas with the row may yet learn of its deletion. If not, a lost row and a
+  /// missed deletion look the same once the tombstone is collected, and the row is restored.
+  private boolean mayLeadersBeStale() {
     List<RowCopy> without =
         intact.stream()
-            .filter(copy -> copy.row().causalLength() == 0)
-            .filter(copy -> leaders.stream().anyMatch(leader -> copy.claimsAll(leader.row())))
+            .filter(copy -> copy.row().causalLength() < top)
+            .filter(copy -> leaders.stream().anyMatch(leader -> copy.claimsAny(leader.row())))
             .toList();
-    if (!row.isAlive() && !without.contains(subject)) {
-      return Verdict.IN_FLIGHT;
-    }
-    if (without.isEmpty()) {
-      return null;
-    }
-    // A replica that lacks any version of those without the row may simply lack the deletion.
-    List<RowCopy> with =
-        leaders.stream()
-            .filter(
-                leader ->
-                    without.stream().allMatch(copy -> leader.current().containsAll(copy.earlier())))
-            .toList();
-    if (hasMajority(with.size(), without.size())) {
-      return null;
-    }
-    if (row.isAlive()
-        && !(with.contains(subject) && without.stream().allMatch(copy -> copy.claimsAll(row)))) {
-      return Verdict.IN_FLIGHT;
-    }
-    if (hasMajority(without.size(), leaders.size())) {
-      return row.isAlive()
-          ? new Verdict.Wrong(Kind.EXTRA_ROW, List.of(), RowState.absent(row.key()))
-          : Verdict.CORRECT;
-    }
-    return with.size() < leaders.size()
-        ? Verdict.IN_FLIGHT
-        : new Verdict.Undecided(row.isAlive() ? Kind.EXTRA_ROW : Kind.MISSING_ROW, List.of());
+    return leaders.stream().noneMatch(leader -> without.stream().allMatch(leader::hasDeletionsOf));
   }
 
   /// Adds the leaders' winning cells to those that the subject keeps.

@@ -54,7 +54,12 @@ final class RowResolver {
           // Assuming that no tombstone was collected can only add suspects.
           copies.add(
               new RowCopy(
-                  rows.rows().get(i), rows.versions(), rows.versions(), 1, rows.droppedColumns()));
+                  rows.rows().get(i),
+                  rows.versions(),
+                  rows.versions(),
+                  1,
+                  rows.droppedColumns(),
+                  rows.deletionBacklog()));
         }
         if (copies.stream()
             .map(copy -> RowJudge.judge(copy, copies))
@@ -113,7 +118,8 @@ final class RowResolver {
                 before,
                 rows.versions(),
                 rows.initialCausalLength(),
-                rows.droppedColumns()));
+                rows.droppedColumns(),
+                rows.deletionBacklog()));
       }
       RowCopy subject = Objects.requireNonNull(copies.get(node));
       RowState row = subject.row();

@@ -1,5 +1,6 @@
 package dev.verdigris.verify;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import java.util.List;
@@ -56,6 +57,25 @@ public sealed interface VerifyRequest {
   record Recheck(TableRef table, List<PackedKey> keys) implements VerifyRequest {
     public Recheck {
       keys = List.copyOf(keys);
+    }
+  }
+
+  /// Asks for [VerifyResponse.Collected].
+  record ListCollected() implements VerifyRequest {}
+
+  /// Asks which rows are [VerifyResponse.Absent].
+  ///
+  /// @param writers the actors whose versions the response is to list
+  record FindAbsent(TableRef table, List<LiveKey> rows, List<ActorId> writers)
+      implements VerifyRequest {
+    public static final int ROWS_MAX = 4_096;
+
+    /// The epochs of this many actors fit in one message.
+    public static final int WRITERS_MAX = 120;
+
+    public FindAbsent {
+      rows = List.copyOf(rows);
+      writers = List.copyOf(writers);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.verify;
 
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import java.util.Collections;
 import java.util.List;
@@ -48,17 +50,19 @@ public sealed interface VerifyResponse {
     }
   }
 
-  /// @param versions the versions that these rows reflect. A node that is still joining reports
-  ///     none
+  /// @param versions the versions that these rows reflect
   /// @param initialCausalLength above that of every tombstone that the replica has collected
   /// @param rows the state of the first requested keys, in order: of all, unless they are large,
   ///     and of at least one
   /// @param droppedColumns the identities of the columns whose cells the replica may have collected
+  /// @param deletionBacklog a hash of the versions whose deletions the replica has applied by comparing
+  ///     keys, and that it has yet to receive; 0 if there are none
   record Rows(
       MergedVersions versions,
       long initialCausalLength,
       List<RowState> rows,
-      List<String> droppedColumns)
+      List<String> droppedColumns,
+      long deletionBacklog)
       implements VerifyResponse {
     public Rows {
       rows = List.copyOf(rows);
@@ -70,6 +74,22 @@ public sealed interface VerifyResponse {
   record Repaired(List<RepairResult> results) implements VerifyResponse {
     public Repaired {
       results = List.copyOf(results);
+    }
+  }
+
+  /// The tables from which a replica may have collected tombstones.
+  ///
+  /// @param replica its actor
+  record Collected(ActorId replica, InitialLengths lengths) implements VerifyResponse {}
+
+  /// @param rows the requested rows for which the replica has no clock, or one with a lower causal length
+  /// @param versions its versions of the requested writers at that moment, including contested ones
+  /// @param epochs the epochs of those writers, which the requesting node may not have stored yet
+  record Absent(List<LiveKey> rows, MergedVersions versions, List<Epoch> epochs)
+      implements VerifyResponse {
+    public Absent {
+      rows = List.copyOf(rows);
+      epochs = List.copyOf(epochs);
     }
   }
 

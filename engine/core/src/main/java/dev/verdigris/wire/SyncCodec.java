@@ -104,7 +104,8 @@ public final class SyncCodec {
           GroupCodec.writeGroups(out, WireFormat.SYNC_SPLIT_GROUPS, groups);
       case SyncMessage.ListGroups(var groups) ->
           GroupCodec.writeGroups(out, WireFormat.SYNC_LIST_GROUPS, groups);
-      case SyncMessage.GcState state -> SyncNoticeCodec.write(out, state);
+      case SyncMessage.Retention retention -> SyncNoticeCodec.write(out, retention);
+      case SyncMessage.Horizon horizon -> SyncNoticeCodec.write(out, horizon);
       case SyncMessage.WantSnapshot() -> out.u8(WireFormat.SYNC_WANT_SNAPSHOT);
       case SyncMessage.SnapshotPart(var bytes) -> {
         out.u8(WireFormat.SYNC_SNAPSHOT_PART);
@@ -156,7 +157,8 @@ public final class SyncCodec {
           known(
               new SyncMessage.ListGroups(GroupCodec.readGroups(in, WireFormat.SYNC_LIST_GROUPS)),
               in);
-      case WireFormat.SYNC_GC_STATE -> known(SyncNoticeCodec.readGcState(in), in);
+      case WireFormat.SYNC_RETENTION -> known(SyncNoticeCodec.readRetention(in), in);
+      case WireFormat.SYNC_HORIZON -> known(SyncNoticeCodec.readHorizon(in), in);
       case WireFormat.SYNC_WANT_SNAPSHOT -> known(new SyncMessage.WantSnapshot(), in);
       case WireFormat.SYNC_SNAPSHOT_PART ->
           known(

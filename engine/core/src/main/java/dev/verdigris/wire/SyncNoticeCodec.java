@@ -2,16 +2,22 @@ package dev.verdigris.wire;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.protocol.ClusterRetention;
 import dev.verdigris.protocol.GcDigest;
-import dev.verdigris.protocol.GcLimits;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.MemberRemovals;
-import dev.verdigris.protocol.Quorum;
 import dev.verdigris.protocol.SyncMessage;
 import java.util.ArrayList;
 import java.util.TreeMap;
 
 /// Encodes and decodes the optional messages that a sync server sends before its state.
 final class SyncNoticeCodec {
+  /// Release 0.4.0 expects this many numbers about its quorum after the retention. Zeros mean that there is none.
+  private static final int QUORUM_FIELDS = 7;
+
+  /// A bit in the client's capabilities.
+  private static final int COMPARES_KEYS = 1;
+
   private SyncNoticeCodec() {}
 
   static void write(WireWriter out, SyncMessage.CatchingUp message) {
@@ -57,61 +63,61 @@ final class SyncNoticeCodec {
     return new SyncMessage.Removals(new MemberRemovals(entries));
   }
 
+  /// Only release 0.4.0 uses the two times of a quorum.
   static void write(WireWriter out, GcDigest digest) {
-    out.counter(digest.quorumFoundedAt(), "quorum time");
-    out.counter(digest.quorumConfirmedAt(), "quorum time");
+    out.counter(0, "quorum time");
+    out.counter(0, "quorum time");
     out.fixed64(digest.removals());
+    if (digest.comparesKeys()) {
+      out.u8(COMPARES_KEYS);
+    }
   }
 
   static GcDigest readGcDigest(WireReader in) throws MalformedMessageException {
-    return new GcDigest(
-        in.counter("quorum time"), in.counter("quorum time"), in.fixed64("removals digest"));
+    in.counter("quorum time");
+    in.counter("quorum time");
+    long removals = in.fixed64("removals digest");
+    int capabilities = in.remaining() > 0 ? in.u8("capabilities") : 0;
+    return new GcDigest((capabilities & COMPARES_KEYS) != 0, removals);
   }
 
-  static void write(WireWriter out, SyncMessage.GcState message) {
-    out.u8(WireFormat.SYNC_GC_STATE);
-    GcLimits limits = message.limits();
-    out.counter(limits.retentionSeconds(), "retention");
-    out.counter(limits.retentionAt(), "retention time");
-    out.counter(limits.lastAbsenceAt(), "absence time");
-    out.count(limits.holds().size(), GcLimits.HOLDS_MAX, "holds");
-    limits
-        .holds()
+  static void write(WireWriter out, SyncMessage.Retention message) {
+    out.u8(WireFormat.SYNC_RETENTION);
+    out.counter(message.retention().seconds(), "retention");
+    out.counter(message.retention().confirmedAt(), "retention time");
+    out.raw(new byte[QUORUM_FIELDS]);
+  }
+
+  static SyncMessage.Retention readRetention(WireReader in) throws MalformedMessageException {
+    long seconds = in.counter("retention");
+    if (seconds > ClusterRetention.SECONDS_MAX) {
+      throw new MalformedMessageException("retention", seconds);
+    }
+    var retention = new ClusterRetention(seconds, in.counter("retention time"));
+    in.raw(QUORUM_FIELDS, "quorum");
+    return new SyncMessage.Retention(retention);
+  }
+
+  static void write(WireWriter out, SyncMessage.Horizon message) {
+    out.u8(WireFormat.SYNC_HORIZON);
+    out.count(message.horizon().size(), WireFormat.ACTORS_PER_STATE_MAX, "actors");
+    message
+        .horizon()
+        .entries()
         .forEach(
-            (arrivedBy, deletedAt) -> {
-              out.counter(arrivedBy, "hold time");
-              out.counter(deletedAt, "hold time");
+            entry -> {
+              SwimCodec.writeActor(out, entry.actor());
+              out.counter(entry.version(), "version");
             });
-    Quorum quorum = message.quorum();
-    out.counter(quorum.foundedAt(), "quorum time");
-    out.counter(quorum.confirmedAt(), "quorum time");
-    out.counter(quorum.since(), "quorum time");
-    out.counter(quorum.size(), "quorum size");
-    out.count(quorum.voters().size(), Quorum.VOTERS_MAX, "voters");
-    quorum.voters().forEach(voter -> SwimCodec.writeActor(out, voter));
   }
 
-  static SyncMessage.GcState readGcState(WireReader in) throws MalformedMessageException {
-    long retention = in.counter("retention");
-    if (retention > GcLimits.RETENTION_SECONDS_MAX) {
-      throw new MalformedMessageException("retention", retention);
+  static SyncMessage.Horizon readHorizon(WireReader in) throws MalformedMessageException {
+    GcHorizon horizon = GcHorizon.EMPTY;
+    for (int left = in.count(WireFormat.ACTORS_PER_STATE_MAX, ActorId.BYTES + 1, "actors");
+        left > 0;
+        left--) {
+      horizon = horizon.with(SwimCodec.readActor(in), in.counter("version"));
     }
-    long retentionAt = in.counter("retention time");
-    long lastAbsenceAt = in.counter("absence time");
-    var holds = new TreeMap<Long, Long>();
-    for (int left = in.count(GcLimits.HOLDS_MAX, 2, "holds"); left > 0; left--) {
-      holds.put(in.counter("hold time"), in.counter("hold time"));
-    }
-    long foundedAt = in.counter("quorum time");
-    long confirmedAt = in.counter("quorum time");
-    long since = in.counter("quorum time");
-    long size = in.counter("quorum size");
-    var voters = new ArrayList<ActorId>();
-    for (int left = in.count(Quorum.VOTERS_MAX, ActorId.BYTES, "voters"); left > 0; left--) {
-      voters.add(SwimCodec.readActor(in));
-    }
-    return new SyncMessage.GcState(
-        new GcLimits(retention, retentionAt, lastAbsenceAt, holds),
-        new Quorum(foundedAt, confirmedAt, since, size, voters));
+    return new SyncMessage.Horizon(horizon);
   }
 }

@@ -5,6 +5,7 @@ import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.verify.KeyRange;
+import dev.verdigris.verify.LiveKey;
 import dev.verdigris.verify.MergedVersions;
 import dev.verdigris.verify.RowRepair;
 import dev.verdigris.verify.RowState;
@@ -35,6 +36,8 @@ public final class VerifyCodec {
   private static final int FETCH = 4;
   private static final int REPAIR = 5;
   private static final int RECHECK = 6;
+  private static final int COLLECTED = 7;
+  private static final int ABSENT = 8;
 
   private static final List<Cause> CAUSES =
       List.of(Cause.ERROR, Cause.REJECTED, Cause.UNREACHABLE, Cause.UNSUPPORTED);
@@ -77,6 +80,13 @@ public final class VerifyCodec {
         out.u8(RECHECK);
         writeKeys(out, table, keys);
       }
+      case VerifyRequest.ListCollected() -> out.u8(COLLECTED);
+      case VerifyRequest.FindAbsent(var table, var rows, var writers) -> {
+        out.u8(ABSENT);
+        writeTable(out, table);
+        KeyComparisonCodec.writeRows(out, rows);
+        KeyComparisonCodec.writeWriters(out, writers);
+      }
     }
     return out.toBytes();
   }
@@ -115,14 +125,22 @@ public final class VerifyCodec {
               out.fixed64(hash);
             });
       }
-      case VerifyResponse.Rows(var versions, var initialCausalLength, var rows, var dropped) -> {
+      case VerifyResponse.Rows(
+              var versions,
+              var initialCausalLength,
+              var rows,
+              var dropped,
+              var backlog) -> {
         out.u8(FETCH);
         writeVersions(out, versions);
         out.counter(initialCausalLength, "initial causal length");
         RowStateCodec.write(out, rows);
-        if (!dropped.isEmpty()) {
+        if (!dropped.isEmpty() || backlog != 0) {
           out.varint(dropped.size());
           dropped.forEach(column -> writeText(out, column, WireFormat.NAME_BYTES_MAX));
+        }
+        if (backlog != 0) {
+          out.fixed64(backlog);
         }
       }
       case VerifyResponse.Repaired(var results) -> {
@@ -131,6 +149,17 @@ public final class VerifyCodec {
         results.forEach(result -> out.u8(RESULTS.indexOf(result)));
       }
       case VerifyResponse.Accepted() -> out.u8(RECHECK);
+      case VerifyResponse.Collected(var replica, var lengths) -> {
+        out.u8(COLLECTED);
+        SwimCodec.writeActor(out, replica);
+        KeyComparisonCodec.writeLengths(out, lengths);
+      }
+      case VerifyResponse.Absent(var rows, var versions, var epochs) -> {
+        out.u8(ABSENT);
+        KeyComparisonCodec.writeRows(out, rows);
+        writeVersions(out, versions);
+        EpochCodec.writeWithActors(out, epochs);
+      }
     }
     return out.toBytes();
   }
@@ -192,6 +221,15 @@ public final class VerifyCodec {
         TableRef table = readTable(in);
         yield new VerifyRequest.Recheck(table, readKeys(in, table));
       }
+      case COLLECTED -> new VerifyRequest.ListCollected();
+      case ABSENT -> {
+        TableRef table = readTable(in);
+        List<LiveKey> rows = KeyComparisonCodec.readRows(in);
+        for (LiveKey row : rows) {
+          requireKeyOf(table, row.key());
+        }
+        yield new VerifyRequest.FindAbsent(table, rows, KeyComparisonCodec.readWriters(in));
+      }
       default -> null;
     };
   }
@@ -232,7 +270,8 @@ public final class VerifyCodec {
               readVersions(in),
               in.counter("initial causal length"),
               RowStateCodec.read(in),
-              readDroppedColumns(in));
+              readDroppedColumns(in),
+              in.remaining() >= Long.BYTES ? in.fixed64("deletion backlog") : 0);
       case REPAIR -> {
         var results = new ArrayList<RepairResult>();
         for (int left = in.count(VerifyRequest.KEYS_MAX, 1, "results"); left > 0; left--) {
@@ -241,6 +280,11 @@ public final class VerifyCodec {
         yield new VerifyResponse.Repaired(results);
       }
       case RECHECK -> new VerifyResponse.Accepted();
+      case COLLECTED ->
+          new VerifyResponse.Collected(SwimCodec.readActor(in), KeyComparisonCodec.readLengths(in));
+      case ABSENT ->
+          new VerifyResponse.Absent(
+              KeyComparisonCodec.readRows(in), readVersions(in), EpochCodec.readWithActors(in));
       default -> null;
     };
   }

@@ -208,7 +208,7 @@ class HostilePeerTest {
           timers.add(key);
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch, _) -> {
+        case Effect.Apply(var batch, _, _) -> {
           assertThat(applying).as("only one batch is applied at a time").isNull();
           applying = batch;
         }
@@ -235,9 +235,9 @@ class HostilePeerTest {
             Effect.EmitEvent _,
             Effect.SaveGcState _,
             Effect.AllowTombstoneGc _,
-            Effect.RaiseInitialCausalLength _,
+            Effect.CompareKeys _,
             Effect.Reissue _,
-            Effect.JoinCompleted _,
+            Effect.AdoptHorizon _,
             Effect.WaitEnded _ -> {}
       }
     }

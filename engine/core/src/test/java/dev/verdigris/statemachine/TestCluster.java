@@ -159,7 +159,7 @@ final class TestCluster {
               });
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
-        case Effect.Apply(var batch, _) ->
+        case Effect.Apply(var batch, _, _) ->
             schedule(
                 Duration.ofMillis(1),
                 unlessRestarted(
@@ -199,9 +199,9 @@ final class TestCluster {
         case Effect.SaveMembers _,
             Effect.SaveGcState _,
             Effect.AllowTombstoneGc _,
-            Effect.RaiseInitialCausalLength _,
+            Effect.CompareKeys _,
             Effect.Reissue _,
-            Effect.JoinCompleted _,
+            Effect.AdoptHorizon _,
             Effect.WaitEnded _ -> {}
         case Effect.EmitEvent(var event) -> events.add(event);
       }

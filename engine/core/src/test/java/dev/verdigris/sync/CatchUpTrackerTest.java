@@ -36,12 +36,12 @@ class CatchUpTrackerTest {
 
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
   private final List<Effect> effects = new ArrayList<>();
-  private CatchUpTracker tracker = tracker(false);
+  private CatchUpTracker tracker = tracker();
   private Moment now = Moment.START;
 
-  private CatchUpTracker tracker(boolean isRejoining, PersistedMember... former) {
+  private CatchUpTracker tracker(PersistedMember... former) {
     return new CatchUpTracker(
-        new ActorId(0, 0), new CachedSyncState(view), TIMEOUT, isRejoining, List.of(former));
+        new ActorId(0, 0), new CachedSyncState(view), TIMEOUT, List.of(former));
   }
 
   private static Peer peer(int number) {
@@ -81,13 +81,6 @@ class CatchUpTrackerTest {
   @Test
   void unresolvedNameCountsAsAMissingContact() {
     tracker.onContactsResolved(List.of(), true);
-    assertThat(isCaughtUpAmong()).isFalse();
-  }
-
-  @Test
-  void nodeThatReplacedAStaleDatabaseWaitsEvenWithoutContacts() {
-    tracker = tracker(true);
-    contacts();
     assertThat(isCaughtUpAmong()).isFalse();
   }
 
@@ -150,7 +143,7 @@ class CatchUpTrackerTest {
   @Test
   void nodeThatStartedWithDataStopsWaitingForAContactAtTheTimeout() {
     apply(5);
-    tracker = tracker(false);
+    tracker = tracker();
     contacts(A, B);
     tracker.onState(A.actor(), EMPTY, new CatchingUp(List.of(), false));
     assertThat(isCaughtUpAmong(A)).isFalse();
@@ -161,8 +154,7 @@ class CatchUpTrackerTest {
   @Test
   void contactIsRecognizedOnANewAddress() {
     var former = new Identity(A.actor(), A.address(), Timestamp.ZERO, ClusterId.DEFAULT);
-    tracker =
-        tracker(false, new PersistedMember(new MemberUpdate(former, 0, Liveness.ALIVE), null));
+    tracker = tracker(new PersistedMember(new MemberUpdate(former, 0, Liveness.ALIVE), null));
     contacts(A);
     var moved = new Peer(A.actor(), peer(7).address(), null, null);
     tracker.onState(A.actor(), EMPTY, new CatchingUp(List.of(), true));

@@ -16,6 +16,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.Peer;
@@ -25,8 +26,6 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.stability.Stability;
-import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
@@ -38,6 +37,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SyncClientTest {
@@ -59,9 +59,9 @@ class SyncClientTest {
           IDENTITY,
           new CachedSyncState(view),
           lag,
-          new Stability(StabilityConfig.DEFAULT, IDENTITY, TombstoneGcState.NEW, clock),
-          new CatchUpTracker(
-              IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, false, List.of()),
+          new SharedState(
+              IDENTITY, TombstoneGcState.NEW, Duration.ZERO, _ -> RangeSet.EMPTY, clock),
+          new CatchUpTracker(IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, List.of()),
           clock,
           new SplittableRandom(1));
   private final List<Effect> effects = new ArrayList<>();
@@ -126,6 +126,20 @@ class SyncClientTest {
         .map(effect -> ((Effect.StartTimer) effect).after())
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void nextRoundIncludesThePeerTowardsWhichTheNodeIsStale() {
+    store(A, upTo(1));
+    flush(PEERS);
+    ActorId peer = client.peerOf(FIRST);
+    receive(FIRST, new SyncMessage.CatchingUp(List.of(), false));
+    receive(FIRST, new SyncMessage.Horizon(GcHorizon.EMPTY.with(A, 5)));
+    state(FIRST, 9);
+    List<Peer> many = LongStream.rangeClosed(1, 500).mapToObj(number -> peer(number, 3)).toList();
+    flush(many);
+    client.beginWait(1, many, now, effects::add);
+    assertThat(opened()).map(client::peerOf).contains(peer);
   }
 
   @Test

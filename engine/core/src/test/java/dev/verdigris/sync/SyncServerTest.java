@@ -3,25 +3,25 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.deletion.SyncGate;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.GcDigest;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.stability.Stability;
-import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
@@ -37,12 +37,7 @@ class SyncServerTest {
   private static final ActorId SELF = actor(0);
   private static final ActorId PEER = actor(1);
   private static final Moment NOW = Moment.START;
-  private static final Stability STABILITY =
-      new Stability(
-          StabilityConfig.DEFAULT,
-          new Identity(SELF, new NodeAddress(0, 0, 1), Timestamp.ZERO, ClusterId.DEFAULT),
-          TombstoneGcState.NEW,
-          new HybridClock(() -> 1));
+  private final SyncGate gate = new SyncGate(TombstoneGcState.NEW, _ -> RangeSet.EMPTY);
 
   private final CachedSyncState localState =
       new CachedSyncState(
@@ -54,12 +49,7 @@ class SyncServerTest {
                           new DbVersion(10), RangeSet.EMPTY, Collections.emptyNavigableMap())))));
   private final SyncServer server =
       new SyncServer(
-          SyncConfig.DEFAULT,
-          SELF,
-          ClusterId.DEFAULT,
-          localState,
-          STABILITY,
-          new HybridClock(() -> 1));
+          SyncConfig.DEFAULT, SELF, ClusterId.DEFAULT, localState, gate, new HybridClock(() -> 1));
   private final List<Effect> effects = new ArrayList<>();
 
   private static SyncId id(long number) {
@@ -109,6 +99,28 @@ class SyncServerTest {
   }
 
   @Test
+  void clientThatCannotCompareKeysGetsNeitherASnapshotNorCollectedVersions() {
+    gate.onHorizonRaised(GcHorizon.EMPTY.with(SELF, 5));
+    var start =
+        new SyncMessage.Start(
+            PEER,
+            ClusterId.DEFAULT,
+            Timestamp.ZERO,
+            0,
+            new EpochDigest(0, 0),
+            1,
+            new GcDigest(false, 0));
+    server.onAccepted(id(1), start, 1 << 30, NOW, effects::add);
+    assertThat(sentMessages())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            SyncMessage.State.class, state -> assertThat(state.snapshotBytes()).isZero());
+    request(1, versionRangeNeed(5, 10));
+    assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.REJECTED));
+    assertThat(gate.staleLegacyMembers()).containsExactly(PEER);
+  }
+
+  @Test
   void oversizedStateIsTruncated() {
     var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     versionsByActor.put(SELF, localState.get(SELF));
@@ -122,7 +134,7 @@ class SyncServerTest {
             SELF,
             ClusterId.DEFAULT,
             new CachedSyncState(new VersionVectorView(versionsByActor)),
-            STABILITY,
+            gate,
             new HybridClock(() -> 1));
     large.onAccepted(
         id(1),

@@ -17,7 +17,8 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.GcLimits;
+import dev.verdigris.protocol.ClusterRetention;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
@@ -26,7 +27,6 @@ import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.Quorum;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SwimBody;
@@ -135,14 +135,12 @@ final class RandomMessages {
   }
 
   SyncMessage syncMessage() {
-    return switch (random.nextInt(17)) {
+    return switch (random.nextInt(18)) {
+      case 17 ->
+          new SyncMessage.Horizon(
+              GcHorizon.EMPTY.with(actor(), counter(1)).with(actor(), counter(1)));
       case 16 ->
-          new SyncMessage.GcState(
-              GcLimits.NONE
-                  .withRetention(random.nextInt(1_000_000), counter(0), 1)
-                  .withHold(counter(0), counter(0))
-                  .withAbsence(counter(0)),
-              new Quorum(counter(0), counter(0), counter(0), counter(0), listOf(3, this::actor)));
+          new SyncMessage.Retention(new ClusterRetention(random.nextInt(1_000_000), counter(0)));
       case 13 ->
           new SyncMessage.GroupDigests(
               listOf(20, () -> new ActorGroup.Digest(counter(1), random.nextLong())));

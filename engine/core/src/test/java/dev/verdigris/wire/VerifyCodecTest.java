@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Epoch;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
@@ -14,7 +15,9 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.verify.CellState;
+import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.KeyRange;
+import dev.verdigris.verify.LiveKey;
 import dev.verdigris.verify.LogPosition;
 import dev.verdigris.verify.MergedVersions;
 import dev.verdigris.verify.RowHash;
@@ -53,31 +56,50 @@ class VerifyCodecTest {
   private static Map<String, VerifyRequest> requests() {
     return new TreeMap<>(
         Map.of(
-            "list-tables", new VerifyRequest.ListTables(),
-            "digest", new VerifyRequest.Digest(TABLE, new KeyRange(KEY, null), 32_768, 1),
+            "list-tables",
+            new VerifyRequest.ListTables(),
+            "digest",
+            new VerifyRequest.Digest(TABLE, new KeyRange(KEY, null), 32_768, 1),
             "list-rows",
-                new VerifyRequest.ListRows(
-                    TABLE, new KeyRange(null, KEY), 49_152, RangeSet.of(4, 5)),
-            "fetch", new VerifyRequest.Fetch(TABLE, List.of(KEY), true),
-            "repair", new VerifyRequest.Repair(TABLE, List.of(new RowRepair(-2, ROW))),
-            "recheck", new VerifyRequest.Recheck(TABLE, List.of(KEY))));
+            new VerifyRequest.ListRows(TABLE, new KeyRange(null, KEY), 49_152, RangeSet.of(4, 5)),
+            "fetch",
+            new VerifyRequest.Fetch(TABLE, List.of(KEY), true),
+            "repair",
+            new VerifyRequest.Repair(TABLE, List.of(new RowRepair(-2, ROW))),
+            "list-collected",
+            new VerifyRequest.ListCollected(),
+            "find-absent",
+            new VerifyRequest.FindAbsent(
+                TABLE, List.of(new LiveKey(KEY, 3)), List.of(STAMP.site())),
+            "recheck",
+            new VerifyRequest.Recheck(TABLE, List.of(KEY))));
   }
 
   private static Map<String, VerifyResponse> responses() {
     var versions = new MergedVersions(new TreeMap<>(Map.of(STAMP.site(), RangeSet.of(1, 9))));
     return new TreeMap<>(
         Map.of(
-            "accepted", new VerifyResponse.Accepted(),
-            "failed", new VerifyResponse.Failed(VerifyResponse.Cause.REJECTED, "busy"),
-            "table-list", new VerifyResponse.TableList(List.of(TABLE)),
-            "sums", new VerifyResponse.Sums(300, KEY, List.of(-1L)),
-            "row-hashes", new VerifyResponse.RowHashes(new TreeMap<>(Map.of(KEY, 6L))),
+            "accepted",
+            new VerifyResponse.Accepted(),
+            "failed",
+            new VerifyResponse.Failed(VerifyResponse.Cause.REJECTED, "busy"),
+            "table-list",
+            new VerifyResponse.TableList(List.of(TABLE)),
+            "sums",
+            new VerifyResponse.Sums(300, KEY, List.of(-1L)),
+            "row-hashes",
+            new VerifyResponse.RowHashes(new TreeMap<>(Map.of(KEY, 6L))),
             "rows",
-                new VerifyResponse.Rows(versions, 1, List.of(ROW, RowState.absent(KEY)), List.of()),
+            new VerifyResponse.Rows(versions, 1, List.of(ROW, RowState.absent(KEY)), List.of(), 0),
             "rows-with-dropped-column",
-                new VerifyResponse.Rows(versions, 1, List.of(), List.of("b")),
+            new VerifyResponse.Rows(versions, 1, List.of(), List.of("b"), 0),
+            "collected",
+            new VerifyResponse.Collected(STAMP.site(), InitialLengths.NONE.with("t", 5)),
+            "absent",
+            new VerifyResponse.Absent(
+                List.of(new LiveKey(KEY, 3)), versions, List.of(new Epoch(STAMP.site(), 8, 1, 9))),
             "repaired",
-                new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
+            new VerifyResponse.Repaired(List.of(VerifyResponse.RepairResult.values()))));
   }
 
   @Test
@@ -119,6 +141,9 @@ class VerifyCodecTest {
       assertThat(VerifyCodec.decodeRequest(VerifyCodec.encode(request)))
           .isEqualTo(new Decoded.Known<>(request, 0));
     }
+    var withBacklog = new VerifyResponse.Rows(MergedVersions.NONE, 1, List.of(), List.of(), -7);
+    assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(withBacklog)))
+        .isEqualTo(new Decoded.Known<>(withBacklog, 0));
     for (VerifyResponse response : responses().values()) {
       assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(response)))
           .isEqualTo(new Decoded.Known<>(response, 0));

@@ -11,6 +11,7 @@ import dev.verdigris.crr.conflicts.MergedConstraint;
 import dev.verdigris.crr.conflicts.RowPlacement;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.discards.DiscardLog;
+import dev.verdigris.crr.discards.MissedDeletionLog;
 import dev.verdigris.crr.discards.SchemaDiscards;
 import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.merge.MergeAttemptException;
@@ -20,13 +21,14 @@ import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.RemoteWrites;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
-import dev.verdigris.crr.reap.CausalLengthUpgrade;
+import dev.verdigris.crr.reap.HorizonUpgrade;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.MergeSql;
@@ -41,6 +43,7 @@ import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.types.ParkedVersion;
+import dev.verdigris.crr.verify.AbsentRows;
 import dev.verdigris.crr.verify.RowRepairs;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.EpochTable;
@@ -62,6 +65,7 @@ import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
 import dev.verdigris.versionvector.VersionVectorDelta;
@@ -72,7 +76,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +114,8 @@ public final class Engine implements AutoCloseable {
   private final TombstoneGcStateTable gcStateTable;
   private final LogPruner pruner;
   private final Reaper reaper;
-  private final CausalLengthUpgrade causalLengthUpgrade;
+  private final MissedDeletionLog missedDeletions;
+
   private final Conflicts conflicts;
   private final References references;
   private final Orphans orphans;
@@ -165,7 +169,7 @@ public final class Engine implements AutoCloseable {
     gcStateTable = new TombstoneGcStateTable(sql);
     pruner = new LogPruner(sql);
     reaper = new Reaper(sql, tables);
-    causalLengthUpgrade = new CausalLengthUpgrade(sql, tables);
+    missedDeletions = new MissedDeletionLog(sql, sites, discardLog);
     orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
     constraints = List.of(uniqueness, expressionFailures, orphans, checkViolations);
   }
@@ -196,6 +200,7 @@ public final class Engine implements AutoCloseable {
     engine.epochs.create();
     engine.log.addContextColumn();
     engine.discardLog.create();
+    HorizonUpgrade.run(engine.sql, engine.sites);
     engine.tables.refresh();
     if (DatabaseFormat.hasLegacyTriggers(connection)) {
       engine.recreateTriggers();
@@ -616,26 +621,27 @@ public final class Engine implements AutoCloseable {
     return finishBatch(effects);
   }
 
-  /// Writes repairs, with the same consequences for constraints as a batch of remote changes.
+  /// Changes rows without a version, with the same consequences for constraints as a batch of remote changes.
   ///
-  /// @param work passes each row that it changes to its second argument
-  public ApplyResult repair(BiConsumer<RowRepairs, Consumer<RowKey>> work)
-      throws MergeAttemptException {
+  /// @param work uses [#repairs] or [#absentRows], and passes each row that it changes to its argument
+  public ApplyResult repair(Consumer<Consumer<RowKey>> work) {
     RemoteWrites.Effects effects = remote.begin(MergeRetryPolicy.withSavepoints());
     disableForeignKeysIfNeeded(effects.retryPolicy());
+    work.accept(row -> effects.touched().addAll(List.of(row)));
+    return finishBatch(effects);
+  }
+
+  public RowRepairs repairs() {
     var preparations =
         new RowRepairs.Preparations(
             new UnknownSchemaRegistry(sql, tables, objects),
             expressionFailures,
-            causalLength -> {
-              if (raiseInitialCausalLength(causalLength)) {
-                sql.connection().clearStatementCache(); // compiled with the old triggers
-              }
-            });
-    work.accept(
-        new RowRepairs(sql, tables, sites, merger, log, preparations),
-        row -> effects.touched().addAll(List.of(row)));
-    return finishBatch(effects);
+            (table, length) -> raiseInitialLengths(InitialLengths.NONE.with(table, length)));
+    return new RowRepairs(sql, tables, sites, merger, log, missedDeletions, preparations);
+  }
+
+  public AbsentRows absentRows() {
+    return new AbsentRows(sql, tables, sites, new Deletions(sql, references), missedDeletions);
   }
 
   /// Persists the version vector changes caused by remote versions.
@@ -691,34 +697,22 @@ public final class Engine implements AutoCloseable {
     pruner.remove(found);
   }
 
-  /// Raises the causal length for rows that have no clock yet. This also changes the schema
-  /// version.
-  ///
-  /// @return false if it is already at least `from`
-  public boolean raiseInitialCausalLength(long from) {
+  /// Raises the causal lengths for rows that have no clock yet. If any changes, so does the schema version.
+  public void raiseInitialLengths(InitialLengths lengths) {
     refresh();
-    if (from <= tables.initialCausalLength()) {
-      return false;
+    InitialLengths before = tables.initialLengths();
+    if (new GcMarks(sql).raise(lengths)) {
+      tables.load();
+      tables.present().stream()
+          .filter(table -> table.initialCausalLength() > before.of(table.identity()))
+          .forEach(objects::recreateTriggers);
+      // Other connections reload their tables only if the schema version changes, also for an
+      // absent table.
+      sql.connection().exec("CREATE VIEW __vg_reload AS SELECT 1; DROP VIEW __vg_reload");
+      tables.invalidate();
+      refresh();
+      sql.connection().clearStatementCache(); // compiled with the old triggers
     }
-    Layout.saveInitialCausalLength(sql, from);
-    tables.load();
-    objects.recreateTriggers();
-    tables.invalidate();
-    refresh();
-    return true;
-  }
-
-  /// See [dev.verdigris.crr.tables.ReplicatedTable#initialCausalLength].
-  public long initialCausalLength() {
-    return tables.initialCausalLength();
-  }
-
-  /// Rewrites a batch of rows that only this node has written, so that they start from the current
-  /// initial causal length. Must run in a local transaction that is being captured.
-  ///
-  /// @return where the next step starts, or null if the scan is complete
-  public Reaper.@Nullable Position upgradeCausalLengths(Reaper.Position from, int clocksMax) {
-    return causalLengthUpgrade.step(from, clocksMax);
   }
 
   /// See [Reaper#remove].

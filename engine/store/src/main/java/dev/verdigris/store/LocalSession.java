@@ -82,10 +82,6 @@ public interface LocalSession {
   /// Runs `work` without foreign key checks and actions.
   void withoutForeignKeys(Runnable work);
 
-  /// Disables `CHECK` constraints for the rest of the transaction. Rows that violate them are then
-  /// listed as conflicts, like those received from other nodes.
-  void disableChecks();
-
   /// Rejects later statements of this session that use a table for which `policy` has no grant.
   ///
   /// @param policy null allows all tables, which is the default

@@ -1,18 +1,19 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.types.HostOwnedTables;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which tombstones a store removes once the cluster no longer needs them.
+/// Which tombstones a store removes.
 ///
 /// @param checkInterval the interval between the starts of two scans of all clocks
 /// @param rowsPerStep the maximum number of tombstones removed in one write transaction
 /// @param tables the retention of individual tables
-/// @param defaultRetention how long the tombstones of all other tables are kept; null to keep them
-///     forever
+/// @param defaultRetention how long the tombstones of all other tables are kept; null for the
+///     cluster's retention
 public record ReaperConfig(
     Duration checkInterval,
     int rowsPerStep,
@@ -21,7 +22,13 @@ public record ReaperConfig(
   public static final Duration CHECK_INTERVAL = Duration.ofHours(1);
   public static final int ROWS_PER_STEP = 500;
 
-  /// Keeps all tombstones.
+  /// A shorter retention counts as this one.
+  public static final Duration RETENTION_MIN = Duration.ofDays(1);
+
+  /// The retention of the [HostOwnedTables] if none is set.
+  public static final Duration CATALOG_RETENTION = Duration.ofDays(7);
+
+  /// Sets no retention.
   public static final ReaperConfig OFF =
       new ReaperConfig(CHECK_INTERVAL, ROWS_PER_STEP, Collections.emptySortedMap(), null);
 
@@ -43,15 +50,21 @@ public record ReaperConfig(
     }
   }
 
-  public boolean isOff() {
-    return tables.isEmpty() && defaultRetention == null;
-  }
-
   /// Returns the retention of a table, or null if its tombstones are kept forever.
-  public @Nullable Retention retentionOf(String table) {
+  ///
+  /// @param cluster the retention that this node has inherited, or zero
+  public @Nullable Retention retentionOf(String table, Duration cluster) {
     Retention specific = tables.get(table);
-    return specific != null || defaultRetention == null
-        ? specific
-        : new Retention(defaultRetention, null);
+    if (specific != null) {
+      return specific;
+    }
+    Duration longest =
+        defaultRetention == null || cluster.compareTo(defaultRetention) > 0
+            ? cluster
+            : defaultRetention;
+    if (longest.isPositive()) {
+      return new Retention(longest, null);
+    }
+    return HostOwnedTables.contains(table) ? new Retention(CATALOG_RETENTION, null) : null;
   }
 }

@@ -1,12 +1,13 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.types.ChunkSink;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
@@ -37,16 +38,14 @@ public interface Replication {
 
   /// Queues a batch of remote changesets for merging. Does not block.
   ///
-  /// @param epochs stored in the same transaction
   /// @param onCompletion called on the writer thread with the result, or with null if the whole
   ///     batch failed and the database is unchanged
   /// @throws StoreException if the queue is full; `onCompletion` is not called
-  void apply(
-      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion);
+  void apply(Effect.Apply effect, Consumer<@Nullable RemoteResult> onCompletion);
 
   /// Queues a batch that comes without epochs.
   default void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
-    apply(batch, List.of(), onCompletion);
+    apply(new Effect.Apply(batch), onCompletion);
   }
 
   /// Returns the actors of which changes may still be stored, in contrast to mere version numbers.
@@ -94,15 +93,12 @@ public interface Replication {
 
   void saveGcState(TombstoneGcState state);
 
-  /// Declares that no node needs the tombstones of deletions made before `beforeEpochSecond`. Those
-  /// that the configuration allows are then removed in the background. Does not block.
+  /// Allows the tombstones that are older than their retention at `nowEpochSecond` to be removed in the
+  /// background. Does not block.
   ///
   /// @param clusterRetention applies to the tables for which the configuration has none, unless it is zero
-  void allowTombstoneGc(long beforeEpochSecond, Duration clusterRetention);
+  void allowTombstoneGc(long nowEpochSecond, Duration clusterRetention);
 
-  /// Raises the initial causal length, and rewrites, as local transactions, the rows that only this
-  /// node has written.
-  ///
-  /// @return the resulting initial causal length
-  long raiseInitialCausalLength(long causalLength);
+  /// Returns this database as a comparison of keys uses it.
+  LocalRows localRows();
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.store;
 
+import dev.verdigris.protocol.GcHorizon;
+
 /// Receives the events of a store, normally on the writer thread. The methods must be fast and must
 /// not call the store.
 @FunctionalInterface
@@ -16,9 +18,8 @@ public interface StoreListener {
     return false;
   }
 
-  /// Called when the causal length of new rows has been raised, because tombstones may now be
-  /// missing on this node.
-  default void initialCausalLengthRaised(long causalLength) {}
+  /// Called when the GC horizon has been raised, a scan before the tombstones that it covers are removed.
+  default void horizonRaised(GcHorizon added) {}
 
   /// Called when the writer has stopped permanently because of a bug or an unusable database.
   default void stopped(Throwable cause) {}

@@ -4,7 +4,6 @@ import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseLock;
-import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.storage.Stores;
@@ -90,8 +89,8 @@ public final class SnapshotReceiver implements AutoCloseable {
     if (!SnapshotSender.hasSpaceFor(2 * bytes, database)) {
       return Optional.of("there is not enough free disk space");
     }
-    if (new RetiredDatabases(database).hasPendingReplay()) {
-      return Optional.of("writes made while this node was offline have not been replayed yet");
+    if (PeerSnapshot.hasMissedDeletions(database)) {
+      return Optional.of("the database lists rows that were removed or kept after a long absence");
     }
     return PeerSnapshot.hasLocalObjects(database)
         ? Optional.of("the database has local-only tables, views or triggers")

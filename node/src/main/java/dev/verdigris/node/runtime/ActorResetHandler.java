@@ -63,8 +63,6 @@ record ActorResetHandler(
       endActorInBackground(Long.MAX_VALUE);
     } else if (event instanceof Event.ForkRecovery(var unresolved)) {
       reportRecovery(unresolved);
-    } else if (event instanceof Event.NodeStale(_, _, var gcWatermark)) {
-      lockWriter.execute(() -> markStale(gcWatermark));
     }
   }
 
@@ -74,19 +72,6 @@ record ActorResetHandler(
           endActor(lastSafeVersion);
           termination.requestActorEnd();
         });
-  }
-
-  private void markStale(long gcWatermark) {
-    try {
-      lock.markStale(gcWatermark);
-      termination.requestActorEnd();
-    } catch (IOException failure) { // the next sync raises the event again
-      LOG.log(
-          Level.ERROR,
-          "the node must restart as a new actor but could not record this in its lock file"
-              + " reason={0}",
-          String.valueOf(failure.getMessage()));
-    }
   }
 
   private void reportRecovery(List<ActorId> unresolved) {

@@ -31,6 +31,7 @@ import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.ClusterGuard;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.node.storage.NativeLibraries;
+import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Addresses;
@@ -47,12 +48,10 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.stability.StabilityConfig;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.statemachine.UnreachableTarget;
-import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.swim.MemberView;
@@ -69,8 +68,8 @@ import java.security.SecureRandom;
 import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -80,7 +79,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of one actor. They are created from top to bottom and closed in reverse order.
@@ -189,7 +187,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
             "driver",
             new Driver(
                 new Driver.Network(transport, sessions, bootstrap),
-                new Driver.Storage(store, storage.publisher(), storage.retired()),
+                new Driver.Storage(
+                    store,
+                    storage.publisher(),
+                    new StalenessHandler(
+                        store.localRows(), verifier::compareKeys, problems, inbox)),
                 applier,
                 positions,
                 inbox));
@@ -260,7 +262,9 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   }
 
   private void startLoop() {
-    storage.retired().resumeReplay(store(), inbox::offer);
+    var retired = new RetiredDatabases(settings.storage().database());
+    catchUp.whenCaughtUp(
+        () -> retired.mergeInto(store(), batch -> DirectMerge.run(store(), inbox, batch)));
     loop.start();
     resources.add(
         "event loop",
@@ -318,26 +322,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     ProtocolConfig defaults = QueueSizes.ofNode().scale(ProtocolConfig.DEFAULT);
     return Transports.adaptProtocolConfig(
         defaults
-            .with(stability(settings.tombstoneGc()))
+            .withRetention(
+                Objects.requireNonNullElse(
+                    settings.tombstoneGc().defaultRetention(), Duration.ZERO))
             .withCatchUpTimeout(settings.gossip().catchUpTimeout()),
         settings.gossip());
-  }
-
-  /// The cluster waits for an offline member for as long as any table keeps its tombstones.
-  private static StabilityConfig stability(ReaperConfig tombstoneGc) {
-    Duration slack = StabilityConfig.DEFAULT.slack();
-    return Stream.concat(
-            Stream.ofNullable(tombstoneGc.defaultRetention()),
-            tombstoneGc.tables().values().stream().map(ReaperConfig.Retention::minAge))
-        .max(Comparator.naturalOrder())
-        .map(
-            longest ->
-                new StabilityConfig(
-                    true,
-                    longest.compareTo(slack) < 0 ? slack : longest,
-                    slack,
-                    tombstoneGc.defaultRetention() != null))
-        .orElse(StabilityConfig.DEFAULT);
   }
 
   private static long unixNanos() {
@@ -490,25 +479,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
           "cannot remove " + member.toUuidString() + ": " + objection.get());
     }
     submit(new Input.RemoveMember(member));
-    store().saveGcState(inspect(machine -> machine.stability().state()));
-  }
-
-  @Override
-  public void confirmMembers() throws InterruptedException {
-    store().saveGcState(inspect(NodeStateMachine::confirmMembers));
-  }
-
-  @Override
-  public void setSigners(Set<ActorId> signers) {
-    try {
-      loop.inspect(
-          machine -> {
-            machine.setSigners(signers);
-            return true;
-          });
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt(); // the node is stopping
-    }
+    store().saveGcState(inspect(machine -> machine.shared().snapshot()));
   }
 
   @Override

@@ -10,15 +10,12 @@ import dev.verdigris.node.loop.LocalChangePublisher;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.DatabaseLock;
-import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.storage.Stores;
-import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +27,6 @@ record ActorStorage(
     LocalChangePublisher publisher,
     SchemaReconciler schema,
     LiveQueries liveQueries,
-    RetiredDatabases retired,
     long initialHead) {
 
   /// Opens the database, applies the schema files and reopens the live queries.
@@ -44,7 +40,7 @@ record ActorStorage(
       ShutdownStack resources)
       throws IOException, NodeException {
     DatabaseLock lock = resets.lock();
-    RetiredDatabases retired = prepareFiles(settings.storage(), lock);
+    prepareFiles(settings.storage(), lock);
     var opened = new AtomicReference<@Nullable Store>();
     var publisher = new LocalChangePublisher(opened, inbox);
     Store store =
@@ -56,11 +52,6 @@ record ActorStorage(
                 clock,
                 new StoreEvents(publisher, inbox, resets)));
     opened.set(store);
-    if (lock.gcWatermark() > 0) {
-      // A stale node joins again, and must not accept changes from other stale nodes.
-      store.saveGcState(
-          TombstoneGcState.joining(lock.gcWatermark(), Instant.now().getEpochSecond()));
-    }
     long initialHead =
         store.versionVector().getOrDefault(store.actor(), ActorVersions.EMPTY).head().value();
     publisher.start();
@@ -72,21 +63,15 @@ record ActorStorage(
         resources.add(
             "live queries",
             LiveQueries.open(store, LiveConfig.of(settings.storage().liveQueryDirectory())));
-    return new ActorStorage(store, publisher, schema, liveQueries, retired, initialHead);
+    return new ActorStorage(store, publisher, schema, liveQueries, initialHead);
   }
 
   /// Performs the recovery that the previous actor recorded in the lock file.
-  private static RetiredDatabases prepareFiles(StorageSettings settings, DatabaseLock lock)
-      throws IOException {
+  private static void prepareFiles(StorageSettings settings, DatabaseLock lock) throws IOException {
     SnapshotStagingArea.clear(settings.database());
-    var retired = new RetiredDatabases(settings.database());
-    if (lock.gcWatermark() > 0) {
-      retired.retireCurrent();
-      LiveQueries.deleteResults(settings.liveQueryDirectory());
-    } else if (lock.actorEnded()) {
+    if (lock.actorEnded()) {
       Stores.assignNewActor(settings.database(), lock.lastVersionOfEndedActor());
     }
     lock.markRunning();
-    return retired;
   }
 }

@@ -2,9 +2,9 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.model.Changeset;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.status.CatchUpStatus;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replication;
@@ -62,13 +62,13 @@ final class ChangeApplier {
   }
 
   /// Queues a batch for the writer. Called on the event loop; does not block.
-  void apply(List<Changeset> batch, List<Epoch> epochs) {
+  void apply(Effect.Apply effect) {
     long queuedAt = System.nanoTime();
     if (unappliedSinceNanos == null) {
       unappliedSinceNanos = queuedAt;
     }
     try {
-      store.apply(batch, epochs, result -> onApplied(batch, queuedAt, result));
+      store.apply(effect, result -> onApplied(effect.batch(), queuedAt, result));
     } catch (StoreException rejected) {
       LOG.log(Level.WARNING, "changes not applied reason={0}", rejected.getMessage());
       Throwable cause = store.failure();

@@ -5,13 +5,11 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.LocalChangePublisher;
 import dev.verdigris.node.peers.SyncSessions;
-import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -37,7 +35,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final Inbox inbox;
   private final ChangeApplier applier;
   private final Positions positions;
-  private final RetiredDatabases retiredDatabases;
+  private final StalenessHandler staleness;
   private final DropLogAggregator eventLog =
       new DropLogAggregator(System::nanoTime, EventLogger::log);
 
@@ -48,7 +46,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   record Network(QuicTransport transport, SyncSessions sessions, Bootstrap bootstrap) {}
 
   /// The targets of effects that involve the database.
-  record Storage(Store store, LocalChangePublisher publisher, RetiredDatabases retired) {}
+  record Storage(Store store, LocalChangePublisher publisher, StalenessHandler staleness) {}
 
   Driver(
       Network network, Storage storage, ChangeApplier applier, Positions positions, Inbox inbox) {
@@ -58,7 +56,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     this.bootstrap = network.bootstrap();
     this.store = storage.store();
     this.publisher = storage.publisher();
-    this.retiredDatabases = storage.retired();
+    this.staleness = storage.staleness();
     this.applier = applier;
     this.inbox = inbox;
   }
@@ -72,7 +70,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.Send(var to, Message.Progress progress) ->
           transport.sendUni(Addresses.socket(to), MessageCodec.encode(progress));
       case Effect.WaitEnded ended -> positions.onEnded(ended);
-      case Effect.Apply(var batch, var epochs) -> applier.apply(batch, epochs);
+      case Effect.Apply apply -> applier.apply(apply);
       case Effect.Reissue reissue ->
           Thread.ofVirtual().name("reissue").start(new ReissueTask(reissue, store, inbox));
       case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
@@ -88,22 +86,18 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
           Thread.ofVirtual().name("save-members").start(() -> saveMembers(members));
       case Effect.SaveGcState(var gcState) ->
           Thread.ofVirtual().name("save-gc-state").start(() -> saveGcState(gcState));
-      case Effect.AllowTombstoneGc(var before, var retention) ->
-          store.allowTombstoneGc(before, retention);
-      case Effect.RaiseInitialCausalLength(var from) ->
-          Thread.ofVirtual()
-              .name("raise-causal-length")
-              .start(() -> raiseInitialCausalLength(from));
-      case Effect.JoinCompleted _ ->
-          Thread.ofPlatform()
-              .name("replay-writes")
-              .start(() -> retiredDatabases.replayWrites(store, inbox::submit));
+      case Effect.AllowTombstoneGc(var now, var retention) ->
+          store.allowTombstoneGc(now, retention);
+      case Effect.CompareKeys task -> staleness.compare(task);
+      case Effect.AdoptHorizon task -> staleness.adopt(task);
       case Effect.EmitEvent(var event) -> {
         eventLog.accept(event);
         if (event instanceof Event.ClockBehind(var peer, var offset)) {
           applier.lag().setClockOffset(peer, offset);
         } else if (event instanceof Event.MemberUp) {
           publisher.onPeerUp();
+        } else if (event instanceof Event.Staleness report) {
+          staleness.report(report);
         }
       }
       case Effect.StartTimer _, Effect.StopTimer _ ->
@@ -164,18 +158,6 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       store.saveGcState(gcState);
     } catch (StoreException failure) {
       LOG.log(Level.WARNING, "cannot save the tombstone GC state reason={0}", failure.getMessage());
-    }
-  }
-
-  private void raiseInitialCausalLength(long from) {
-    try {
-      inbox.submit(new Input.InitialCausalLengthRaised(store.raiseInitialCausalLength(from)));
-    } catch (StoreException failure) { // the next sync triggers a retry
-      LOG.log(
-          Level.WARNING,
-          "cannot raise the initial causal length, so the node has not joined yet; the next sync"
-              + " will retry reason={0}",
-          failure.getMessage());
     }
   }
 }

@@ -98,8 +98,7 @@ final class EventLogger {
               date(systemTime));
       case Event.HistoryLost(var peer, var peerVersion, var localVersion) ->
           logHistoryLost(peer, peerVersion, localVersion);
-      case Event.NodeStale(var peer, var unsent, _) -> logNodeStale(peer, unsent);
-      case Event.StalenessReported(var peer) -> logStalenessReported(peer);
+      case Event.Staleness _ -> {} // StalenessHandler logs the first of a series
       case Event.Unreachable(var address, var since, var reason) ->
           LOG.log(
               Level.WARNING,
@@ -136,7 +135,7 @@ final class EventLogger {
         isSelf
             ? "an operator removed this node from the cluster, but it is running; revoking"
                 + " the removal actor={0}"
-            : "member removed; tombstone collection no longer waits for it actor={0}",
+            : "member removed actor={0}",
         member);
   }
 
@@ -149,28 +148,6 @@ final class EventLogger {
         peer,
         Long.toString(peerVersion.value()),
         Long.toString(localVersion.value()));
-  }
-
-  private static void logNodeStale(ActorId peer, long unsent) {
-    LOG.log(
-        Level.WARNING,
-        "this node is stale: it was offline for longer than the tombstone retention and has"
-            + " missed deletions; restarting as a new actor with an empty database, then"
-            + " replaying the writes that peers lack (see docs/operations/tombstones.md)"
-            + " peer={0} unsent={1}",
-        peer,
-        Long.toString(unsent));
-  }
-
-  private static void logStalenessReported(ActorId peer) {
-    LOG.log(
-        Level.WARNING,
-        "a peer reports that this node is stale (offline for longer than the tombstone"
-            + " retention); changes from that peer are ignored until a second member confirms"
-            + " it, and this node then resets itself automatically. Start another member or,"
-            + " if there is none, stop this node, move its database away and start it again"
-            + " peer={0}",
-        peer);
   }
 
   private static void logClockSetBack(Timestamp from, Timestamp to) {

@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.status.CatchUpStatus;
 import dev.verdigris.node.status.NodeProblem;
@@ -130,19 +131,7 @@ final class HealthMonitor {
         ProblemCode.ISOLATED,
         sample.isIsolated(),
         "no other node is reachable, so writes do not replicate and reads may be stale");
-    if (report(
-            ProblemCode.NO_QUORUM,
-            sample.needsQuorum(),
-            "tombstones are not collected, because too many hosts or signers went down without"
-                + " leaving; if they are not running behind a network partition, run `verdigris"
-                + " cluster confirm-members`")
-        && sample.needsQuorum()) {
-      LOG.log(
-          Level.WARNING,
-          "tombstone GC has had no quorum for a day problem={0}",
-          ProblemCode.NO_QUORUM.code());
-    }
-    reportOutdated(sample.outdatedMembers());
+    reportOutdated(sample.outdatedMembers(), sample.staleLegacyMembers());
     // A schema change applies parked versions without notifying the event loop.
     if (sample.mayHaveParked() || hasParked) {
       var _ = parked.refresh();
@@ -150,12 +139,17 @@ final class HealthMonitor {
     return sample;
   }
 
-  private void reportOutdated(List<Identity> members) {
+  private void reportOutdated(List<Identity> members, List<ActorId> stale) {
+    boolean isPresent = !members.isEmpty() || !stale.isEmpty();
     String message =
-        "members run a Verdigris release before 0.3.0, which cannot share a cluster with this one;"
-            + " upgrade them to 0.3.0 first: "
-            + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
-    if (report(ProblemCode.OUTDATED_PEER, !members.isEmpty(), message) && !members.isEmpty()) {
+        members.isEmpty()
+            ? "members that run release 0.4.0 have missed collected deletions, and cannot sync with"
+                + " this node until you upgrade them: "
+                + stale.stream().limit(ADDRESSES_SHOWN_MAX).map(ActorId::toUuidString).toList()
+            : "members run a Verdigris release before 0.3.0, which cannot share a cluster with this"
+                + " one; upgrade them to 0.3.0 first: "
+                + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
+    if (report(ProblemCode.OUTDATED_PEER, isPresent, message) && isPresent) {
       LOG.log(Level.WARNING, "{0} problem={1}", message, ProblemCode.OUTDATED_PEER.code());
     }
   }

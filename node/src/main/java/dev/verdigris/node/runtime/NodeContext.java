@@ -107,18 +107,11 @@ public interface NodeContext {
   /// Rejoins the cluster with a new identity. The actor ID does not change.
   void rejoin() throws InterruptedException;
 
-  /// Declares that a member is permanently gone, so that no node's tombstone GC waits for it. The
+  /// Declares that a member is permanently gone, so that no node expects it any more. The
   /// removal is durable when this method returns, and spreads through sync.
   ///
   /// @throws IllegalArgumentException if the actor is this node, is not down, or is unknown
   void removeMember(ActorId member) throws InterruptedException;
-
-  /// Declares that the members that are down are not running elsewhere, which gives the others the
-  /// quorum for tombstone GC. The decision is durable when this method returns, and spreads through sync.
-  void confirmMembers() throws InterruptedException;
-
-  /// Sets the actors of the nodes that can enroll hosts, which decide ties for that quorum.
-  void setSigners(Set<ActorId> signers);
 
   /// Stops using the configured bootstrap peers that are in `retired`. Replaces an earlier call.
   ///

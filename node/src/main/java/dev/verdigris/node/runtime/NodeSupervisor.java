@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a node, one actor at a time.
 ///
-/// A node must restart as a new actor after it has received a snapshot, when its database turns out
-/// to be an old copy, and when it has been offline for longer than the tombstone retention. A
+/// A node must restart as a new actor after it has received a snapshot, and when its database turns out
+/// to be an old copy. A
 /// supervisor thread then closes the current actor, together with everything that the [NodeHooks]
 /// have started, and starts the next one. All methods are thread-safe.
 public final class NodeSupervisor implements AutoCloseable {

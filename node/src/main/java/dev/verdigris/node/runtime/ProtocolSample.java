@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -17,7 +18,7 @@ import java.util.Set;
 ///     another actor at the same address
 /// @param isIsolated whether the node has no live peer although it knows of some or looks for them
 /// @param mayHaveParked whether the last merge left parked versions
-/// @param needsQuorum whether tombstone GC waits for an operator to decide on its quorum
+/// @param staleLegacyMembers the live members that are stale and whose release cannot compare keys
 /// @param outdatedMembers the live members whose release is too old to share a cluster with this one
 public record ProtocolSample(
     ProtocolStats stats,
@@ -26,10 +27,11 @@ public record ProtocolSample(
     long missingMembers,
     boolean isIsolated,
     boolean mayHaveParked,
-    boolean needsQuorum,
+    List<ActorId> staleLegacyMembers,
     List<Identity> outdatedMembers) {
   public ProtocolSample {
     peersBehind = List.copyOf(peersBehind);
+    staleLegacyMembers = List.copyOf(staleLegacyMembers);
     outdatedMembers = List.copyOf(outdatedMembers);
   }
 
@@ -51,8 +53,8 @@ public record ProtocolSample(
             .toList(),
         missingMembers(machine, members),
         machine.isIsolated(),
-        machine.stability().hasParkedVersions(),
-        machine.stability().needsDecision(),
+        machine.hasParkedVersions(),
+        machine.shared().gate().staleLegacyMembers(),
         machine.outdatedMembers());
   }
 
@@ -63,9 +65,7 @@ public record ProtocolSample(
         .forEach(member -> inUse.add(member.identity().address()));
     return members.stream()
         .map(MemberView::identity)
-        .filter(
-            member ->
-                !inUse.contains(member.address()) && !machine.stability().isRemoved(member.actor()))
+        .filter(member -> !inUse.contains(member.address()) && !machine.isRemoved(member.actor()))
         .count();
   }
 }

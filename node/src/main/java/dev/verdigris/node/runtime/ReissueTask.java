@@ -11,7 +11,6 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.store.Replication;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -55,17 +54,6 @@ record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implem
   }
 
   private void merge(Changeset.Full version) {
-    var stored = new CompletableFuture<Boolean>();
-    store.apply(
-        List.of(version),
-        result -> {
-          if (result != null) { // on the writer thread, to keep the order with other batches
-            inbox.submit(new Input.VersionsReloaded(result.updatedVersions()));
-          }
-          stored.complete(result != null && result.updatedVersions().containsKey(version.actor()));
-        });
-    if (!stored.join()) {
-      throw new IllegalStateException("the database did not store version " + version.version());
-    }
+    DirectMerge.run(store, inbox, new Effect.Apply(List.of(version)));
   }
 }

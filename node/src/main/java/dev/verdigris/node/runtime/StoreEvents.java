@@ -2,6 +2,7 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.LocalChangePublisher;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.StoreListener;
@@ -10,8 +11,8 @@ import dev.verdigris.store.StoreListener;
 record StoreEvents(LocalChangePublisher publisher, Inbox inbox, ActorResetHandler resets)
     implements StoreListener {
   @Override
-  public void initialCausalLengthRaised(long from) {
-    inbox.submit(new Input.InitialCausalLengthRaised(from));
+  public void horizonRaised(GcHorizon added) {
+    inbox.submit(new Input.HorizonRaised(added));
   }
 
   @Override

@@ -7,7 +7,7 @@ public enum ReloadableSettings {
   STORAGE,
   /// The schema paths and the DDL mode. They take effect when the schema is next applied.
   SCHEMA,
-  /// The broadcast mode, and how long the cluster waits for an offline member.
+  /// The broadcast mode, and the retention that this node sets for the cluster.
   PROTOCOL,
   COMPRESSION,
   /// The MTU and the idle timeout.

@@ -21,6 +21,8 @@ public enum ProblemCode {
   COMPONENT_FAILING(true),
   /// So many remote transactions are parked that further ones are rejected.
   CHANGES_REJECTED(true),
+  /// This node lacks deletions whose tombstones a peer has collected, so that peer rejects its changes.
+  STALE(true),
 
   /// Another node runs with this node's actor ID.
   DUPLICATE_ACTOR(false),
@@ -55,9 +57,8 @@ public enum ProblemCode {
 
   /// This node has no peers, and a signer has another cluster ID, as after a missed rollback.
   CLUSTER_ID_MISMATCH(false),
-  /// Tombstone GC cannot tell whether the hosts that are down are gone or partitioned.
-  NO_QUORUM(false),
-  /// A live member runs a release that is older than the previous one.
+
+  /// A live member runs a release that is older than the previous one, or runs that one and is stale.
   OUTDATED_PEER(false),
 
   /// This node may still be missing data that its peers had when it started.

@@ -29,7 +29,7 @@ public final class ClusterGuard {
     this.identity = saved;
   }
 
-  /// Checks the database, and the retired ones whose writes the node would replay, before the node
+  /// Checks the database, and the retired ones whose writes the node would merge, before the node
   /// accepts any connection.
   ///
   /// @throws IllegalArgumentException if one belongs to another cluster

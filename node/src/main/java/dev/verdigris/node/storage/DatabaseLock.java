@@ -33,9 +33,6 @@ public final class DatabaseLock implements AutoCloseable {
   private static final String ENDED_PREFIX = "the actor ended after version ";
   private static final Pattern ENDED_PATTERN = Pattern.compile(ENDED_PREFIX + "(\\d{1,18})\\.");
 
-  private static final String STALE_PREFIX = "the database is behind the fence ";
-  private static final Pattern STALE_PATTERN = Pattern.compile(STALE_PREFIX + "(\\d{1,18})\\.");
-
   private final FileChannel file;
 
   /// If the database path is a symbolic link, a second lock next to its target, so that no other
@@ -43,7 +40,6 @@ public final class DatabaseLock implements AutoCloseable {
   private final @Nullable FileChannel linkTargetLock;
 
   private final boolean actorEnded;
-  private final long gcWatermark;
   private final long lastVersionOfEndedActor;
   private volatile boolean clearOnClose;
 
@@ -57,8 +53,6 @@ public final class DatabaseLock implements AutoCloseable {
     Matcher ended = ENDED_PATTERN.matcher(content);
     this.lastVersionOfEndedActor =
         ended.lookingAt() ? Long.parseLong(ended.group(1)) : Long.MAX_VALUE;
-    Matcher stale = STALE_PATTERN.matcher(content);
-    this.gcWatermark = stale.lookingAt() ? Long.parseLong(stale.group(1)) : 0;
     this.actorEnded = !content.isEmpty() && !content.equals(bootId);
   }
 
@@ -67,12 +61,6 @@ public final class DatabaseLock implements AutoCloseable {
   /// Linux, which provides a boot ID.
   public boolean actorEnded() {
     return actorEnded;
-  }
-
-  /// Returns the tombstone GC watermark recorded by [#markStale], or 0 if the database is not
-  /// stale.
-  public long gcWatermark() {
-    return gcWatermark;
   }
 
   /// Returns the last version that remains attributed to the ended actor, or [Long#MAX_VALUE] if
@@ -93,14 +81,6 @@ public final class DatabaseLock implements AutoCloseable {
   public void endActor(long lastVersion) throws IOException {
     clearOnClose = false;
     write(ENDED_PREFIX + lastVersion + '.');
-  }
-
-  /// Marks the database as stale, so that the next node starts with an empty one. Thread-safe.
-  ///
-  /// @param peerGcWatermark see [dev.verdigris.protocol.GcWatermarks#gcWatermark]
-  public void markStale(long peerGcWatermark) throws IOException {
-    clearOnClose = false;
-    write(STALE_PREFIX + peerGcWatermark + '.');
   }
 
   /// Writes before truncating, because an empty file would indicate a clean shutdown.

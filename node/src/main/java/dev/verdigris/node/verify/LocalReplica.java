@@ -76,6 +76,10 @@ final class LocalReplica {
     if (request instanceof VerifyRequest.Fetch && largeRows.isBusy()) {
       return BUSY;
     }
+    if (request instanceof VerifyRequest.FindAbsent && problems.has(ProblemCode.CORRUPT_DATABASE)) {
+      return new VerifyResponse.Failed(
+          VerifyResponse.Cause.REJECTED, "the peer's database is corrupt, and may have lost rows");
+    }
     try {
       VerifyResponse response = store.verify(request);
       if (request instanceof VerifyRequest.Repair repair

@@ -1,5 +1,7 @@
 package dev.verdigris.node.verify;
 
+import dev.verdigris.deletion.KeyComparison;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.PackedKey;
@@ -110,6 +112,19 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
     return new RequestedRun(cluster(), local, progress).run(table, repair);
   }
 
+  /// Runs a comparison of keys in a verification session, on the calling thread.
+  ///
+  /// @throws IllegalStateException if the peer is down or a request fails
+  public LocalRows.Outcome compareKeys(KeyComparison comparison, ActorId peer)
+      throws InterruptedException {
+    try (NetworkReplicas replicas = cluster().connect(local)) {
+      if (!replicas.peers().contains(peer)) {
+        throw new IllegalStateException("the peer is no longer a live member");
+      }
+      return comparison.run(request -> replicas.ask(peer, request));
+    }
+  }
+
   public VerifyStats stats() {
     Long last = lastPassNanos;
     return new VerifyStats(
@@ -149,7 +164,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
                     .filter(
                         member ->
                             member.liveness().isActive()
-                                || !machine.stability().isRemoved(member.identity().actor()))
+                                || !machine.isRemoved(member.identity().actor()))
                     .toList(),
                 transport,
                 clock));
@@ -264,7 +279,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
         machine ->
             stored.stream()
                 .map(member -> member.update().member())
-                .filter(member -> !machine.stability().isRemoved(member.actor()))
+                .filter(member -> !machine.isRemoved(member.actor()))
                 .toList());
   }
 

@@ -28,7 +28,7 @@ import dev.verdigris.node.peers.PeerLink;
 import dev.verdigris.node.peers.TestSyncSessions;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.status.CatchUpStatus;
-import dev.verdigris.node.storage.RetiredDatabases;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.protocol.Effect;
@@ -93,7 +93,13 @@ class DriverTest {
                 TestSyncSessions.withoutSnapshots(transport, store, inbox),
                 new Bootstrap(List.of(), anyPort)),
             new Driver.Storage(
-                store, publisher, new RetiredDatabases(directory.resolve("db.sqlite"))),
+                store,
+                publisher,
+                new StalenessHandler(
+                    store.localRows(),
+                    (comparison, _) -> comparison.run(store::verify),
+                    new ProblemRegistry(),
+                    inbox)),
             new ChangeApplier(store, inbox, new CatchUpStatus(), _ -> {}),
             new Positions(store, inbox),
             inbox);

@@ -10,6 +10,7 @@ import dev.verdigris.store.database.ClusterIdentity;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -54,7 +55,7 @@ class ClusterGuardTest {
   @Test
   void retiredDatabaseOfAnotherClusterIsNotReplayed() throws IOException {
     start(OLD);
-    new RetiredDatabases(database()).retireCurrent();
+    Files.move(database(), Path.of(database() + "-behind-1"));
     assertRejected(NEW);
     start(OLD);
   }

@@ -36,7 +36,7 @@ public enum BasicCommand implements AdminCommand {
   /// The actor ID and the name of each node that has a name.
   NODE_NAMES("Cluster", "Names"),
   REJOIN("Cluster", "Rejoin"),
-  /// Gives the members that are up the quorum for tombstone GC.
+  /// Does nothing. It remains for programs that were written for release 0.4.0.
   CONFIRM_MEMBERS("Cluster", "ConfirmMembers"),
   /// How far this node and each member are behind.
   CLUSTER_LAG("Cluster", "Lag"),

@@ -78,16 +78,8 @@ record ClusterOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNa
     replies.log("rejoining with a new identity");
   }
 
-  void confirmMembers(Replies replies) throws IOException, InterruptedException {
-    if (!node.catchUp().isReady()) {
-      throw new IllegalStateException(
-          "this node has not caught up with its peers yet; try again later");
-    }
-    node.confirmMembers();
-    replies.log(
-        "this node and its "
-            + node.protocolStats().peers()
-            + " live peers now have the quorum; they learn of it when they sync");
+  void confirmMembers(Replies replies) throws IOException {
+    replies.log("nothing to confirm: tombstone collection needs no quorum");
   }
 
   void remove(ActorId member, Replies replies) throws IOException, InterruptedException {

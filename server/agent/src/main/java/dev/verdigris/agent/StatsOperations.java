@@ -2,18 +2,17 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.DigestReply;
 import dev.verdigris.broadcast.BroadcastStats;
+import dev.verdigris.deletion.RetentionTracker;
 import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.node.runtime.NodeContext;
-import dev.verdigris.stability.GcBlocker;
-import dev.verdigris.stability.Stability;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
+import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.ReaperStats;
 import dev.verdigris.store.StoreMaintenance;
 import dev.verdigris.store.StoreStats;
@@ -21,15 +20,15 @@ import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
 import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The admin commands that report the statistics of the node and its components, and the digest of
 /// its data.
 record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet components) {
-  /// With more past actors, hosts are evidently being replaced, and leave tombstones.
-  private static final int ACTORS_WITHOUT_RETENTION_MAX = 100;
+  /// This many tombstones take about 20 MB.
+  private static final long UNLIMITED_TOMBSTONES_MAX = 250_000;
 
   Map<String, Object> all() throws InterruptedException {
     ProtocolStats protocol = this.node.protocolStats();
@@ -44,18 +43,10 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
     json.put("transport", transport(this.node.transportStats()));
     json.put("store", store(store.stats()));
     components.all().forEach(component -> json.putAll(component.stats()));
-    Map<ActorId, String> names = components.nodeNames();
+    ReaperStats reaper = store.stats().reaper();
     json.put(
         "deletions",
-        this.node.inspect(
-            machine ->
-                tombstoneGc(
-                    machine.stability(),
-                    machine.syncState().actors().size()
-                        > ACTORS_WITHOUT_RETENTION_MAX + 2 * protocol.peers(),
-                    store.stats().reaper(),
-                    protocol.stalePushes(),
-                    names)));
+        this.node.inspect(machine -> tombstoneGc(machine.shared().retention(), reaper)));
     return json;
   }
 
@@ -103,31 +94,26 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
 
   /// Returns the tombstone GC statistics. Must run on the event loop.
   private static Map<String, @Nullable Object> tombstoneGc(
-      Stability stability,
-      boolean hasManyPastHosts,
-      ReaperStats reaper,
-      long stalePushes,
-      Map<ActorId, String> names) {
+      RetentionTracker tracker, ReaperStats reaper) {
+    long retention =
+        tracker.effective().isZero()
+            ? 0
+            : Math.max(tracker.effective().toSeconds(), ReaperConfig.RETENTION_MIN.toSeconds());
+    long before = tracker.collectionTime() - retention;
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("remembered", reaper.remaining() < 0 ? null : reaper.remaining());
     json.put("forgotten", reaper.removed());
+    json.put("without_retention", reaper.unlimited());
     json.put(
         "known_before",
-        stability.collectibleBefore() == 0
-            ? null
-            : Instant.ofEpochSecond(stability.collectibleBefore()).toString());
-    json.put(
-        "retention_seconds",
-        stability.retention().isZero() ? null : stability.retention().toSeconds());
-    json.put("keeps_growing", hasManyPastHosts && stability.retention().isZero());
-    json.put("has_quorum", stability.hasQuorum());
-    GcBlocker blocker = stability.blocker();
-    json.put("waits_for", blocker == null ? null : blocker.member().toString());
-    json.put("waits_for_name", blocker == null ? null : names.get(blocker.member()));
-    json.put(
-        "waits_why", blocker == null ? null : blocker.reason().name().toLowerCase(Locale.ROOT));
-    json.put("waits_away_seconds", blocker == null ? null : blocker.offlineFor().toSeconds());
-    json.put("pushes_refused", stalePushes);
+        retention == 0 || before <= 0 ? null : Instant.ofEpochSecond(before).toString());
+    json.put("retention_seconds", retention == 0 ? null : retention);
+    json.put("keeps_growing", retention == 0 && reaper.unlimited() >= UNLIMITED_TOMBSTONES_MAX);
+    // Programs for earlier releases read these fields. Collection waits for no member.
+    json.put("has_quorum", true);
+    List.of("waits_for", "waits_for_name", "waits_why", "waits_away_seconds")
+        .forEach(field -> json.put(field, null));
+    json.put("pushes_refused", 0);
     return json;
   }
 

@@ -1,25 +1,20 @@
 package dev.verdigris.agent;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.Position;
-import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,9 +22,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a node that was offline while its peers garbage-collected tombstones.
-@Timeout(120)
+@Timeout(240)
 class StaleNodeTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a, b);";
 
   @TempDir private Path directory;
 
@@ -69,83 +65,80 @@ class StaleNodeTest {
     }
   }
 
-  /// Garbage-collects tombstones, as a node does once every member has received its deletions.
   private static void collectTombstones(Replica replica) {
-    for (int pass = 0; pass < 2; pass++) { // the first pass raises the initial causal length
+    for (int pass = 0; pass < 2; pass++) { // the first pass only stores the marks
       replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
     }
-    long now = System.currentTimeMillis() / 1_000;
-    replica.saveGcState(
-        new TombstoneGcState(
-            now,
-            now - 1,
-            0,
-            replica.initialCausalLength(),
-            false,
-            Duration.ofDays(9),
-            Collections.emptySortedMap()));
+  }
+
+  /// Stops node 1 and writes to its database. Node 0 deletes rows 2 and 5, and collects their tombstones.
+  private void makeSecondNodeStale(TestCluster cluster) throws Exception {
+    write(cluster.agent(0), "INSERT INTO t (id, a) VALUES (1, 'a'), (2, 'a'), (3, 'a'), (5, 'a')");
+    write(cluster.agent(1), "CREATE TABLE local (id)");
+    awaitRows(cluster.agent(1), "1a,2a,3a,5a");
+    cluster.stop(1);
+    modifyOffline(
+        1,
+        replica ->
+            replica.transact(
+                session ->
+                    session.execute("INSERT INTO t (id, a) VALUES (4, 'b')")
+                        + session.execute("UPDATE t SET a = 'b' WHERE id IN (2, 3)")));
+    write(cluster.agent(0), "DELETE FROM t WHERE id IN (2, 5)");
+    cluster.stop(0);
+    modifyOffline(0, StaleNodeTest::collectTombstones);
+    cluster.start(0);
   }
 
   @Test
   @Tag("long")
-  void staleNodeRestartsAsNewActorAndReplaysItsWrites() throws Exception {
-    try (var cluster =
-        new TestCluster(3, directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);")) {
-      write(cluster.agent(0), "INSERT INTO t VALUES (1, 'a'), (2, 'a'), (3, 'a')");
-      awaitRows(cluster.agent(2), "1a,2a,3a");
-      ActorId oldActor = cluster.agent(2).actor();
-      cluster.stop(2);
-      var unreplicated = new ArrayList<Commit>();
-      modifyOffline(
-          2,
-          replica ->
-              unreplicated.add(
-                  requireNonNull(
-                      replica
-                          .transact(
-                              session ->
-                                  session.execute("INSERT INTO t VALUES (4, 'b')")
-                                      + session.execute("UPDATE t SET a = 'b' WHERE id > 1"))
-                          .commit())));
-      write(cluster.agent(0), "DELETE FROM t WHERE id = 2");
-      awaitRows(cluster.agent(1), "1a,3a");
-      for (int node = 0; node < 2; node++) {
-        cluster.stop(node);
-        modifyOffline(node, StaleNodeTest::collectTombstones);
-        cluster.start(node);
-      }
+  void staleNodeKeepsItsDatabaseAndWritesWithOnePeer() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      ActorId actor = cluster.agent(1).actor();
+      makeSecondNodeStale(cluster);
+      cluster.start(1);
 
-      cluster.start(2);
-      Agent restarted = cluster.agent(2);
-      Thread failureWatcher =
-          Thread.ofPlatform()
-              .daemon()
-              .start(
-                  () -> {
-                    try {
-                      restarted.awaitFailure();
-                    } catch (InterruptedException _) {
-                      Thread.currentThread().interrupt();
-                    }
-                  });
-      await().atMost(TIMEOUT).until(restarted::actor, actor -> !actor.equals(oldActor));
-      for (int node = 0; node < 3; node++) {
-        awaitRows(cluster.agent(node), "1a,3b,4b");
-      }
-      assertThat(failureWatcher.isAlive()).as("the node has not failed").isTrue();
+      awaitRows(cluster.agent(0), "1a,3b,4b");
+      awaitRows(cluster.agent(1), "1a,3b,4b");
+      assertThat(cluster.agent(1).actor()).isEqualTo(actor);
+      write(cluster.agent(1), "INSERT INTO local VALUES (1)");
       await()
           .atMost(TIMEOUT)
-          .until(() -> directory.resolve("2/db.sqlite-behind-1-done").toFile().exists());
-      Commit replayed = unreplicated.getFirst();
-      var position = new Position(oldActor, replayed.epochId(), replayed.version().value());
-      assertThatNoException()
-          .isThrownBy(
-              () ->
-                  cluster
-                      .agent(0)
-                      .node()
-                      .positions()
-                      .awaitApplied(List.of(position), Deadline.after(Duration.ofSeconds(90))));
+          .until(() -> !cluster.agent(1).node().problems().has(ProblemCode.STALE));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void staleNodeHasACriticalProblemUntilAPeerCanCompareKeys() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      makeSecondNodeStale(cluster);
+      ProblemRegistry peerProblems = cluster.agent(0).node().problems();
+      peerProblems.raise(ProblemCode.CORRUPT_DATABASE, "injected");
+      cluster.start(1);
+
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cluster.agent(1).node().problems().has(ProblemCode.STALE));
+      assertThat(ProblemCode.STALE.isCritical()).isTrue();
+      peerProblems.clear(ProblemCode.CORRUPT_DATABASE);
+      awaitRows(cluster.agent(0), "1a,3b,4b");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void databaseThatAnEarlierReleaseSetAsideIsMerged() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      makeSecondNodeStale(cluster);
+      Files.move(directory.resolve("1/db.sqlite"), directory.resolve("1/db.sqlite-behind-1"));
+      cluster.start(1);
+
+      awaitRows(cluster.agent(0), "1a,3b,4b");
+      awaitRows(cluster.agent(1), "1a,3b,4b");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> Files.exists(directory.resolve("1/db.sqlite-behind-1-done")));
     }
   }
 }

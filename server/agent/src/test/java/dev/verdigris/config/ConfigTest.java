@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
-import dev.verdigris.stability.StabilityConfig;
+import dev.verdigris.store.ReaperConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -174,7 +174,7 @@ class ConfigTest {
         .containsExactly(
             "reaper.tables.jobs.retention is less than the minimum of one day: tombstones are"
                 + " retained for one day");
-    assertThat(Config.Reaper.RETENTION_MIN).isEqualTo(StabilityConfig.DEFAULT.slack());
+    assertThat(Config.Reaper.RETENTION_MIN).isEqualTo(ReaperConfig.RETENTION_MIN);
   }
 
   @Test

@@ -116,7 +116,6 @@ final class RecordSync {
     pki.revocations().save();
     // Unlike the removal of a member, a revocation survives a rollback and reaches later nodes.
     Roster roster = pki.roster();
-    node.setSigners(roster.signerActors());
     node.retireBootstrapPeers(
         roster.retiredAddresses(), roster.substitutePeers(owner.subject().id()));
     if (!pki.trust().isRotating()

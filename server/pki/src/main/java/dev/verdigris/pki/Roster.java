@@ -1,6 +1,5 @@
 package dev.verdigris.pki;
 
-import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -68,15 +67,6 @@ final class Roster {
   /// they have just started or cannot write.
   Set<Endpoint> unreported() {
     return unreported;
-  }
-
-  /// Returns the actors of the signers that have run.
-  Set<ActorId> signerActors() {
-    return nodes.stream()
-        .filter(
-            each -> each.signer() != null && each.actor().replace("-", "").matches("[0-9a-f]{32}"))
-        .map(each -> ActorId.parse(each.actor()))
-        .collect(Collectors.toSet());
   }
 
   /// Returns the addresses that only revoked nodes have had, as `join` writes bootstrap peers.

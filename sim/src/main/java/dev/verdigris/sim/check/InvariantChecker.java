@@ -100,9 +100,9 @@ public final class InvariantChecker {
           Effect.Rebroadcast _,
           Effect.SaveGcState _,
           Effect.AllowTombstoneGc _,
-          Effect.RaiseInitialCausalLength _,
+          Effect.CompareKeys _,
           Effect.Reissue _,
-          Effect.JoinCompleted _,
+          Effect.AdoptHorizon _,
           Effect.WaitEnded _ -> {}
       case Effect.EmitEvent(var event) -> {
         if (event instanceof Event.ClockSetBack) {

@@ -38,11 +38,15 @@ public final class LastWriteWins {
   }
 
   public static boolean appliesTo(ReplicatedTable table) {
-    return table.name().equals(TABLE);
+    return appliesTo(table.name());
+  }
+
+  public static boolean appliesTo(String table) {
+    return table.equals(TABLE);
   }
 
   /// Returns the even length above which new rows must start once a tombstone is collected. For a
-  /// time, this is the end of its period, so that the initial causal length of the other tables
+  /// time, this is the end of its period, so that the initial causal length
   /// rarely changes, and is the same on all nodes.
   public static long collectionBound(ReplicatedTable table, long causalLength) {
     return isTime(table, causalLength) ? (causalLength | (PERIOD - 1)) - 1 : causalLength;
@@ -93,8 +97,7 @@ public final class LastWriteWins {
         hasCells = true;
       }
     }
-    // Cells imply the causal length. Without a sentinel, the row keeps the site and version of its
-    // insert, by which the replay of local writes distinguishes an insert from an update.
+    // Cells imply the causal length, so such a row needs no sentinel.
     long rowSite = hasCells ? clock.site() : Sites.OWN;
     long rowVersion = hasCells ? clock.version() : version;
     return update

@@ -204,7 +204,7 @@ public final class DiscardDetector {
   }
 
   /// A table or column that is already dropped may have a reserved name.
-  private static String visibleName(String name, String identity) {
+  static String visibleName(String name, String identity) {
     return Names.maintainsClocks(name) ? Identities.initialName(identity) : name;
   }
 }

@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.types.DiscardedWrite;
 import dev.verdigris.crr.types.SqlValues;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
@@ -60,7 +61,10 @@ public final class DiscardLog {
   private long idBefore = -1;
 
   /// One side of a conflict.
-  record Side(SqlValue value, long site, long version, Timestamp time) {}
+  record Side(SqlValue value, long site, long version, Timestamp time) {
+    /// A deletion of which nothing is left.
+    static final Side UNKNOWN = new Side(SqlValue.NULL, -1, 0, Timestamp.ZERO);
+  }
 
   public DiscardLog(EngineSql sql, Sites sites) {
     this.sql = sql;
@@ -101,9 +105,31 @@ public final class DiscardLog {
 
   private Statement bind(Statement insert, int first, Side side) {
     return SqlValues.bind(insert, first, side.value())
-        .bindText(first + 1, sites.actor(side.site()).toUuidString())
+        .bindText(
+            first + 1,
+            (side.equals(Side.UNKNOWN) ? new ActorId(0, 0) : sites.actor(side.site()))
+                .toUuidString())
         .bindLong(first + 2, side.version())
         .bindLong(first + 3, side.time().unixMillis());
+  }
+
+  /// Returns whether the entries use less than half of the size limit.
+  boolean isHalfEmpty() {
+    return lastId() - sql.queryLong("SELECT ifnull(min(id), 0) FROM " + NAME) < BYTES_MAX / 2;
+  }
+
+  /// Returns whether a row has an entry without a column.
+  boolean has(DiscardedWrite.Cause cause, RowKey row, long version) {
+    return sql.query(
+            "SELECT 1 FROM "
+                + NAME
+                + " WHERE table_name = ?1 AND pk = ?2 AND column_name IS NULL AND cause = ?3 AND"
+                + " version = ?4",
+            row.table(),
+            row.key().bytes(),
+            Names.lowerAscii(cause.name()),
+            version)
+        .exist();
   }
 
   private long lastId() {

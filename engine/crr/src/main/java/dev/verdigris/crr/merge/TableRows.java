@@ -48,7 +48,8 @@ public final class TableRows implements RowMerge.TieBreak, RowPlacement {
   /// Creates an instance for merging.
   ///
   /// @param deletions performs deletions, or null if no foreign key references the table
-  TableRows(EngineSql sql, Sites sites, ReplicatedTable table, @Nullable Deletions deletions) {
+  public TableRows(
+      EngineSql sql, Sites sites, ReplicatedTable table, @Nullable Deletions deletions) {
     this.sites = sites;
     this.table = table;
     this.keyCheck = new KeyCheck(table);

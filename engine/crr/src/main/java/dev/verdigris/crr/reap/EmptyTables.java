@@ -24,7 +24,7 @@ record EmptyTables(Set<Integer> ids, LogPruner.Position at) {
   static Reaper.@Nullable Position start(EngineSql sql, Tables tables, Reaper.Rules rules) {
     Set<Integer> ids =
         tables.all().stream()
-            .filter(table -> rules.of(table.name()) != null && isEmpty(sql, table))
+            .filter(table -> Reaper.ruleOf(table, rules) != null && isEmpty(sql, table))
             .map(ReplicatedTable::id)
             .collect(Collectors.toSet());
     return position(ids, LogPruner.Position.START);
@@ -60,6 +60,7 @@ record EmptyTables(Set<Integer> ids, LogPruner.Position at) {
             });
       }
     }
-    return new Reaper.ScanResult(List.of(), found, 0, 0, position(unlisted, chunks.next()));
+    return new Reaper.ScanResult(
+        List.of(), found, 0, 0, Reaper.Marks.NONE, position(unlisted, chunks.next()));
   }
 }

@@ -3,29 +3,36 @@ package dev.verdigris.crr.reap;
 import dev.verdigris.crr.capture.LastWriteWins;
 import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
+import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.verify.InitialLengths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Garbage-collects tombstones, [dropped columns][DroppedColumns] and [empty absent tables][EmptyTables].
 /// Scanning works on any connection, including a read-only one, while [#remove] needs the write
 /// connection. Only one scan of a database may run at a time.
 ///
-/// A key that is reinserted later must not lose to a tombstone that another node still has. It
-/// therefore starts with a causal length above that of every removed tombstone. See
-/// [ReplicatedTable#initialCausalLength], which must be raised first.
+/// A tombstone is removed only once the [GcMarks] cover it. The horizon tells peers that they may have
+/// missed it. The initial causal length keeps a reinserted key from losing to another node's copy of it.
 public final class Reaper {
   private final EngineSql sql;
   private final Tables tables;
   private final ClockScanner scanner;
   private final LogPruner pruner;
+  private final Sites sites;
   private long cachedSite = -1;
   private long cachedVersion;
   private long cachedSeconds;
@@ -42,6 +49,7 @@ public final class Reaper {
     this.tables = tables;
     this.scanner = new ClockScanner(sql, tables);
     this.pruner = new LogPruner(sql);
+    this.sites = new Sites(sql);
   }
 
   /// A scan position between two clocks.
@@ -72,17 +80,31 @@ public final class Reaper {
     void removeIfUnchanged(EngineSql sql, Tables tables);
   }
 
+  /// Marks that cover some tombstones.
+  public record Marks(GcHorizon horizon, InitialLengths lengths) {
+    public static final Marks NONE = new Marks(GcHorizon.EMPTY, InitialLengths.NONE);
+
+    public Marks plus(Marks other) {
+      InitialLengths both = lengths;
+      for (Map.Entry<String, Long> table : other.lengths.byTable().entrySet()) {
+        both = both.with(table.getKey(), table.getValue());
+      }
+      return new Marks(horizon.withAll(other.horizon.entries()), both);
+    }
+  }
+
   /// The result of one scan step.
   ///
   /// @param seen the number of tombstones scanned, including those that are kept
-  /// @param maxCausalLength the greatest [bound][LastWriteWins#collectionBound] among the removable
-  ///     tombstones, or 0 if there are none
+  /// @param unlimited how many of those have no rule, and are kept forever
+  /// @param marks what must be stored before `tombstones` can be removed
   /// @param next where the next step starts, or null if the scan is complete
   public record ScanResult(
       List<Tombstone> tombstones,
       List<Garbage> others,
       long seen,
-      long maxCausalLength,
+      long unlimited,
+      Marks marks,
       @Nullable Position next) {
     public boolean isEmpty() {
       return tombstones.isEmpty() && others.isEmpty();
@@ -103,9 +125,10 @@ public final class Reaper {
       var others = new ArrayList<Garbage>();
       ReplicatedTable table = scanner.tableAt(from);
       if (table == null) {
-        return new ScanResult(removable, others, 0, 0, EmptyTables.start(sql, tables, rules));
+        return new ScanResult(
+            removable, others, 0, 0, Marks.NONE, EmptyTables.start(sql, tables, rules));
       }
-      Rule rule = rules.of(table.name());
+      Rule rule = ruleOf(table, rules);
       long dropsBefore = rule == null || rule.filter() != null ? 0 : rule.before();
       var dropped =
           new DroppedColumns(sql, new DropMarks(sql, tables), table, dropsBefore, this::secondsOf);
@@ -143,16 +166,31 @@ public final class Reaper {
           removable,
           others,
           seen[0],
-          removable.stream()
-              .mapToLong(
-                  each ->
-                      LastWriteWins.collectionBound(tables.byId(each.table()), each.causalLength()))
-              .max()
-              .orElse(0),
+          rule == null && !isInternal(table) ? seen[0] : 0,
+          marksFor(table, removable),
           next);
     } finally {
       sql.control("COMMIT");
     }
+  }
+
+  /// Internal tables, which hold users, revocations and the schema, keep their tombstones.
+  static @Nullable Rule ruleOf(ReplicatedTable table, Rules rules) {
+    return isInternal(table) ? null : rules.of(table.name());
+  }
+
+  private static boolean isInternal(ReplicatedTable table) {
+    return Names.isInternal(Identities.initialName(table.identity()));
+  }
+
+  private Marks marksFor(ReplicatedTable table, List<Tombstone> tombstones) {
+    GcHorizon horizon = GcHorizon.EMPTY;
+    long bound = 0;
+    for (Tombstone each : tombstones) {
+      horizon = horizon.with(sites.actor(each.site()), each.version());
+      bound = Math.max(bound, LastWriteWins.collectionBound(table, each.causalLength()));
+    }
+    return new Marks(horizon, InitialLengths.NONE.with(table.identity(), bound + 1));
   }
 
   /// Returns when a version was written. One without a log has an unknown age and never qualifies.
@@ -179,15 +217,18 @@ public final class Reaper {
     }
   }
 
-  /// Removes what a scan has found and is unchanged, within the current transaction. The caller must
+  /// Removes what a scan has found, is unchanged and is covered by the marks, within the current transaction. The caller must
   /// then refresh the tables.
   ///
   /// @return the number of tombstones removed
   public int remove(ScanResult result) {
     int removed = 0;
+    var marks = new GcMarks(sql);
     for (Tombstone tombstone : result.tombstones()) {
       ReplicatedTable table = tables.findById(tombstone.table());
-      if (table != null && tombstone.causalLength() < table.initialCausalLength()) {
+      if (table != null
+          && tombstone.causalLength() < table.initialCausalLength()
+          && tombstone.version() <= marks.horizonOf(sites.actor(tombstone.site()))) {
         int next = tombstone.key().valueCount() + 1;
         KeyBinder.bind(sql.get(new TableSql(table).deleteClock()), tombstone.key())
             .bindLong(next, tombstone.causalLength())

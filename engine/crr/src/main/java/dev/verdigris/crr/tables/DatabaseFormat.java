@@ -37,7 +37,11 @@ public final class DatabaseFormat {
     /// A foreign key to a declared key, or a row that is hidden because of a `UNIQUE` conflict. An
     /// older release would look for the parent by its hidden key, and would not reveal the row when
     /// the conflict ends.
-    UNIQUE_KEY_DEPENDENTS(32);
+    UNIQUE_KEY_DEPENDENTS(32),
+
+    /// Tombstones may have been collected from single tables. An older release would neither know their
+    /// initial causal lengths nor keep stale peers from syncing.
+    GC_HORIZON(64);
 
     private final int bit;
 

@@ -3,8 +3,6 @@ package dev.verdigris.crr.tables;
 import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// The identities of a database's tables and columns.
@@ -53,49 +51,22 @@ public record Identities(NameMap tables, Map<String, NameMap> columnsByTable) {
     return name.endsWith(HIDDEN_SUFFIX);
   }
 
-  /// Describes a table of another database under the names that it has in this one.
-  public ReplicatedTable translate(ReplicatedTable other) {
-    NameMap names = columns(other.identity());
-    UnaryOperator<String> translate = name -> names.nameOf(other.columnNames().identityOf(name));
-    return new ReplicatedTable(
-        other.id(),
-        tables.nameOf(other.identity()),
-        other.keys().stream().map(translate).toList(),
-        other.normalizations(),
-        other.keyAffinities(),
-        other.columns().stream().map(translate).toList(),
-        other.storages(),
-        other.initialColumns(),
-        other.isPresent(),
-        other.absent(),
-        other.altered(),
-        other.initialCausalLength(),
-        other.identity(),
-        names);
-  }
-
   /// Returns the map for the columns of the table with this identity, including its key columns.
   public NameMap columns(String tableIdentity) {
     return columnsByTable.getOrDefault(tableIdentity, NameMap.EMPTY);
   }
 
   static Identities load(EngineSql sql) {
-    return read(sql.connection()::prepare);
-  }
-
-  /// Reads the identities of a database.
-  ///
-  /// @param prepare prepares a statement, which this method closes
-  public static Identities read(Function<String, Statement> prepare) {
     try (Statement row =
-        prepare.apply("SELECT 1 FROM sqlite_schema WHERE name = '" + TABLE + "'")) {
+        sql.connection().prepare("SELECT 1 FROM sqlite_schema WHERE name = '" + TABLE + "'")) {
       if (!row.step()) {
         return NONE;
       }
     }
     var tables = new HashMap<String, String>();
     var columns = new HashMap<String, Map<String, String>>();
-    try (Statement rows = prepare.apply("SELECT is_column, tbl, identity, name FROM " + TABLE)) {
+    try (Statement rows =
+        sql.connection().prepare("SELECT is_column, tbl, identity, name FROM " + TABLE)) {
       while (rows.step()) {
         Map<String, String> names =
             rows.columnLong(0) == 0

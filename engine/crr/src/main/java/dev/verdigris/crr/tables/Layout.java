@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
 
 /// The engine's internal tables that do not depend on the schema.
 public final class Layout {
-  /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
-  static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
 
   /// The key in `__vg_state` that marks a database whose placeholders follow the rules since 0.2.0.
   public static final String TYPED_PLACEHOLDERS_KEY = "typed_placeholders";
@@ -139,14 +137,5 @@ public final class Layout {
             "INSERT INTO __vg_site(ordinal, site_id) VALUES (" + Sites.OWN + ", ?1)")) {
       site.bindBlob(1, owner.toBytes()).run();
     }
-  }
-
-  /// Stores the causal length for rows that have no clock yet. The caller must then recreate the
-  /// triggers.
-  public static void saveInitialCausalLength(EngineSql sql, long causalLength) {
-    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + INITIAL_CAUSAL_LENGTH_KEY + "', ?1)")
-        .bindLong(1, causalLength)
-        .run();
-    DatabaseFormat.Feature.TOMBSTONE_GC.markUsed(sql);
   }
 }

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 /// @param absent the IDs of the columns that the schema lacks; all of them if it lacks the table
 /// @param altered the IDs of the present columns that may have values in shadow storage
 /// @param initialCausalLength the causal length of a row without a previous clock: 1, or a value
-///     above every tombstone that any node may have garbage-collected
+///     above every tombstone that this node has collected from the table, or has missed
 /// @param identity the name that changes carry; see [Identities]. With the number of key columns,
 ///     it identifies the table on every node
 /// @param columnNames maps between the identities and the local names of the columns

@@ -176,10 +176,12 @@ public final class ReplicationObjects {
 
   /// Recreates the engine's triggers on all tables.
   public void recreateTriggers() {
-    for (ReplicatedTable table : tables.present()) {
-      dropTriggers(table);
-      createTriggers(table);
-    }
+    tables.present().forEach(this::recreateTriggers);
+  }
+
+  public void recreateTriggers(ReplicatedTable table) {
+    dropTriggers(table);
+    createTriggers(table);
   }
 
   /// Recreates the engine's triggers on tables that have newer user triggers. SQLite fires the

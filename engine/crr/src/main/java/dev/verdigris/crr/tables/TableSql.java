@@ -170,18 +170,6 @@ public final class TableSql {
         + "\n)";
   }
 
-  /// Returns the condition that a row's causal length has not advanced. Its unnumbered parameters
-  /// are the key, followed by the causal length.
-  public String causalLengthAtMost() {
-    return "(SELECT "
-        + CAUSAL_LENGTH
-        + " FROM "
-        + quoted(table.clock())
-        + " WHERE "
-        + and(key -> quoted(key) + " = ?")
-        + ") <= ?";
-  }
-
   /// Deletes a clock if it is unchanged. The key parameters are followed by cl, site and ver.
   public String deleteClock() {
     int next = table.keys().size() + 1;
@@ -201,32 +189,6 @@ public final class TableSql {
         + VER
         + " = ?"
         + (next + 2);
-  }
-
-  /// Attributes a row to the current local transaction. The key parameters are followed by cl and
-  /// cells.
-  public String rewriteClockAsLocal() {
-    int next = table.keys().size() + 1;
-    return "UPDATE "
-        + quoted(table.clock())
-        + " SET "
-        + CL
-        + " = ?"
-        + next
-        + ", "
-        + SITE
-        + " = 0, "
-        + VER
-        + " = vg_touched("
-        + table.id()
-        + ", "
-        + list(table.keys(), Names::quoted)
-        + "), "
-        + CELLS
-        + " = ?"
-        + (next + 1)
-        + " WHERE "
-        + keyIsBound();
   }
 
   /// Selects the key and clock of every row, including deleted ones, and its [presence][HiddenRows#presence].

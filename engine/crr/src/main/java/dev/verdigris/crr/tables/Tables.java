@@ -2,6 +2,7 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.verify.InitialLengths;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -24,7 +25,7 @@ public final class Tables {
   private Map<String, CachedColumns> columnCache = new HashMap<>();
   private Identities identities = Identities.NONE;
   private long schemaVersion = -1;
-  private long initialCausalLength = 1;
+  private InitialLengths initialLengths = InitialLengths.NONE;
   private boolean userTriggers;
   private boolean newTriggers;
   private boolean conflicts;
@@ -91,9 +92,9 @@ public final class Tables {
     return conflicts;
   }
 
-  /// Returns [ReplicatedTable#initialCausalLength], which is the same for all tables.
-  public long initialCausalLength() {
-    return initialCausalLength;
+  /// Returns the [ReplicatedTable#initialCausalLength] of all tables, including unknown ones.
+  public InitialLengths initialLengths() {
+    return initialLengths;
   }
 
   /// Loads one new or changed table.
@@ -120,11 +121,7 @@ public final class Tables {
                     + "WHERE type = 'trigger' AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\')")
             != 0;
     conflicts = sql.hasTable(Names.CONFLICTS);
-    initialCausalLength =
-        sql.queryLong(
-            "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
-                + Layout.INITIAL_CAUSAL_LENGTH_KEY
-                + "'), 1)");
+    initialLengths = new GcMarks(sql).lengths();
     identities = Identities.load(sql);
     present.clear();
     byName.clear();
@@ -245,7 +242,7 @@ public final class Tables {
         header.isPresent(),
         absent,
         altered,
-        initialCausalLength,
+        initialLengths.of(identity),
         identity,
         identities.columns(identity));
   }

@@ -2,31 +2,26 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.protocol.GcLimits;
+import dev.verdigris.protocol.ClusterRetention;
 import dev.verdigris.protocol.MemberRemovals;
-import dev.verdigris.protocol.Quorum;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.TombstoneGcState.Absence;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// Persists the tombstone GC state as one string in `__vg_state`.
-///
-/// The first line has four numbers, in seconds: the time up to which all changes have been applied,
-/// the GC watermark, the join watermark, and how long member downtime has been tracked. Each
-/// further line describes a member: actor ID, IP address, port and seconds offline.
+/// Persists the [TombstoneGcState] as strings in `__vg_state`, in the format of release 0.4.0. The fields
+/// that only that release uses are written as 0.
 public final class TombstoneGcStateTable {
+  /// The first line has the applied watermark, the GC watermark, the join watermark and an unused number. Each further line
+  /// describes a member: actor ID, IP address, port and seconds offline.
   private static final String KEY = "standing";
 
   /// One line per removed member: actor ID, time, and 1 if it is still removed or else 0.
   private static final String REMOVALS_KEY = "member removals";
 
-  /// Three lines of fields: the numbers of the [Quorum] and of the [GcLimits]; the voters; and the
-  /// holds as pairs of times. Release 0.3.0 ignores it.
-  private static final String QUORUM_KEY = "quorum";
+  /// The fifth and sixth numbers of the first of three lines are the [ClusterRetention].
+  private static final String RETENTION_KEY = "quorum";
 
   private final EngineSql sql;
 
@@ -35,15 +30,7 @@ public final class TombstoneGcStateTable {
   }
 
   public void store(TombstoneGcState state) {
-    var text =
-        new StringBuilder()
-            .append(state.appliedWatermark())
-            .append(' ')
-            .append(state.gcWatermark())
-            .append(' ')
-            .append(state.joinWatermark())
-            .append(' ')
-            .append(state.observedFor().toSeconds());
+    var text = new StringBuilder().append(state.appliedWatermark()).append(" 0 0 0");
     state
         .members()
         .forEach(
@@ -59,42 +46,16 @@ public final class TombstoneGcStateTable {
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + KEY + "', ?1)")
         .bindText(1, text.toString())
         .run();
-    storeQuorum(state.quorum(), state.limits());
+    ClusterRetention retention = state.retention();
+    sql.get("INSERT OR REPLACE INTO __vg_state VALUES (?1, ?2)")
+        .bindText(1, RETENTION_KEY)
+        .bindText(2, "0 0 0 0 " + retention.seconds() + " " + retention.confirmedAt() + " 0\n\n")
+        .run();
     if (!state.removals().entries().isEmpty()) {
       // States may be stored out of order, and an earlier one must not undo an acknowledged
       // removal.
       storeRemovals(loadRemovals().merge(state.removals()));
     }
-  }
-
-  private void storeQuorum(Quorum quorum, GcLimits limits) {
-    String text =
-        String.join(
-            "\n",
-            join(
-                Stream.of(
-                    quorum.foundedAt(),
-                    quorum.confirmedAt(),
-                    quorum.since(),
-                    quorum.size(),
-                    limits.retentionSeconds(),
-                    limits.retentionAt(),
-                    limits.lastAbsenceAt())),
-            join(quorum.voters().stream()),
-            join(
-                limits.holds().entrySet().stream()
-                    .map(hold -> hold.getKey() + " " + hold.getValue())));
-    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + QUORUM_KEY + "', ?1)")
-        .bindText(1, text)
-        .run();
-  }
-
-  private static String join(Stream<?> fields) {
-    return fields.map(Object::toString).collect(Collectors.joining(" "));
-  }
-
-  private static Stream<String> fields(String line) {
-    return Stream.of(line.split(" ", -1)).filter(field -> !field.isEmpty());
   }
 
   private void storeRemovals(MemberRemovals removals) {
@@ -126,10 +87,7 @@ public final class TombstoneGcStateTable {
 
   /// Returns the stored state, or [TombstoneGcState#NEW] if there is none.
   public TombstoneGcState load() {
-    long initialCausalLength =
-        sql.state(Layout.INITIAL_CAUSAL_LENGTH_KEY).firstOr(1L, row -> row.columnLong(0));
-    String text = sql.state(KEY).firstOr("0 0 0 0", row -> row.requireText(0));
-    String[] lines = text.split("\n", -1);
+    String[] lines = loadLines();
     String[] first = lines[0].split(" ", -1);
     var members = new TreeMap<ActorId, Absence>();
     for (int i = 1; i < lines.length; i++) {
@@ -140,32 +98,26 @@ public final class TombstoneGcStateTable {
               NodeAddress.of(HexFormat.of().parseHex(member[1]), Integer.parseInt(member[2])),
               Duration.ofSeconds(Long.parseLong(member[3]))));
     }
+    // A joining node of release 0.4.0 stored the present time, although it had applied nothing.
+    boolean wasJoining = Long.parseLong(first[2]) > 0;
     boolean parked = sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
-    String[] shared =
-        sql.state(QUORUM_KEY)
-            .firstOr("0 0 0 0 0 0 0\n\n", row -> row.requireText(0))
-            .split("\n", -1);
-    long[] numbers = fields(shared[0]).mapToLong(Long::parseLong).toArray();
-    long[] times = fields(shared[2]).mapToLong(Long::parseLong).toArray();
-    var holds = new TreeMap<Long, Long>();
-    for (int i = 0; i < times.length; i += 2) {
-      holds.put(times[i], times[i + 1]);
-    }
+    String[] numbers =
+        sql.state(RETENTION_KEY).firstOr("0 0 0 0 0 0 0", row -> row.requireText(0)).split(" ", -1);
     return new TombstoneGcState(
-        Long.parseLong(first[0]),
-        Long.parseLong(first[1]),
-        Long.parseLong(first[2]),
-        initialCausalLength,
+        new GcMarks(sql).horizon(),
         parked,
-        Duration.ofSeconds(Long.parseLong(first[3])),
+        wasJoining ? 0 : Long.parseLong(first[0]),
+        new ClusterRetention(Long.parseLong(numbers[4]), Long.parseLong(numbers[5])),
         members,
-        loadRemovals(),
-        new Quorum(
-            numbers[0],
-            numbers[1],
-            numbers[2],
-            numbers[3],
-            fields(shared[1]).map(ActorId::parse).toList()),
-        new GcLimits(numbers[4], numbers[5], numbers[6], holds));
+        loadRemovals());
+  }
+
+  /// Returns the GC watermark that an earlier release has stored, or 0. [#store] clears it.
+  public long loadGcWatermark() {
+    return Long.parseLong(loadLines()[0].split(" ", -1)[1]);
+  }
+
+  private String[] loadLines() {
+    return sql.state(KEY).firstOr("0 0 0 0", row -> row.requireText(0)).split("\n", -1);
   }
 }

@@ -27,7 +27,11 @@ public record DiscardedWrite(
     /// The `ON CONFLICT` clause of a `UNIQUE` constraint.
     UNIQUE,
     /// `DROP TABLE` or `DROP COLUMN`.
-    DROP
+    DROP,
+    /// A deletion whose tombstone was collected. The deleting node had probably received the write.
+    COLLECTED,
+    /// The row was kept although it may have been deleted. The discarded write is that deletion.
+    REVIVED
   }
 
   /// One side of the conflict.

@@ -2,14 +2,15 @@ package dev.verdigris.crr.verify;
 
 import dev.verdigris.crr.tables.DropMarks;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
-import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.crr.versions.ChunkBuffer;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.VersionVectorTables;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.fork.ContestedVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
@@ -63,10 +64,20 @@ public final class ContentReader {
               case VerifyRequest.Digest digest -> digest(digest);
               case VerifyRequest.ListRows list -> listRows(list);
               case VerifyRequest.Fetch fetch -> fetch(fetch);
+              case VerifyRequest.ListCollected() ->
+                  new VerifyResponse.Collected(sites.actor(Sites.OWN), new GcMarks(sql).lengths());
+              case VerifyRequest.FindAbsent find ->
+                  new KeyReader(sql, tables, sites).findAbsent(find);
               case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->
                   throw new IllegalArgumentException(
                       "not a read request: " + request.getClass().getSimpleName());
             });
+  }
+
+  /// See [LocalRows#read].
+  public LocalRows.Page readKeys(TableRef table, @Nullable PackedKey after, long lengthBelow) {
+    return inTransaction(
+        () -> new KeyReader(sql, tables, sites).readPage(table, after, lengthBelow));
   }
 
   /// Returns the local names of the tables that the schema has.
@@ -146,11 +157,32 @@ public final class ContentReader {
     if (table != null && request.withPositions()) {
       rows = new LogPositions(sql, sites, table).addTo(rows);
     }
+    SortedMap<ActorId, ActorVersions> versions = new VersionVectorTables(sql, sites).load();
+    var marks = new GcMarks(sql);
     return new VerifyResponse.Rows(
-        mergedVersions(),
-        tables.initialCausalLength(),
+        mergedVersions(versions),
+        marks.lengths().of(request.table().name()),
         rows,
-        table == null ? List.of() : new DropMarks(sql, tables).columns(table));
+        table == null ? List.of() : new DropMarks(sql, tables).columns(table),
+        deletionBacklog(marks, versions));
+  }
+
+  /// See [VerifyResponse.Rows#deletionBacklog]. That of an incomplete comparison equals no other node's.
+  private long deletionBacklog(GcMarks marks, SortedMap<ActorId, ActorVersions> versions) {
+    if (marks.isComparing()) {
+      return sites.actor(Sites.OWN).low() | 1;
+    }
+    return marks
+        .horizon()
+        .entries()
+        .mapToLong(
+            entry -> {
+              RangeSet stored =
+                  versions.getOrDefault(entry.actor(), ActorVersions.EMPTY).completeVersions();
+              return RangeSet.of(1, entry.version()).minus(stored).count()
+                  * (entry.actor().low() | 1);
+            })
+        .sum();
   }
 
   private List<RowState> readRows(ReplicatedTable table, List<PackedKey> keys) {
@@ -170,14 +202,8 @@ public final class ContentReader {
     return rows;
   }
 
-  /// A joining node has versions without the tombstones that peers have collected, and does not know
-  /// the initial causal length yet. Its rows therefore prove nothing.
-  private MergedVersions mergedVersions() {
-    if (new TombstoneGcStateTable(sql).load().joinWatermark() > 0) {
-      return MergedVersions.NONE;
-    }
+  private MergedVersions mergedVersions(SortedMap<ActorId, ActorVersions> all) {
     var merged = new TreeMap<ActorId, RangeSet>();
-    SortedMap<ActorId, ActorVersions> all = new VersionVectorTables(sql, sites).load();
     if (all.size() <= MERGED_ACTORS_MAX) {
       all.forEach((actor, versions) -> merged.put(actor, versions.completeVersions()));
     } else {

@@ -2,6 +2,7 @@ package dev.verdigris.crr.verify;
 
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
+import dev.verdigris.crr.discards.MissedDeletionLog;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
@@ -32,7 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes repairs within the current transaction, which must be in merge mode.
@@ -45,15 +46,16 @@ public final class RowRepairs {
   private final Sites sites;
   private final Merger merger;
   private final VersionLog log;
+  private final MissedDeletionLog missedDeletions;
   private final Preparations preparations;
 
   /// The schema changes that a repair may need.
   ///
-  /// @param raiseInitialCausalLength raises it to at least the given value
+  /// @param raiseInitialCausalLength raises that of a table to at least the given value
   public record Preparations(
       UnknownSchemaRegistry unknownSchema,
       ExpressionFailures expressionFailures,
-      LongConsumer raiseInitialCausalLength) {}
+      ObjLongConsumer<String> raiseInitialCausalLength) {}
 
   public RowRepairs(
       EngineSql sql,
@@ -61,12 +63,14 @@ public final class RowRepairs {
       Sites sites,
       Merger merger,
       VersionLog log,
+      MissedDeletionLog missedDeletions,
       Preparations preparations) {
     this.sql = sql;
     this.tables = tables;
     this.sites = sites;
     this.merger = merger;
     this.log = log;
+    this.missedDeletions = missedDeletions;
     this.preparations = preparations;
   }
 
@@ -84,6 +88,13 @@ public final class RowRepairs {
     if (current.fingerprint() != repair.expected()) {
       return false;
     }
+    if (table != null
+        && current.isAlive()
+        && !current.isDamaged()
+        && target.causalLength() != current.causalLength()
+        && mayHaveLostTombstone(table, current)) {
+      missedDeletions.addRemoved(table, current, _ -> true);
+    }
     boolean keepsRow = !current.isDamaged() && current.causalLength() == target.causalLength();
     SortedMap<String, CellState> cells = new TreeMap<>(target.cells());
     cells
@@ -100,7 +111,7 @@ public final class RowRepairs {
     }
     if (target.causalLength() == 0 && current.isAlive()) {
       // This is like collecting the row's tombstone, which a later insert of the key must beat.
-      preparations.raiseInitialCausalLength().accept(current.causalLength() + 2);
+      preparations.raiseInitialCausalLength().accept(ref.name(), current.causalLength() + 2);
     }
     SortedMap<Stamp, List<Change>> versions =
         changes(ref, target, keepsRow ? null : target.sentinel(), cells);
@@ -113,11 +124,25 @@ public final class RowRepairs {
         }
       }
       requireState(table, target);
+      if (restoresCells(current, target) && mayHaveLostTombstone(table, target)) {
+        missedDeletions.addRevived(table, target);
+      }
       if (table.isPresent()) {
         changed.accept(new RowKey(table.name(), key));
       }
     }
     return true;
+  }
+
+  private static boolean mayHaveLostTombstone(ReplicatedTable table, RowState row) {
+    return row.causalLength() < table.initialCausalLength();
+  }
+
+  private static boolean restoresCells(RowState current, RowState target) {
+    return target.isAlive()
+        && !current.isDamaged()
+        && (current.causalLength() < target.causalLength()
+            || !current.cells().keySet().containsAll(target.cells().keySet()));
   }
 
   /// Makes the cells count as never written, so that any merged value replaces them.

@@ -24,6 +24,7 @@ final class RowStates {
   private final Sites sites;
   private final ReplicatedTable table;
   private final String select;
+  private final String selectWithoutClock;
   private final StoredClock stored;
 
   RowStates(EngineSql sql, Sites sites, ReplicatedTable table) {
@@ -32,6 +33,7 @@ final class RowStates {
     this.table = table;
     stored = new StoredClock(new ShownValues(sql, table));
     select = new RangeSql(table).selectKey();
+    selectWithoutClock = new RangeSql(table).selectRowWithoutClock();
   }
 
   RowState read(PackedKey key) {
@@ -76,9 +78,8 @@ final class RowStates {
 
   /// A key that a peer's type or collation keeps distinct may match another row of this table. That
   /// row has a clock, so it is not selected.
-  private boolean hasRowWithoutClock(PackedKey key) {
-    return table.isPresent()
-        && sql.queryByKey(new RangeSql(table).selectRowWithoutClock(), key).exist();
+  boolean hasRowWithoutClock(PackedKey key) {
+    return table.isPresent() && sql.queryByKey(selectWithoutClock, key).exist();
   }
 
   private static RowState withoutClock(PackedKey key) {

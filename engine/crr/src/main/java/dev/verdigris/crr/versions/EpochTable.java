@@ -55,6 +55,15 @@ public final class EpochTable {
     return records.withEpochs(sites.actor(Sites.OWN), loadLocal());
   }
 
+  /// Returns the epochs of one actor.
+  public List<Epoch> load(ActorId actor) {
+    if (actor.equals(sites.actor(Sites.OWN))) {
+      return loadLocal();
+    }
+    return sql.query("SELECT id, first, last FROM __vg_epoch WHERE actor = ?1", actor.toBytes())
+        .map(row -> new Epoch(actor, row.columnLong(0), row.columnLong(1), row.columnLong(2)));
+  }
+
   /// Returns the epochs of the local actor, in ID order.
   public List<Epoch> loadLocal() {
     ActorId self = sites.actor(Sites.OWN);

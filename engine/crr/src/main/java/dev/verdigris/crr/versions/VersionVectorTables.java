@@ -71,7 +71,7 @@ public final class VersionVectorTables {
   }
 
   /// Loads the entry of one actor.
-  ActorVersions load(long site) {
+  public ActorVersions load(long site) {
     long head = queryLong("SELECT head FROM __vg_book WHERE site = ?1", site);
     if (site == Sites.OWN) {
       head = Math.max(head, queryLong("SELECT max(version) FROM __vg_log WHERE site = ?1", site));

@@ -70,6 +70,16 @@ public final class PeerSnapshot {
         });
   }
 
+  /// Returns whether a database lists the result of a comparison of keys, which a snapshot would replace.
+  public static boolean hasMissedDeletions(Path database) {
+    return DatabaseFiles.peek(
+        database,
+        connection ->
+            connection
+                .query("SELECT 1 FROM " + Names.DISCARDED + " WHERE winner_version = 0")
+                .exist());
+  }
+
   /// Opens a snapshot received from a peer under a new actor ID. No executable content of the
   /// snapshot is trusted: all triggers are recreated.
   ///

@@ -8,13 +8,18 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -34,6 +39,8 @@ import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.InitialLengths;
+import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.nio.file.Path;
@@ -122,7 +129,12 @@ public final class Replica implements AutoCloseable {
 
   /// Like [#apply(List)], and stores `epochs` in the same transaction.
   public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
-    return core.merger().apply(batch, epochs);
+    return apply(new Effect.Apply(batch, epochs, RangeSet.EMPTY));
+  }
+
+  /// Like [#apply(List)], for a batch that the state machine has assembled.
+  public RemoteResult apply(Effect.Apply effect) {
+    return core.merger().apply(effect.batch(), effect.epochs(), effect.pushed());
   }
 
   /// Returns the stored epochs, and the one in which this replica writes.
@@ -215,24 +227,35 @@ public final class Replica implements AutoCloseable {
     core.storage().pruneWholeLog();
   }
 
-  /// Returns the causal length given to a row for which no clock exists.
-  public long initialCausalLength() {
-    return core.tombstones().initialCausalLength();
-  }
+  /// Returns this database as a comparison of keys uses it.
+  ///
+  /// @param onCommitted receives the side effects of each removal of rows
+  public LocalRows localRows(Consumer<RemoteResult> onCommitted) {
+    return new LocalRows() {
+      @Override
+      public List<TableRef> begin(InitialLengths lengths) {
+        return core.tombstones().beginComparison(lengths);
+      }
 
-  /// Raises the initial causal length. Does nothing if it is already at least `causalLength`.
-  public void raiseInitialCausalLength(long causalLength) {
-    core.tombstones().raiseInitialCausalLength(causalLength);
-  }
+      @Override
+      public LocalRows.Page read(TableRef table, @Nullable PackedKey after, long lengthBelow) {
+        return content.readKeys(table, after, lengthBelow);
+      }
 
-  /// Rewrites, as local transactions, the rows that only this node has written and whose causal
-  /// length is below the initial causal length.
-  public List<Commit> upgradeLocalRows() {
-    return core.tombstones().upgradeAllLocalRows();
+      @Override
+      public LocalRows.Outcome resolve(TableRef table, VerifyResponse.Absent absent) {
+        return core.repairer().resolveAbsent(table, absent, onCommitted);
+      }
+
+      @Override
+      public void finish(GcHorizon horizon) {
+        core.tombstones().finishComparison(horizon);
+      }
+    };
   }
 
   /// Scans all clocks and removes the tombstones that `rules` allow. A running node does the same
-  /// incrementally. A tombstone with a higher causal length than any removed before is kept until
+  /// incrementally. A tombstone that the marks do not cover yet is kept until
   /// the next call.
   ///
   /// @return the number of tombstones removed

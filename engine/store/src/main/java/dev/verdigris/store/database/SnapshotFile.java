@@ -3,6 +3,7 @@ package dev.verdigris.store.database;
 import dev.verdigris.crr.conflicts.PendingUniqueValues;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.Identities;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
@@ -10,17 +11,21 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
+import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionVectorTables;
+import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.ReplicaConfig;
@@ -138,6 +143,13 @@ public final class SnapshotFile {
         previousDatabase,
         connection -> {
           try (var sql = new EngineSql(connection)) {
+            // The versions may have lost deletions, and peers would not notice that the snapshot
+            // lacks them.
+            GcHorizon horizon = new GcMarks(sql).horizon();
+            if (!horizon.isEmpty()) {
+              new KeyComparison(new Effect.CompareKeys(actor, horizon), replica.localRows(_ -> {}))
+                  .run(new ContentReader(sql)::read);
+            }
             replica.apply(
                 List.of(),
                 new EpochState(new EpochTable(sql, new Sites(sql)).load(), null).stored());

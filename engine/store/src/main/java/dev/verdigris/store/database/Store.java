@@ -10,11 +10,11 @@ import dev.verdigris.crr.types.ListedConflict;
 import dev.verdigris.crr.types.LocalNames;
 import dev.verdigris.crr.verify.ContentReader;
 import dev.verdigris.crr.verify.DivergenceTable;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
-import dev.verdigris.model.Changeset;
-import dev.verdigris.model.Epoch;
 import dev.verdigris.model.Position;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.PersistedMember;
@@ -150,12 +150,7 @@ public final class Store
     this.pruning = new LogPruningTask(file, writer, replica.storage()::logGrowth);
     this.tombstoneGc =
         new TombstoneGcTask(
-            config.reaper(),
-            clock,
-            file,
-            writer,
-            pruning::requestSweep,
-            listener::initialCausalLengthRaised);
+            config.reaper(), file, writer, pruning::requestSweep, listener::horizonRaised);
     this.maintenance =
         new MaintenanceThread(
             file,
@@ -320,9 +315,8 @@ public final class Store
   }
 
   @Override
-  public void apply(
-      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
-    clusterWrites.merge(batch, epochs, onCompletion);
+  public void apply(Effect.Apply effect, Consumer<@Nullable RemoteResult> onCompletion) {
+    clusterWrites.merge(effect, onCompletion);
   }
 
   @Override
@@ -406,13 +400,13 @@ public final class Store
   }
 
   @Override
-  public void allowTombstoneGc(long beforeEpochSecond, Duration clusterRetention) {
-    tombstoneGc.allowRemovalBefore(beforeEpochSecond, clusterRetention);
+  public void allowTombstoneGc(long nowEpochSecond, Duration clusterRetention) {
+    tombstoneGc.allow(nowEpochSecond, clusterRetention);
   }
 
   @Override
-  public long raiseInitialCausalLength(long causalLength) {
-    return clusterWrites.raiseInitialCausalLength(causalLength);
+  public LocalRows localRows() {
+    return new StoreRows(writer, clusterWrites, reads);
   }
 
   @Override

@@ -5,29 +5,28 @@ import static dev.verdigris.store.StoreLog.LOG;
 import dev.verdigris.crr.reap.InvalidFilterException;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.ReaperStats;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.TombstoneCollector;
 import dev.verdigris.store.writer.Writer;
-import dev.verdigris.time.HybridClock;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Schedules tombstone garbage collection. Confined to the maintenance thread, except for [#stats],
-/// [#allowRemovalBefore] and [#setConfig].
+/// [#allow] and [#setConfig].
 ///
 /// It periodically scans all clocks in steps, on its own connection, and uses the writer only to
-/// remove what it has found. A tombstone with a higher causal length than any removed before is
-/// kept until the next scan, because the initial causal length of new rows must first be raised
-/// above it.
+/// remove what it has found. One scan raises the marks above the tombstones that are old enough, and the
+/// next one removes them. Sync responses that were under way have then ended.
 public final class TombstoneGcTask implements AutoCloseable {
 
   /// The pause between two steps, as a multiple of the last step's duration. It limits the scan to
@@ -39,49 +38,48 @@ public final class TombstoneGcTask implements AutoCloseable {
 
   private ReaperConfig config;
   private volatile ReaperConfig latestConfig;
-  private final HybridClock clock;
   private final Connection connection;
   private final Reaper reaper;
   private final Writer writer;
   private final Runnable onRemoved;
-  private final LongConsumer onCausalLengthRaised;
+  private final Consumer<GcHorizon> onHorizonRaised;
   private final Set<String> tablesWithBadFilter = new HashSet<>();
   private final LongAdder removed = new LongAdder();
-  private volatile long allowedBefore;
+  private volatile long collectionTime;
   private volatile Duration clusterRetention = Duration.ZERO;
   private volatile long remaining = -1;
+  private volatile long unlimited;
   private Reaper.@Nullable Position position;
   private long scanStartNanos;
   private boolean hasScanned;
   private boolean onlyCounts;
   private long seenInScan;
   private long removedInScan;
-  private long maxCausalLength;
+  private long unlimitedInScan;
+  private Reaper.Marks marks = Reaper.Marks.NONE;
 
   /// @param onRemoved called after a scan that removed tombstones
-  /// @param onCausalLengthRaised receives the new initial causal length on the writer thread
+  /// @param onHorizonRaised receives the entries that were added to the horizon
   public TombstoneGcTask(
       ReaperConfig config,
-      HybridClock clock,
       Path file,
       Writer writer,
       Runnable onRemoved,
-      LongConsumer onCausalLengthRaised) {
+      Consumer<GcHorizon> onHorizonRaised) {
     this.config = config;
     this.latestConfig = config;
-    this.clock = clock;
     this.connection = Connections.internalReader(file, CACHE_KIB);
     this.reaper = new Reaper(new EngineSql(connection));
     Connections.releaseMemoryAndSchema(connection);
     this.writer = writer;
     this.onRemoved = onRemoved;
-    this.onCausalLengthRaised = onCausalLengthRaised;
+    this.onHorizonRaised = onHorizonRaised;
   }
 
-  /// Allows the removal of tombstones from before this Unix time. May be called from any thread.
-  public void allowRemovalBefore(long epochSecond, Duration retention) {
+  /// Sets the Unix time against which ages are measured. May be called from any thread.
+  public void allow(long epochSecond, Duration retention) {
     clusterRetention = retention;
-    allowedBefore = epochSecond;
+    collectionTime = epochSecond;
   }
 
   /// Replaces the configuration, effective from the next step. May be called from any thread.
@@ -103,7 +101,7 @@ public final class TombstoneGcTask implements AutoCloseable {
   /// @return how long to wait before the following step, at most `maxWaitNanos`
   long step(long maxWaitNanos) {
     applyLatestConfig();
-    if (config.isOff() && clusterRetention.isZero() || position == null && !isDue()) {
+    if (position == null && !isDue()) {
       return maxWaitNanos;
     }
     long started = System.nanoTime();
@@ -112,7 +110,8 @@ public final class TombstoneGcTask implements AutoCloseable {
     }
     Reaper.ScanResult found = scanStep(position == null ? Reaper.Position.START : position);
     seenInScan += found.seen();
-    maxCausalLength = Math.max(maxCausalLength, found.maxCausalLength());
+    unlimitedInScan += found.unlimited();
+    marks = marks.plus(found.marks());
     if (!found.isEmpty()) {
       removedInScan += writer.call(replica -> replica.tombstones().remove(found));
     }
@@ -127,18 +126,21 @@ public final class TombstoneGcTask implements AutoCloseable {
   /// counts tombstones, so that an operator who has just enabled the collection sees statistics
   /// without delay.
   private boolean isDue() {
+    if (collectionTime == 0 && config.equals(ReaperConfig.OFF)) {
+      return false;
+    }
     return !hasScanned
-        || onlyCounts && allowedBefore > 0
+        || onlyCounts && collectionTime > 0
         || System.nanoTime() - scanStartNanos >= config.checkInterval().toNanos();
   }
 
   private void startScan(long nowNanos) {
     hasScanned = true;
-    onlyCounts = allowedBefore == 0;
+    onlyCounts = collectionTime == 0;
     scanStartNanos = nowNanos;
     seenInScan = 0;
     removedInScan = 0;
-    maxCausalLength = 0;
+    unlimitedInScan = 0;
   }
 
   private Reaper.ScanResult scanStep(Reaper.Position from) {
@@ -159,33 +161,20 @@ public final class TombstoneGcTask implements AutoCloseable {
   }
 
   private Reaper.@Nullable Rule rule(String table) {
-    ReaperConfig.Retention retention = config.retentionOf(table);
-    if (retention == null && !clusterRetention.isZero()) {
-      retention = new ReaperConfig.Retention(clusterRetention, null);
-    }
-    if (onlyCounts || retention == null || tablesWithBadFilter.contains(table)) {
+    ReaperConfig.Retention retention = config.retentionOf(table, clusterRetention);
+    if (retention == null || tablesWithBadFilter.contains(table)) {
       return null;
     }
-    long now = clock.wallTime().ntp64() >>> Integer.SIZE;
-    return new Reaper.Rule(
-        Math.min(allowedBefore, now - retention.minAge().toSeconds()), retention.filter());
+    long age = Math.max(retention.minAge().toSeconds(), ReaperConfig.RETENTION_MIN.toSeconds());
+    return new Reaper.Rule(Math.max(0, collectionTime - age), retention.filter());
   }
 
   private void finishScan() {
     Connections.releaseMemoryAndSchema(connection);
     remaining = seenInScan - removedInScan;
     removed.add(removedInScan);
-    long initialCausalLength = maxCausalLength + 1;
-    if (initialCausalLength > 1) {
-      writer.call(
-          replica -> {
-            if (initialCausalLength > replica.tombstones().initialCausalLength()) {
-              replica.tombstones().raiseInitialCausalLength(initialCausalLength);
-              onCausalLengthRaised.accept(initialCausalLength);
-            }
-            return true;
-          });
-    }
+    unlimited = unlimitedInScan;
+    storeMarks();
     if (removedInScan > 0) {
       LOG.log(
           Level.INFO,
@@ -196,9 +185,22 @@ public final class TombstoneGcTask implements AutoCloseable {
     }
   }
 
+  private void storeMarks() {
+    Reaper.Marks found = marks;
+    marks = Reaper.Marks.NONE;
+    if (!found.horizon().isEmpty()) {
+      writer.call(
+          replica -> {
+            replica.tombstones().mark(found);
+            onHorizonRaised.accept(found.horizon());
+            return true;
+          });
+    }
+  }
+
   /// Thread-safe.
   public ReaperStats stats() {
-    return new ReaperStats(remaining, removed.sum());
+    return new ReaperStats(remaining, unlimited, removed.sum());
   }
 
   @Override

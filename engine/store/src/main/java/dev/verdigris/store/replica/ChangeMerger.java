@@ -2,10 +2,12 @@ package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.reap.PushFilter;
 import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.Epoch;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.versionvector.PendingVersionVector;
 import java.util.Collections;
@@ -29,16 +31,18 @@ public final class ChangeMerger {
   /// Merges a batch, then applies the cluster schema changes and foreign key actions that result
   /// from it. A version that cannot be merged is parked and does not block the others.
   public RemoteResult apply(List<Changeset> batch) {
-    return apply(batch, List.of());
+    return apply(batch, List.of(), RangeSet.EMPTY);
   }
 
   /// Like [#apply(List)], and stores `epochs` in the same transaction.
-  public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs) {
+  ///
+  /// @param pushed see [dev.verdigris.protocol.Effect.Apply#pushed]
+  public RemoteResult apply(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
     if (!ProtectedTable.isPresent(engine.tables()) && hasProtectedRecords(batch)) {
       // The table is empty, so this creates no version.
       schema.createProtectedTable();
     }
-    return applyConsequences(merge(batch, epochs));
+    return applyConsequences(merge(batch, epochs, pushed));
   }
 
   /// Applies the cluster schema changes and foreign key actions that follow from committed rows.
@@ -66,14 +70,15 @@ public final class ChangeMerger {
     return false;
   }
 
-  private RemoteResult merge(List<Changeset> batch, List<Epoch> epochs) {
+  private RemoteResult merge(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
     return transactions.runWithRetries(
         MergeRetryPolicy.optimistic(),
         retryPolicy -> {
           engine.refresh();
+          List<Changeset> admitted = PushFilter.apply(engine.sql(), engine.tables(), batch, pushed);
           PendingVersionVector pending = transactions.versionVector().beginTransaction();
           Engine.ApplyResult merged =
-              transactions.inMergeMode(() -> engine.apply(pending, batch, retryPolicy));
+              transactions.inMergeMode(() -> engine.apply(pending, admitted, retryPolicy));
           schema.recordDroppedWrites(merged.touched());
           engine.save(pending);
           engine.saveEpochs(epochs);

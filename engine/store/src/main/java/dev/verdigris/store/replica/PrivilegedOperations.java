@@ -54,11 +54,6 @@ final class PrivilegedOperations {
     engine.sql().withoutForeignKeys(work);
   }
 
-  /// See [dev.verdigris.crr.tables.EngineSql#enforceChecks].
-  void disableChecks() {
-    runUnrestricted(() -> engine.sql().enforceChecks(false));
-  }
-
   /// Applies `PRAGMA foreign_keys = OFF` for the rest of the transaction.
   ///
   /// @return false if `sql` is a different statement

@@ -4,6 +4,9 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.crr.verify.RowRepairs;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.RemoteResult;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Writes the repairs that verification has decided on. Constraints, the cluster schema and the
 /// change feed treat a repaired row like a merged one.
@@ -73,7 +77,27 @@ public final class RowRepairer {
 
   private List<RepairResult> write(
       TableRef table, List<RowRepair> repairs, Consumer<RemoteResult> onCommitted) {
-    var results = new ArrayList<RepairResult>();
+    RowRepairs rows = engine.repairs();
+    return commit(
+        changed ->
+            repairs.stream()
+                .map(
+                    repair ->
+                        rows.repair(table, repair, changed)
+                            ? RepairResult.WRITTEN
+                            : RepairResult.OUTDATED)
+                .toList(),
+        onCommitted);
+  }
+
+  /// See [LocalRows#resolve].
+  public LocalRows.Outcome resolveAbsent(
+      TableRef table, VerifyResponse.Absent absent, Consumer<RemoteResult> onCommitted) {
+    return commit(changed -> engine.absentRows().resolve(table, absent, changed), onCommitted);
+  }
+
+  private <T> T commit(Function<Consumer<RowKey>, T> work, Consumer<RemoteResult> onCommitted) {
+    var attempts = new ArrayList<T>();
     RemoteResult committed =
         transactions.runWithRetries(
             MergeRetryPolicy.withSavepoints(),
@@ -81,22 +105,13 @@ public final class RowRepairer {
               engine.refresh();
               Engine.ApplyResult merged =
                   transactions.inMergeMode(
-                      () ->
-                          engine.repair(
-                              (rows, changed) -> {
-                                for (RowRepair repair : repairs) {
-                                  results.add(
-                                      rows.repair(table, repair, changed)
-                                          ? RepairResult.WRITTEN
-                                          : RepairResult.OUTDATED);
-                                }
-                              }));
+                      () -> engine.repair(changed -> attempts.add(work.apply(changed))));
               transactions.recordMergedRows(merged);
               boolean hasParked = engine.hasParked();
               transactions.commit();
               return RemoteResult.of(Collections.emptySortedMap(), merged, hasParked);
             });
     onCommitted.accept(merger.applyConsequences(committed));
-    return results;
+    return attempts.getLast();
   }
 }

@@ -185,11 +185,6 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
-  public void disableChecks() {
-    privileged.disableChecks();
-  }
-
-  @Override
   public void restrictTables(@Nullable TablePolicy newPolicy) {
     policy = newPolicy;
   }

@@ -2,9 +2,8 @@ package dev.verdigris.store.writer;
 
 import static dev.verdigris.store.StoreLog.LOG;
 
-import dev.verdigris.crr.reap.Reaper;
-import dev.verdigris.model.Changeset;
-import dev.verdigris.model.Epoch;
+import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaChange;
@@ -14,7 +13,7 @@ import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.replica.ReplicaCore;
-import dev.verdigris.store.replica.TombstoneCollector;
+import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.lang.System.Logger.Level;
@@ -23,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the writes that keep a node in step with its cluster: remote changesets, schema changes and
-/// causal length upgrades. Publishes the local versions that they produce. Thread-safe.
+/// repairs. Publishes the local versions that they produce. Thread-safe.
 public final class ClusterWrites {
 
   private final Writer writer;
@@ -37,21 +36,17 @@ public final class ClusterWrites {
   }
 
   /// See [dev.verdigris.store.Replication#apply].
-  public void merge(
-      List<Changeset> batch, List<Epoch> epochs, Consumer<@Nullable RemoteResult> onCompletion) {
+  public void merge(Effect.Apply effect, Consumer<@Nullable RemoteResult> onCompletion) {
     writer.addRemote(
         new Writer.ExclusiveJob() {
           @Override
           public void run(ReplicaCore replica) {
             RemoteResult result = null;
             try {
-              result = replica.merger().apply(batch, epochs);
+              result = replica.merger().apply(effect.batch(), effect.epochs(), effect.pushed());
               disk.commitSucceeded();
 
-              if (result.schema() != null) {
-                reportClusterSchemaChange(result.schema());
-              }
-              commits.publish(result.orphanCommit());
+              publishConsequences(result);
             } catch (RuntimeException e) {
               disk.suspectDiskFailure(e);
               if (Writer.isFatal(e)) {
@@ -103,13 +98,6 @@ public final class ClusterWrites {
 
   /// Writes the repairs that the comparison with peers has decided on.
   public VerifyResponse repair(VerifyRequest.Repair request) {
-    Consumer<RemoteResult> onCommitted =
-        result -> {
-          if (result.schema() != null) {
-            reportClusterSchemaChange(result.schema());
-          }
-          commits.publish(result.orphanCommit());
-        };
     Consumer<RuntimeException> onFailed =
         cause -> {
           disk.suspectDiskFailure(cause);
@@ -119,7 +107,21 @@ public final class ClusterWrites {
               request.table().name(),
               String.valueOf(cause.getMessage()));
         };
-    return writer.call(replica -> replica.repairer().repair(request, onCommitted, onFailed));
+    return writer.call(
+        replica -> replica.repairer().repair(request, this::publishConsequences, onFailed));
+  }
+
+  /// See [LocalRows#resolve].
+  public LocalRows.Outcome resolveAbsent(TableRef table, VerifyResponse.Absent absent) {
+    return writer.call(
+        replica -> replica.repairer().resolveAbsent(table, absent, this::publishConsequences));
+  }
+
+  private void publishConsequences(RemoteResult result) {
+    if (result.schema() != null) {
+      reportClusterSchemaChange(result.schema());
+    }
+    commits.publish(result.orphanCommit());
   }
 
   /// Logs the result of applying the cluster schema, and publishes its commit.
@@ -147,32 +149,5 @@ public final class ClusterWrites {
                     "schema definition overridden by concurrent DDL on another node definition={0}",
                     definition));
     commits.publish(result.commit());
-  }
-
-  /// See [dev.verdigris.store.Replication#raiseInitialCausalLength]. Each step is a separate job,
-  /// so that other writes can interleave.
-  public long raiseInitialCausalLength(long causalLength) {
-    long initialCausalLength =
-        writer.callLocal(
-            Deadline.NONE,
-            replica -> {
-              replica.tombstones().raiseInitialCausalLength(causalLength);
-              return replica.tombstones().initialCausalLength();
-            });
-    Reaper.Position position = Reaper.Position.START;
-    while (position != null) {
-      position = upgradeLocalRows(position).next();
-    }
-    return initialCausalLength;
-  }
-
-  private TombstoneCollector.UpgradeStep upgradeLocalRows(Reaper.Position from) {
-    return writer.callLocal(
-        Deadline.NONE,
-        replica -> {
-          TombstoneCollector.UpgradeStep step = replica.tombstones().upgradeLocalRows(from);
-          commits.publish(step.commit());
-          return step;
-        });
   }
 }

@@ -155,22 +155,6 @@ class CheckConstraintTest {
   }
 
   @Test
-  void replayedLocalWriteIsKeptAlthoughItViolatesCheck() {
-    Replica retired = group.open(STAY);
-    Replica current = group.open(STAY);
-    run(current, "INSERT INTO stay VALUES (1, 1, 10, '')");
-    sync(current, retired);
-    run(retired, "UPDATE stay SET lo = 8");
-    run(current, "UPDATE stay SET hi = 3");
-    assertThat(
-            LocalWriteReplayer.replay(retired, current.versionVector(), current::transact)
-                .rejected())
-        .isZero();
-    assertThat(text(current, LISTED)).isEqualTo("check,stay,1,lo, hi,8, 3,lo <= hi");
-    assertThatThrownBy(() -> run(current, "UPDATE stay SET hi = 4")).hasMessageContaining("CHECK");
-  }
-
-  @Test
   void snapshotAndNewClusterKeepViolatingRow(@TempDir Path directory) throws IOException {
     createViolation();
     Path snapshot = Files.write(directory.resolve("snapshot.db"), a.image());

@@ -256,17 +256,6 @@ class ForeignKeyTest {
   }
 
   @Test
-  void replayedWritesIgnoreForeignKeyOrder() {
-    String child = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)";
-    Replica retired = open(1, PARENT, child);
-    write(retired, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
-    Replica restarted = open(2, PARENT, child);
-    LocalWriteReplayer.replay(retired, restarted.versionVector(), restarted::transact);
-    assertThat(text(restarted, "SELECT * FROM c")).isEqualTo("1,1 2,1");
-    assertThat(conflicts(restarted)).isEmpty();
-  }
-
-  @Test
   void newClusterFromBackupListsOrphans(@TempDir Path directory) throws IOException {
     List<Replica> replicas = partitionedReplicas("");
     Replica one = replicas.getFirst();

@@ -158,20 +158,7 @@ class LastWriteWinsTest {
     assertThat(reapAfter(Duration.ofSeconds(2), one)).isZero();
     assertThat(reapAfter(Duration.ofDays(1), one)).isEqualTo(1);
     assertThat(reapAfter(Duration.ZERO, two)).isEqualTo(1);
-    assertThat(two.initialCausalLength()).isEqualTo(one.initialCausalLength());
-  }
-
-  @Test
-  void replayOfARetiredDatabaseKeepsLaterWrites() {
-    write(one, put("collected", "a"), put("updated", "a"), put("deleted", "a"), put("later", "a"));
-    Peers.sendMissing(one, two);
-    write(two, "UPDATE discovery_kv SET value = 'z'", put("both", "z"), put("own", "z"));
-    write(one, DELETE + " WHERE key = 'collected'");
-    assertThat(reapAfter(Duration.ofDays(1), one)).isEqualTo(1);
-    write(one, DELETE + " WHERE key = 'deleted'", put("later", "b"), put("both", "b"));
-    assertThat(LocalWriteReplayer.replay(two, one.versionVector(), one::transact).rejected())
-        .isZero();
-    assertThat(rows(one, "discovery_kv")).isEqualTo("both=b/0 later=b/0 own=z/0 updated=z/0");
+    assertThat(two.tables().initialLengths()).isEqualTo(one.tables().initialLengths());
   }
 
   @Test

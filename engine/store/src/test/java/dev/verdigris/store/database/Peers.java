@@ -2,11 +2,14 @@ package dev.verdigris.store.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.deletion.KeyComparison;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PartialVersion;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,13 @@ final class Peers {
                               changesets::add));
             });
     to.apply(changesets);
+  }
+
+  /// Has a stale replica compare its keys with a peer.
+  static LocalRows.Outcome compareKeys(Replica stale, Replica peer) {
+    var task = new Effect.CompareKeys(peer.actor(), peer.loadGcState().horizon());
+    return new KeyComparison(task, stale.localRows(_ -> {}))
+        .run(request -> peer.verify(request, _ -> {}));
   }
 
   /// Sends all versions, including those that `to` has, and asserts that none is parked.

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -93,20 +92,6 @@ final class ProtectedRecordsTest {
       assertThat(peer.protectedRecords().read("users")).isEmpty();
       assertThat(changes).hasPositiveValue();
     }
-  }
-
-  @Test
-  void unreplicatedRecordsAreReplayedIntoNewDatabase() {
-    store.close();
-    store = open(2);
-    try (Replica retired =
-        Replica.open(
-            ReplicaConfig.file(directory.resolve("1.db"), new ActorId(0, 1)),
-            new HybridClock(() -> 1_000_000_000L))) {
-      LocalWriteReplayer.replay(
-          retired, new TreeMap<>(), work -> store.transact(Deadline.NONE, work));
-    }
-    assertThat(store.protectedRecords().read("users")).isEqualTo(Map.of("app", SECRET));
   }
 
   @Test

@@ -61,8 +61,7 @@ class ReaperTest {
     Peers.sendMissing(b, a);
   }
 
-  /// Scans twice, because a tombstone with a higher causal length than any before survives the
-  /// first scan.
+  /// Scans twice, because the first scan only stores the marks.
   private static long reap(Replica replica, Reaper.Rules rules) {
     long removed = replica.reap(rules) + replica.reap(rules);
     replica.pruneLog();
@@ -132,28 +131,6 @@ class ReaperTest {
     assertThat(text(one, "SELECT id FROM t__vg_clock")).isEqualTo("2 3 4");
   }
 
-  @Test
-  void rowsWrittenBeforeJoiningSurviveOnAllReplicas() {
-    write(one, "INSERT INTO t VALUES (1, 'old', 0), (2, 'known', 0)");
-    write(one, "DELETE FROM t WHERE id = 1");
-    syncAll(one, two);
-    reap(one, ALL);
-    Replica joiner = open(3);
-    write(joiner, "INSERT INTO t VALUES (1, 'early', 3)");
-    write(joiner, "INSERT INTO t(id) VALUES (2)");
-    Peers.sendMissing(one, joiner);
-    joiner.raiseInitialCausalLength(one.initialCausalLength());
-    assertThat(joiner.upgradeLocalRows()).hasSize(1);
-    syncAll(joiner, one);
-    syncAll(joiner, two);
-    syncAll(one, two);
-    for (Replica replica : opened) {
-      assertThat(text(replica, "SELECT * FROM t")).isEqualTo("1 early 3 2 known 0");
-      assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
-      assertConsistent(replica);
-    }
-  }
-
   /// Each replica removes the causally stable tombstones at different times.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -186,7 +163,9 @@ class ReaperTest {
       assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
       assertConsistent(replica);
     }
-    assertThat(one.initialCausalLength()).as("tombstones were removed").isGreaterThan(3);
+    assertThat(one.tables().initialLengths().of("t"))
+        .as("tombstones were removed")
+        .isGreaterThan(3);
   }
 
   private static String statement(SplittableRandom random) {

@@ -438,29 +438,6 @@ class RenamingTest {
   }
 
   @Test
-  void replayedWritesFollowRenamesInTheNewDatabase() {
-    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 1), (2, 2)");
-    try (Replica retired = replica(3)) {
-      Peers.sendMissing(a, retired);
-      run(
-          retired,
-          "INSERT INTO t VALUES (3, 3)",
-          "UPDATE t SET x = 9 WHERE id = 1",
-          "DELETE FROM t WHERE id = 2");
-      run(
-          a,
-          "ALTER TABLE t RENAME x TO y",
-          "ALTER TABLE t RENAME id TO k",
-          "ALTER TABLE t RENAME TO u",
-          "CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
-      assertThat(LocalWriteReplayer.replay(retired, a.versionVector(), a::transact).rejected())
-          .isZero();
-    }
-    assertOnBoth("SELECT k, y FROM u", "1,9 3,3");
-    assertOnBoth("SELECT count(*) FROM t", "0");
-  }
-
-  @Test
   void newClusterFromBackupKeepsRenamedTables(@TempDir Path directory) {
     Path file = directory.resolve("copy.db");
     var clock = new HybridClock(() -> 1_000_000_000L);

@@ -40,7 +40,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -437,16 +436,13 @@ class StoreTest {
 
   @Test
   void tombstoneGcCanBeEnabledAtRunTime() {
-    var seconds = new AtomicLong(1);
     var config =
         StoreConfig.of(ReplicaConfig.file(directory.resolve("aging.db"), new ActorId(0, 9)));
-    try (Store store =
-        Store.open(config, new HybridClock(() -> seconds.get() * 1_000_000_000L), _ -> {})) {
+    try (Store store = Store.open(config, new HybridClock(() -> 1_000_000_000L), _ -> {})) {
       store.applySchema(Deadline.NONE, List.of(SCHEMA));
       execute(store, "INSERT INTO t VALUES (1, 'x')");
       execute(store, "DELETE FROM t");
-      seconds.set(1_000);
-      store.allowTombstoneGc(500, Duration.ZERO);
+      store.allowTombstoneGc(Duration.ofDays(2).toSeconds(), Duration.ZERO);
       store.reconfigure(
           config.with(
               new ReaperConfig(

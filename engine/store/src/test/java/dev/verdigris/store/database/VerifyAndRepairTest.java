@@ -258,22 +258,34 @@ class VerifyAndRepairTest {
   }
 
   @Test
-  void rowThatACollectedTombstoneMayHaveDeletedNeedsAMajority() throws Exception {
+  void rowThatACollectedTombstoneMayHaveDeletedIsKeptAndListed() throws Exception {
     try (VerifiedCluster cluster = filled(3)) {
       cluster.write(0, "DELETE FROM t WHERE id = 7");
       cluster.sync(0, 2);
       cluster.claimLatest(1, 0);
       collectTombstones(cluster.get(0));
       collectTombstones(cluster.get(2));
-      cluster.down.add(2);
-      assertThat(cluster.verify(0, 1, ALL))
-          .containsExactly("0 (7) MISSING_ROW UNDECIDED", "1 (7) EXTRA_ROW UNDECIDED");
-
-      cluster.down.clear();
-      cluster.damage(1, "DELETE FROM t WHERE id = 9; DELETE FROM t__vg_clock WHERE id = 9");
-      assertThat(cluster.verify(0, 1, ALL))
-          .containsExactly("1 (7) EXTRA_ROW REPAIRED", "1 (9) MISSING_ROW REPAIRED");
+      assertThat(cluster.verify(0, 1, ALL)).containsExactly("0 (7) MISSING_ROW REPAIRED");
+      assertThat(cluster.verify(2, 1, LOCAL)).containsExactly("2 (7) MISSING_ROW REPAIRED");
+      assertThat(
+              cluster
+                  .get(0)
+                  .connection()
+                  .query("SELECT cause || key FROM verdigris_discarded_writes")
+                  .texts())
+          .containsExactly("revived7");
       cluster.assertConverged();
+    }
+  }
+
+  @Test
+  void staleNeighborDoesNotRestoreRowsThatAComparisonHasRemoved() throws Exception {
+    try (VerifiedCluster cluster = filled(3)) {
+      cluster.write(0, "DELETE FROM t WHERE id = 7");
+      collectTombstones(cluster.get(0));
+      Peers.compareKeys(cluster.get(1), cluster.get(0));
+      cluster.down.add(0);
+      assertThat(cluster.verify(1, 2, ALL)).isEmpty();
     }
   }
 

@@ -1,17 +1,19 @@
-package dev.verdigris.stability;
+package dev.verdigris.removal;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcDigest;
 import dev.verdigris.protocol.MemberRemovals;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Holds the [MemberRemovals] that this node knows, and decides when to send them to a peer.
-final class RemovalTracker {
+public final class RemovalTracker {
   /// How often unchanged removals are sent to the same peer, in case they were lost.
   static final Duration RESEND_INTERVAL = Duration.ofMinutes(5);
 
@@ -23,25 +25,41 @@ final class RemovalTracker {
   private MemberRemovals removals;
   private long digest;
 
-  RemovalTracker(ActorId self, MemberRemovals stored) {
+  public RemovalTracker(ActorId self, MemberRemovals stored) {
     this.self = self;
     this.removals = stored;
     this.digest = stored.digest();
   }
 
-  long digest() {
+  public long digest() {
     return digest;
   }
 
-  MemberRemovals removals() {
+  public MemberRemovals removals() {
     return removals;
+  }
+
+  /// Returns whether an operator has removed the member and it has not returned since.
+  public boolean isRemoved(ActorId member) {
+    return removals.isRemoved(member);
+  }
+
+  public List<ActorId> removedMembers() {
+    return removals.entries().keySet().stream().filter(this::isRemoved).toList();
+  }
+
+  /// Records an operator's removal of a member.
+  ///
+  /// @param now seconds since 1970
+  public void remove(ActorId member, long now, Consumer<? super Effect> out) {
+    merge(removals.with(member, true, now), now, out);
   }
 
   /// Adds removals. If this node itself was removed, it revokes that, as it is evidently not gone.
   ///
   /// @param now seconds since 1970
   /// @return whether anything changed
-  boolean merge(MemberRemovals other, long now, Consumer<? super Effect> out) {
+  public boolean merge(MemberRemovals other, long now, Consumer<? super Effect> out) {
     MemberRemovals merged = removals.merge(other);
     if (merged.equals(removals)) {
       return false;
@@ -58,7 +76,12 @@ final class RemovalTracker {
   }
 
   /// Returns the removals to send to a sync client now, or null if it does not need them.
-  @Nullable MemberRemovals takeFor(ActorId peer, Moment now) {
+  ///
+  /// @param client null if the client has sent no digest
+  public @Nullable MemberRemovals takeFor(ActorId peer, @Nullable GcDigest client, Moment now) {
+    if (client != null && client.removals() == digest) {
+      return null;
+    }
     Moment last = sentAt.get(peer);
     if (removals.entries().isEmpty()
         || last != null && now.since(last).compareTo(RESEND_INTERVAL) < 0) {

@@ -1,0 +1,48 @@
+package dev.verdigris.deletion;
+
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.GcHorizon;
+import dev.verdigris.verify.InitialLengths;
+import dev.verdigris.verify.TableRef;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The local database, as a [KeyComparison] uses it. Each call is one transaction.
+public interface LocalRows {
+  /// Adopts the peer's initial causal lengths, and records that a comparison is incomplete.
+  ///
+  /// @return all tables that have clocks
+  List<TableRef> begin(InitialLengths lengths);
+
+  /// Reads the next live rows of a table whose causal length is below a limit.
+  ///
+  /// @param after null at the start of the table
+  Page read(TableRef table, @Nullable PackedKey after, long lengthBelow);
+
+  /// [Judges][AbsentRow#judge] the rows as they are now. Removes the deleted ones, and lists the undecided ones.
+  Outcome resolve(TableRef table, VerifyResponse.Absent absent);
+
+  /// Adopts the peer's horizon, and records that the comparison is complete.
+  void finish(GcHorizon horizon);
+
+  /// Adopts a peer's marks without comparing any key.
+  default void adopt(Effect.AdoptHorizon task) {
+    begin(InitialLengths.ofAllTables(task.initialCausalLength()));
+    finish(task.horizon());
+  }
+
+  /// @param stoppedAt the last key that was scanned, or null at the end of the table
+  record Page(VerifyRequest.FindAbsent request, @Nullable PackedKey stoppedAt) {}
+
+  /// Numbers of rows.
+  record Outcome(long removed, long undecided) {
+    public static final Outcome NONE = new Outcome(0, 0);
+
+    Outcome plus(Outcome other) {
+      return new Outcome(removed + other.removed, undecided + other.undecided);
+    }
+  }
+}

@@ -1,0 +1,265 @@
+package dev.verdigris.deletion;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcHorizon;
+import dev.verdigris.protocol.GcWatermarks;
+import dev.verdigris.protocol.Need;
+import dev.verdigris.protocol.SyncState;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Stops sync between two nodes while one of them is stale, and has this node compare its keys if it is
+/// the one.
+///
+/// A node is *stale* towards a peer if it lacks a version that the peer's [GcHorizon] covers and its
+/// own does not. It would receive that version without its deletions, and would send rows that the
+/// peer can no longer recognize as deleted.
+public final class SyncGate {
+  /// A peer that has not caught up may lack the versions that prove a deletion. A stale node looks
+  /// for a better one for this long, unless it has no rows to judge.
+  static final Duration PEER_SEARCH_TIME = Duration.ofSeconds(15);
+
+  /// Leaves time to sync with other peers after a comparison has failed.
+  static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  private final Function<ActorId, RangeSet> contested;
+  private GcHorizon horizon;
+  private long appliedWatermark;
+
+  /// The live members that run release 0.4.0 and are stale. Only an upgrade helps them.
+  private final TreeSet<ActorId> staleLegacyMembers = new TreeSet<>();
+
+  private @Nullable Report report;
+  private @Nullable Comparison comparison;
+  private @Nullable Moment retryAt;
+
+  /// The last peer towards which this node was found stale, and the time of the first such finding.
+  private record Report(ActorId peer, Moment since) {}
+
+  /// @param watermarkAfter the applied watermark to adopt on success
+  private record Comparison(
+      Effect effect, GcHorizon target, long watermarkAfter, boolean isStarted) {}
+
+  /// @param contested returns the versions of an actor that may denote more than one transaction
+  public SyncGate(TombstoneGcState stored, Function<ActorId, RangeSet> contested) {
+    this.contested = contested;
+    horizon = stored.horizon();
+    appliedWatermark = stored.appliedWatermark();
+  }
+
+  /// Returns whether this node may request changes from a peer. If not, it may be [#isComparing] now.
+  public boolean admits(PeerState peer, SyncState local, Moment now, Consumer<? super Effect> out) {
+    InvariantViolationError.check(
+        comparison == null, "a node must not sync while it compares keys");
+    if (peer.isLegacyCollector()) {
+      return admitsLegacyCollector(peer, local, now, out);
+    }
+    if (!isStale(local, horizon, peer.horizon().entries())) {
+      withdrawReportOf(peer.actor(), out);
+      return !isStale(peer.versions(), peer.horizon(), entriesFor(peer));
+    }
+    Duration staleFor = now.since(report(peer.actor(), false, now, out).since());
+    boolean mayFindBetterPeer =
+        !peer.isCaughtUp() && !peer.isOnlyPeer() && staleFor.compareTo(PEER_SEARCH_TIME) < 0;
+    if (!mayFindBetterPeer || local.actors().isEmpty()) {
+      plan(
+          new Comparison(
+              new Effect.CompareKeys(peer.actor(), peer.horizon()), peer.horizon(), 0, false),
+          now);
+    }
+    return false;
+  }
+
+  /// A contested version counts as missing, because the node may have the other transaction of that number.
+  private boolean isStale(SyncState node, GcHorizon own, Stream<GcHorizon.Entry> other) {
+    return other.anyMatch(
+        entry -> {
+          RangeSet needed = own.uncovered(entry);
+          return !needed.isEmpty()
+              && !completeVersions(node, entry.actor())
+                  .minus(contested.apply(entry.actor()))
+                  .containsAll(needed);
+        });
+  }
+
+  private Stream<GcHorizon.Entry> entriesFor(PeerState peer) {
+    return peer.groups().stream().flatMap(horizon::entries);
+  }
+
+  private static RangeSet completeVersions(SyncState node, ActorId actor) {
+    return node.actors().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
+  }
+
+  /// Release 0.4.0 has watermarks in place of a horizon, and takes no part in a comparison.
+  private boolean admitsLegacyCollector(
+      PeerState peer, SyncState local, Moment now, Consumer<? super Effect> out) {
+    boolean isPeerStale =
+        entriesFor(peer)
+            .anyMatch(
+                entry ->
+                    completeVersions(local, entry.actor())
+                        .minus(completeVersions(peer.versions(), entry.actor()))
+                        .intersects(1, entry.version()));
+    if (isPeerStale) {
+      return false;
+    }
+    GcWatermarks watermarks = peer.watermarks();
+    boolean hasCollected = watermarks.initialCausalLength() > 1;
+    if (!hasCollected
+        || appliedWatermark >= watermarks.gcWatermark()
+        || hasAllVersionsOf(peer, local)) {
+      withdrawReportOf(peer.actor(), out);
+      return true;
+    }
+    if (appliedWatermark == 0) {
+      GcHorizon all = GcHorizon.ofHeads(peer.versions().actors());
+      plan(
+          new Comparison(
+              new Effect.AdoptHorizon(all, watermarks.initialCausalLength()),
+              all,
+              watermarks.appliedWatermark(),
+              false),
+          now);
+    } else {
+      report(peer.actor(), true, now, out);
+    }
+    return false;
+  }
+
+  private static boolean hasAllVersionsOf(PeerState peer, SyncState local) {
+    return peer.versions().actors().entrySet().stream()
+        .allMatch(
+            each ->
+                completeVersions(local, each.getKey())
+                    .containsAll(each.getValue().completeVersions()));
+  }
+
+  private Report report(
+      ActorId peer, boolean needsUpgrade, Moment now, Consumer<? super Effect> out) {
+    report = new Report(peer, report == null ? now : report.since());
+    out.accept(new Effect.EmitEvent(new Event.Staleness(peer, needsUpgrade)));
+    return report;
+  }
+
+  private void withdrawReportOf(ActorId peer, Consumer<? super Effect> out) {
+    if (isStaleTowards(peer)) {
+      withdrawReport(out);
+    }
+  }
+
+  private void withdrawReport(Consumer<? super Effect> out) {
+    report = null;
+    out.accept(new Effect.EmitEvent(new Event.Staleness(null, false)));
+  }
+
+  private void plan(Comparison next, Moment now) {
+    if (retryAt == null || !retryAt.isAfter(now)) {
+      comparison = next;
+    }
+  }
+
+  /// Returns whether this node has last found itself stale towards this peer. Only another sync with the
+  /// peer shows whether it still is.
+  public boolean isStaleTowards(ActorId peer) {
+    return report != null && report.peer().equals(peer);
+  }
+
+  /// Returns whether a comparison is planned or running. Sync must pause until it ends, because it
+  /// would miss rows that arrive meanwhile.
+  public boolean isComparing() {
+    return comparison != null;
+  }
+
+  /// Starts a planned comparison. Call this when all changes from sync have been applied.
+  public void startComparison(Consumer<? super Effect> out) {
+    if (comparison != null && !comparison.isStarted()) {
+      comparison =
+          new Comparison(
+              comparison.effect(), comparison.target(), comparison.watermarkAfter(), true);
+      out.accept(comparison.effect());
+    }
+  }
+
+  public void onCompared(boolean succeeded, Moment now, Consumer<? super Effect> out) {
+    Comparison ended = Objects.requireNonNull(comparison);
+    comparison = null;
+    if (!succeeded) {
+      retryAt = now.plus(RETRY_DELAY);
+      return;
+    }
+    InvariantViolationError.check(
+        ended.target().entries().allMatch(entry -> horizon.uncovered(entry).isEmpty()),
+        "a comparison must end by adopting the peer's horizon");
+    appliedWatermark = Math.max(appliedWatermark, ended.watermarkAfter());
+    withdrawReport(out);
+  }
+
+  public void onHorizonRaised(GcHorizon added) {
+    horizon = horizon.withAll(added.entries());
+  }
+
+  /// Records that this node has everything that a peer had.
+  public void onCaughtUp(ActorId peer, GcWatermarks watermarks, Consumer<? super Effect> out) {
+    appliedWatermark = Math.max(appliedWatermark, watermarks.appliedWatermark());
+    staleLegacyMembers.remove(peer);
+    if (comparison == null) {
+      withdrawReportOf(peer, out);
+    }
+  }
+
+  /// Returns whether a request includes a version that may have lost deletions without the client's
+  /// knowledge.
+  ///
+  /// @param known the horizon against which the client has checked itself
+  public boolean mayOmitDeletions(Need need, GcHorizon known) {
+    RangeSet unknown =
+        known.uncovered(new GcHorizon.Entry(need.actor(), horizon.versionOf(need.actor())));
+    return switch (need) {
+      case Need.Whole(_, var versions) ->
+          unknown.intersects(versions.first().value(), versions.last().value());
+      case Need.Part(_, var version, _) -> unknown.contains(version.value());
+    };
+  }
+
+  /// Records that this node has rejected the request of a member that runs release 0.4.0.
+  public void onLegacyMemberRejected(ActorId member) {
+    staleLegacyMembers.add(member);
+  }
+
+  /// Drops what concerns members that are down. Call this periodically.
+  public void retainPeers(Set<ActorId> live, Consumer<? super Effect> out) {
+    staleLegacyMembers.retainAll(live);
+    if (report != null && comparison == null && !live.contains(report.peer())) {
+      withdrawReport(out);
+    }
+  }
+
+  public GcHorizon horizon() {
+    return horizon;
+  }
+
+  /// Returns the watermarks for peers of release 0.4.0. Without a GC watermark, they never make such a
+  /// peer rebuild its database, and they stop its collection.
+  public GcWatermarks watermarks() {
+    return new GcWatermarks(appliedWatermark, 0, 1);
+  }
+
+  /// Returns the live members that run release 0.4.0 and cannot sync with this node until they are upgraded.
+  public List<ActorId> staleLegacyMembers() {
+    return List.copyOf(staleLegacyMembers);
+  }
+}

@@ -1,0 +1,101 @@
+package dev.verdigris.crr.tables;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.GcHorizon;
+import dev.verdigris.sqlite.Rows;
+import dev.verdigris.verify.InitialLengths;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Stores what takes the place of collected tombstones: the [GcHorizon] and the [InitialLengths]. Each
+/// entry is a row of `__vg_state`, and only grows. Works within the caller's transaction.
+public final class GcMarks {
+  private static final String BASE_LENGTH = "first_life";
+
+  /// Followed by a table's identity.
+  private static final String TABLE_LENGTH = "initial length:";
+
+  /// Followed by an actor ID.
+  private static final String HORIZON = "horizon:";
+
+  private static final String COMPARING = "comparing keys";
+
+  private final EngineSql sql;
+
+  public GcMarks(EngineSql sql) {
+    this.sql = sql;
+  }
+
+  public InitialLengths lengths() {
+    var byTable = new TreeMap<String, Long>();
+    withPrefix(TABLE_LENGTH).forEach(row -> byTable.put(row.requireText(0), row.columnLong(1)));
+    return new InitialLengths(
+        sql.state(BASE_LENGTH).firstOr(1L, row -> row.columnLong(0)), byTable);
+  }
+
+  /// @return whether any length has changed, in which case the caller must recreate the triggers
+  public boolean raise(InitialLengths lengths) {
+    boolean changed = false;
+    if (lengths.base() > 1 && raise(BASE_LENGTH, lengths.base())) {
+      DatabaseFormat.Feature.TOMBSTONE_GC.markUsed(sql);
+      changed = true;
+    }
+    for (Map.Entry<String, Long> table : lengths.byTable().entrySet()) {
+      if (raise(TABLE_LENGTH + table.getKey(), table.getValue())) {
+        DatabaseFormat.Feature.GC_HORIZON.markUsed(sql);
+        changed = true;
+      }
+    }
+    return changed;
+  }
+
+  public void raise(GcHorizon horizon) {
+    horizon.entries().forEach(entry -> raise(HORIZON + entry.actor(), entry.version()));
+  }
+
+  private boolean raise(String key, long value) {
+    sql.get(
+            "INSERT INTO __vg_state VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = ?2 WHERE"
+                + " value < ?2")
+        .bindText(1, key)
+        .bindLong(2, value)
+        .run();
+    return sql.connection().changes() > 0;
+  }
+
+  public GcHorizon horizon() {
+    GcHorizon[] horizon = {GcHorizon.EMPTY};
+    withPrefix(HORIZON)
+        .forEach(
+            row ->
+                horizon[0] = horizon[0].with(ActorId.parse(row.requireText(0)), row.columnLong(1)));
+    return horizon[0];
+  }
+
+  /// See [GcHorizon#versionOf].
+  public long horizonOf(ActorId actor) {
+    return sql.state(HORIZON + actor).firstOr(0L, row -> row.columnLong(0));
+  }
+
+  /// Returns whether a comparison of keys may have removed rows without having raised the horizon.
+  public boolean isComparing() {
+    return sql.state(COMPARING).exist();
+  }
+
+  public void setComparing(boolean isComparing) {
+    sql.get(
+            isComparing
+                ? "REPLACE INTO __vg_state VALUES (?1, 1)"
+                : "DELETE FROM __vg_state WHERE key = ?1")
+        .bindText(1, COMPARING)
+        .run();
+  }
+
+  /// Selects the rest of each key, and its value. The semicolon follows the colon in ASCII.
+  private Rows withPrefix(String prefix) {
+    return sql.query(
+        "SELECT substr(key, length(?1) + 1), value FROM __vg_state WHERE key >= ?1 AND key < ?2",
+        prefix,
+        prefix.replace(':', ';'));
+  }
+}

@@ -1,0 +1,48 @@
+package dev.verdigris.store.database;
+
+import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.model.PackedKey;
+import dev.verdigris.protocol.GcHorizon;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.reader.ReadService;
+import dev.verdigris.store.writer.ClusterWrites;
+import dev.verdigris.store.writer.Writer;
+import dev.verdigris.verify.InitialLengths;
+import dev.verdigris.verify.TableRef;
+import dev.verdigris.verify.VerifyResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the local steps of a comparison of keys on the threads of a [Store]. The methods block.
+final class StoreRows implements LocalRows {
+  private final Writer writer;
+  private final ClusterWrites writes;
+  private final ReadService reads;
+
+  StoreRows(Writer writer, ClusterWrites writes, ReadService reads) {
+    this.writer = writer;
+    this.writes = writes;
+    this.reads = reads;
+  }
+
+  @Override
+  public List<TableRef> begin(InitialLengths lengths) {
+    return writer.callLocal(
+        Deadline.NONE, replica -> replica.tombstones().beginComparison(lengths));
+  }
+
+  @Override
+  public LocalRows.Page read(TableRef table, @Nullable PackedKey after, long lengthBelow) {
+    return reads.readContent(content -> content.readKeys(table, after, lengthBelow));
+  }
+
+  @Override
+  public LocalRows.Outcome resolve(TableRef table, VerifyResponse.Absent absent) {
+    return writes.resolveAbsent(table, absent);
+  }
+
+  @Override
+  public void finish(GcHorizon horizon) {
+    writer.runLocal(replica -> replica.tombstones().finishComparison(horizon));
+  }
+}

@@ -1,0 +1,266 @@
+package dev.verdigris.store.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.crr.check.Checker;
+import dev.verdigris.crr.reap.Reaper;
+import dev.verdigris.crr.types.CheckProgress;
+import dev.verdigris.deletion.KeyComparison;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.RangeSet;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.GcHorizon;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ReaperConfig;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.replica.WriteSession;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.verify.InitialLengths;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tests how a stale replica learns of deletions whose tombstones its peer has collected.
+class KeyComparisonTest {
+  private static final String TABLE = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
+  private static final String IDS = "SELECT id FROM t";
+  private static final String LISTED =
+      "SELECT concat_ws(' ', cause, key, column_name, value) FROM verdigris_discarded_writes";
+
+  private final HybridClock clock = new HybridClock(() -> 1_800_000_000_000_000_000L);
+  private final List<Replica> opened = new ArrayList<>();
+  private final Replica peer = open(ReplicaConfig.memory(new ActorId(0, 1)), TABLE);
+  private final Replica stale = open(ReplicaConfig.memory(new ActorId(0, 2)), TABLE);
+
+  @BeforeEach
+  void shareTwoRows() {
+    write(peer, "INSERT INTO t VALUES (1, 'a', 'b'), (2, 'a', 'b')");
+    Peers.sendMissing(peer, stale);
+  }
+
+  @AfterEach
+  void close() {
+    opened.forEach(Replica::close);
+  }
+
+  @Test
+  void deletedRowIsRemovedWithItsLocalChildrenAndItsValuesAreListed() {
+    write(stale, "CREATE TABLE child(parent REFERENCES t ON DELETE CASCADE)");
+    write(stale, "INSERT INTO child VALUES (1), (2)");
+    write(stale, "UPDATE t SET b = 'offline'");
+    write(stale, "INSERT INTO t VALUES (3, 'new', 'new')");
+    deleteAndCollect("id = 1");
+    reunite();
+    assertThat(query(peer, "SELECT id || b FROM t")).containsExactly("2offline", "3new");
+    assertThat(query(stale, "SELECT parent FROM child")).containsExactly("2");
+    assertThat(query(stale, LISTED)).containsExactly("collected 1 a a", "delete 1 b offline");
+  }
+
+  @Test
+  void rowWhoseColumnsWereAllOverwrittenIsKeptAndListedOnce() {
+    write(stale, "UPDATE t SET a = 'x', b = 'y'");
+    deleteAndCollect("id = 1");
+    Peers.compareKeys(stale, peer);
+    reunite();
+    assertThat(query(peer, IDS)).containsExactly("1", "2");
+    assertThat(query(stale, LISTED)).containsExactly("revived 1");
+  }
+
+  @Test
+  void rowsOfAParkedVersionAreNotDeleted() {
+    write(stale, "INSERT INTO t VALUES (3, 'a', 'b')");
+    Peers.failClockInserts(peer, "NEW.id = 3");
+    Peers.sendMissing(stale, peer);
+    deleteAndCollect("id = 1");
+    Peers.compareKeys(stale, peer);
+    assertThat(query(stale, IDS)).containsExactly("2", "3");
+  }
+
+  @Test
+  void rowThatHasLostItsClockOnThePeerIsNotDeleted() {
+    deleteAndCollect("id = 1");
+    peer.connection().exec("DELETE FROM t__vg_clock WHERE id = 2");
+    Peers.compareKeys(stale, peer);
+    assertThat(query(stale, IDS)).containsExactly("2");
+  }
+
+  @Test
+  void rowsInThePeersShadowStorageAreNotDeleted() {
+    write(peer, "DELETE FROM t WHERE id = 1");
+    Replica withoutTable = open(ReplicaConfig.memory(new ActorId(0, 3)));
+    Peers.sendMissing(peer, withoutTable);
+    collect(withoutTable);
+    Peers.compareKeys(stale, withoutTable);
+    assertThat(query(stale, IDS)).containsExactly("2");
+  }
+
+  @Test
+  void insertUnderAVersionThatACopyOfTheDiskHasUsedIsKept() {
+    Replica copy = open(ReplicaConfig.image(peer.image()));
+    deleteAndCollect("id = 1");
+    write(copy, "INSERT INTO t VALUES (3, 'a', 'b')");
+    Peers.compareKeys(copy, peer);
+    assertThat(query(copy, IDS)).contains("3");
+  }
+
+  @Test
+  void rowThatIsReplacedDuringTheComparisonIsKept() {
+    deleteAndCollect("true");
+    comparison()
+        .run(
+            request -> {
+              if (request instanceof VerifyRequest.FindAbsent) {
+                write(stale, "REPLACE INTO t VALUES (2, 'new', 'new')");
+              }
+              return peer.verify(request, _ -> {});
+            });
+    assertThat(query(stale, IDS)).containsExactly("2");
+  }
+
+  @Test
+  void interruptedComparisonAdoptsNoHorizonAndIsRepeated() {
+    write(peer, "INSERT INTO t(id) SELECT value FROM generate_series(3, 5000)");
+    Peers.sendMissing(peer, stale);
+    deleteAndCollect("id IN (1, 4096, 4097, 5000)");
+    var requests = new AtomicInteger();
+    assertThatThrownBy(
+            () ->
+                comparison()
+                    .run(
+                        request ->
+                            requests.incrementAndGet() > 2
+                                ? new VerifyResponse.Failed(
+                                    VerifyResponse.Cause.UNREACHABLE, "gone")
+                                : peer.verify(request, _ -> {})))
+        .hasMessage("gone");
+    assertThat(stale.loadGcState().horizon()).isEqualTo(GcHorizon.EMPTY);
+    assertThat(Peers.compareKeys(stale, peer).removed()).isEqualTo(2);
+    reunite();
+  }
+
+  @Test
+  void pushedUpdateOfACollectedRowIsLeftToSync() {
+    write(stale, "UPDATE t SET a = 'x' WHERE id = 1");
+    write(stale, "UPDATE t SET a = 'x' WHERE id = 2");
+    deleteAndCollect("id = 1");
+    peer.apply(new Effect.Apply(Peers.writtenBy(stale), List.of(), RangeSet.of(0, 1)));
+    assertThat(query(peer, "SELECT id || a FROM t")).containsExactly("2x");
+    assertThat(peer.versionVector().get(stale.actor()).gaps()).isEqualTo(RangeSet.of(1, 1));
+  }
+
+  @Test
+  void keyThatIsReinsertedAfterTheComparisonBeatsARemainingTombstone() {
+    Replica keeper = open(ReplicaConfig.memory(new ActorId(0, 3)), TABLE);
+    write(peer, "DELETE FROM t");
+    Peers.sendMissing(peer, keeper);
+    collect(peer);
+    reunite();
+    write(stale, "INSERT INTO t(id) VALUES (1)");
+    Peers.sendMissing(stale, keeper);
+    assertThat(query(keeper, IDS)).containsExactly("1");
+  }
+
+  @Test
+  void collectionChangesNeitherOtherTablesNorTheRecordsOfUsers() {
+    peer.applySchema(List.of(TABLE, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL, a)"));
+    for (String sql :
+        List.of(
+            "INSERT INTO __vg_protected VALUES ('users', 'app', 'x')",
+            "DELETE FROM __vg_protected")) {
+      peer.transact(
+          session -> {
+            ((WriteSession) session)
+                .writeProtected(
+                    connection -> {
+                      try (Statement statement = connection.prepare(sql)) {
+                        statement.run();
+                      }
+                    });
+            return true;
+          });
+    }
+    deleteAndCollect("true");
+    assertThat(peer.tables().initialLengths()).isEqualTo(InitialLengths.NONE.with("t", 3));
+    assertThat(query(peer, "SELECT name FROM __vg_protected__vg_clock")).containsExactly("app");
+  }
+
+  @Test
+  void horizonIsDerivedFromTheWatermarkOfAnEarlierRelease() {
+    write(peer, "UPDATE t SET a = 'later' WHERE id = 2");
+    peer.connection()
+        .exec(
+            """
+            UPDATE __vg_log SET ts = 1700000000 << 32 WHERE version = 1;
+            INSERT INTO __vg_state VALUES ('first_life', 3), ('standing', '1790000000 1750000000 0 9')
+            """);
+    TombstoneGcState upgraded = open(ReplicaConfig.image(peer.image())).loadGcState();
+    assertThat(upgraded.horizon()).isEqualTo(GcHorizon.EMPTY.with(peer.actor(), 1));
+    assertThat(upgraded.appliedWatermark()).isEqualTo(1_790_000_000);
+  }
+
+  @Test
+  void nodeThatWasJoiningUnderAnEarlierReleaseHasAppliedNothing() {
+    peer.connection()
+        .exec("INSERT INTO __vg_state VALUES ('standing', '1790000000 0 1750000000 9')");
+    assertThat(open(ReplicaConfig.image(peer.image())).loadGcState().appliedWatermark()).isZero();
+  }
+
+  @Test
+  void onlyHostOwnedTablesHaveARetentionByDefault() {
+    assertThat(
+            Stream.of("discovery_services", "discovery_kv", "discovery_queries", "t")
+                .filter(table -> ReaperConfig.OFF.retentionOf(table, Duration.ZERO) != null))
+        .containsExactly("discovery_services");
+  }
+
+  private Replica open(ReplicaConfig config, String... schema) {
+    Replica replica = Replica.open(config, clock);
+    opened.add(replica);
+    if (schema.length > 0) {
+      replica.applySchema(List.of(schema));
+    }
+    return replica;
+  }
+
+  private KeyComparison comparison() {
+    return new KeyComparison(
+        new Effect.CompareKeys(peer.actor(), peer.loadGcState().horizon()),
+        stale.localRows(_ -> {}));
+  }
+
+  private void deleteAndCollect(String condition) {
+    write(peer, "DELETE FROM t WHERE " + condition);
+    collect(peer);
+  }
+
+  private static void collect(Replica replica) {
+    Reaper.Rules all = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
+    assertThat(replica.reap(all)).as("the first scan only stores the marks").isZero();
+    assertThat(replica.reap(all)).isPositive();
+  }
+
+  private void reunite() {
+    Peers.compareKeys(stale, peer);
+    Peers.sendMissing(peer, stale);
+    Peers.sendMissing(stale, peer);
+    assertThat(stale.digest()).isEqualTo(peer.digest());
+    assertThat(Checker.check(stale.connection(), CheckProgress.NONE).findings()).isEmpty();
+  }
+
+  private static void write(Replica replica, String sql) {
+    replica.transact(session -> session.execute(sql));
+  }
+
+  private static List<String> query(Replica replica, String sql) {
+    return replica.connection().query(sql).texts();
+  }
+}

@@ -1,0 +1,59 @@
+package dev.verdigris.sim;
+
+import dev.verdigris.deletion.KeyComparison;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.verify.VerifyRequest;
+import dev.verdigris.verify.VerifyResponse;
+import java.time.Duration;
+
+/// Runs a [KeyComparison] in virtual time, so that writes and faults occur between its steps.
+final class SimKeyComparison {
+  /// The time of a request or a response, including the database work.
+  private static final Duration ONE_WAY_TIME = Duration.ofMillis(40);
+
+  private final World world;
+  private final SimProcess process;
+  private final Effect.CompareKeys task;
+  private final KeyComparison comparison;
+
+  SimKeyComparison(World world, SimProcess process, Effect.CompareKeys task) {
+    this.world = world;
+    this.process = process;
+    this.task = task;
+    comparison = new KeyComparison(task, process.host().store.localRows());
+  }
+
+  void start() {
+    perform(comparison.first());
+  }
+
+  private void perform(KeyComparison.Step step) {
+    switch (step) {
+      case KeyComparison.Step.Ask(var request) ->
+          process.later(ONE_WAY_TIME, () -> deliver(respond(request)));
+      case KeyComparison.Step.Failed _ -> process.handle(new Input.KeysCompared(false));
+      case KeyComparison.Step.Done(var outcome) -> {
+        world.counters.missedDeletions += outcome.removed();
+        process.handle(new Input.HorizonRaised(task.horizon()));
+        process.handle(new Input.KeysCompared(true));
+      }
+    }
+  }
+
+  private VerifyResponse respond(VerifyRequest request) {
+    for (SimHost peer : world.hosts) {
+      if (peer.isUp()
+          && peer.actor.equals(task.peer())
+          && !world.network.isCutEitherWay(process.host().index, peer.index)) {
+        return peer.store.verify(request);
+      }
+    }
+    return new VerifyResponse.Failed(
+        VerifyResponse.Cause.UNREACHABLE, "the peer is down or partitioned");
+  }
+
+  private void deliver(VerifyResponse response) {
+    process.later(ONE_WAY_TIME, () -> process.repair(() -> perform(comparison.next(response))));
+  }
+}
