@@ -49,11 +49,11 @@ def test_compromised_host_is_shut_out_despite_full_disks(cluster: Cluster) -> No
     await_equal(partial(peers, other), 0)
 
 
-def test_previous_release_rejects_a_user_with_a_policy(cluster: Cluster) -> None:
-    new, old = cluster.create("new", "old", launcher=launchers.previous())
+def test_release_0_3_0_rejects_a_user_with_a_policy(cluster: Cluster) -> None:
+    new, old = cluster.create("new", "old", launcher=launchers.release("0.3.0"))
     old.launcher = launchers.current()  # The package is upgraded before the node restarts.
     old.run_rejected("user", "add", "early", "--services", "blog")
-    old.launcher = launchers.previous()
+    old.launcher = launchers.release("0.3.0")
     new.stop()
     new.launcher = launchers.current()
     cluster.start(new)

@@ -24,7 +24,7 @@ def add_past_hosts(host: Host, actors: list[bytes], epoch: int) -> None:
 
 
 def test_rolling_upgrade_recovers_from_the_actor_limit(cluster: Cluster) -> None:
-    a, b = cluster.create("a", "b", launcher=launchers.previous())
+    a, b = cluster.create("a", "b", launcher=launchers.release("0.3.0"))
     cluster.stop()
     actors = [uuid.uuid4().bytes for _ in range(ACTORS_MAX)]
     epoch = int(time.time() - 86_400) << 30
@@ -32,7 +32,7 @@ def test_rolling_upgrade_recovers_from_the_actor_limit(cluster: Cluster) -> None
         add_past_hosts(host, actors, epoch)
     cluster.start(a, b)
 
-    c = cluster.new_host("c", launchers.previous())
+    c = cluster.new_host("c", launchers.release("0.3.0"))
     c.set_up("join", cluster.token)
     c.launch()
     await_equal(lambda: c.health()["members"], 2)

@@ -109,7 +109,7 @@ def test_peer_of_0_2_0_is_reported_until_it_is_upgraded_to_0_3_0(cluster: Cluste
     await_true("the warning", lambda: message in a.log.read_text())
     assert "to 0.3.0 first" in b.run_rejected("node", "renew")
 
-    switch(cluster, b, launchers.previous())
+    switch(cluster, b, launchers.release("0.3.0"))
     b.run("node", "renew")
 
 

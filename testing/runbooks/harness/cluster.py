@@ -2,7 +2,7 @@
 
 import re
 import secrets
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
@@ -51,9 +51,16 @@ class Cluster:
         self.hosts.append(host)
         return host
 
-    def create(self, *names: str, launcher: Path | None = None) -> list[Host]:
+    def create(
+        self,
+        *names: str,
+        launcher: Path | None = None,
+        prepare: Callable[[Host], None] = lambda _: None,
+    ) -> list[Host]:
         """Runs `init` on the first host and `join` on the others. Each registers `SERVICE`."""
         first, *others = hosts = [self.new_host(name, launcher) for name in names]
+        for host in hosts:
+            prepare(host)
         self.token = join_token(first.set_up("init"))
         first.start()
         for host in others:

@@ -28,6 +28,7 @@ METRICS_PORT = 19090
 # These nodes run too briefly to profit from the C2 compiler, which takes a third of their CPU time.
 _JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:+UseSerialGC"
 _REQUEST_TIMEOUT_SECONDS = 60
+_NO_CHECK_TIME = 0x200000  # OpenSSL's X509_V_FLAG_NO_CHECK_TIME
 
 SCHEMA = """
 CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '');
@@ -93,6 +94,7 @@ class Host:
             "telemetry.prometheus.bind_addr": f"{ip}:{METRICS_PORT}",
         }
         self.variables = {"VERDIGRIS_JAVA_OPTS": os.getenv("VERDIGRIS_JAVA_OPTS", _JAVA_OPTIONS)}
+        self.has_shifted_clock = False  # Its certificate may then not be valid yet.
         self._process: subprocess.Popen[bytes] | None = None
         self._log_start = 0
         (directory / "schema").mkdir(parents=True)
@@ -246,6 +248,8 @@ class Host:
         """Sends a request to the HTTP API, by default with the host's admin token."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(self.pki / "ca.pem")
+        if self.has_shifted_clock:
+            context.verify_flags |= _NO_CHECK_TIME
         connection = HTTPSConnection(
             self.ip, API_PORT, timeout=_REQUEST_TIMEOUT_SECONDS, context=context
         )

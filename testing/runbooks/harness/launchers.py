@@ -6,7 +6,7 @@ from functools import cache
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[3]
-COMMITS = {"0.1.0": "88a1a334", "0.2.0": "f242e8e4", "0.3.0": "f63b2a88"}
+COMMITS = {"0.1.0": "88a1a334", "0.2.0": "f242e8e4", "0.3.0": "f63b2a88", "0.4.0": "fdd6cdf7"}
 
 
 def current() -> Path:
@@ -21,7 +21,7 @@ def current() -> Path:
 
 def previous() -> Path:
     """Returns the launcher that VERDIGRIS_PREVIOUS specifies, or that of the previous release."""
-    return Path(os.environ.get("VERDIGRIS_PREVIOUS") or release("0.3.0"))
+    return Path(os.environ.get("VERDIGRIS_PREVIOUS") or release("0.4.0"))
 
 
 @cache
