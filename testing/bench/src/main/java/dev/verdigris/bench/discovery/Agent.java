@@ -1,11 +1,14 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ResourceUsage;
 import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A Verdigris node or a Consul agent, with its ports on loopback.
@@ -22,6 +25,27 @@ record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
   /// A condition that may fail while an agent starts.
   interface Condition {
     boolean isMet() throws IOException;
+  }
+
+  /// Returns this unstarted Verdigris node with a memory limit as its setting.
+  ///
+  /// @param directory contains the node's configuration
+  Agent withMemoryLimit(ProductSandbox sandbox, Path directory, long mebibytes) {
+    return startedBy(sandbox, directory, List.of("env", "VERDIGRIS_MEMORY_LIMIT_MIB=" + mebibytes));
+  }
+
+  /// Returns this unstarted Verdigris node with a wrapper command, which must execute its arguments.
+  Agent startedBy(ProductSandbox sandbox, Path directory, List<String> wrapper) {
+    var command = new ArrayList<>(wrapper);
+    command.addAll(
+        Cluster.verdigris(
+            List.of("agent", "--config", directory.resolve("config.toml").toString())));
+    return new Agent(
+        sandbox.server(directory.getFileName() + "-wrapped.log", "TERM", command),
+        http,
+        dns,
+        own,
+        metrics);
   }
 
   String get(String path) throws IOException {

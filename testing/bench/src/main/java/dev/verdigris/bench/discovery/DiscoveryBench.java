@@ -81,6 +81,7 @@ public final class DiscoveryBench {
       case LARGE_SERVICE -> "a service of 5";
       case CATALOG_SIZE, CATALOG_REGISTER -> "1,000 instances";
       case CATALOG_JOIN -> "a tenth of the instances";
+      case STALE_RETURN -> "a snapshot join";
     };
   }
 
@@ -105,6 +106,10 @@ public final class DiscoveryBench {
       case CATALOG_SIZE -> catalogSize().lookups();
       case CATALOG_REGISTER -> catalogSize().register();
       case CATALOG_JOIN -> catalogSize().join();
+      case STALE_RETURN -> {
+        stopClusters();
+        yield StaleReturn.measure(settings, sandbox);
+      }
     };
   }
 
@@ -156,18 +161,22 @@ public final class DiscoveryBench {
   }
 
   private Footprint footprint() throws InterruptedException {
-    catalogSize(); // stops the shared clusters
+    stopClusters();
     return new Footprint(settings, sandbox);
   }
 
-  /// Stops the two clusters, because the remaining workloads start their own.
   private CatalogSize catalogSize() throws InterruptedException {
+    stopClusters();
+    return new CatalogSize(settings, sandbox);
+  }
+
+  /// Stops the two clusters, because the remaining workloads start their own.
+  private void stopClusters() throws InterruptedException {
     if (verdigris != null) {
       verdigris.kill();
     }
     if (consul != null) {
       consul.kill();
     }
-    return new CatalogSize(settings, sandbox);
   }
 }

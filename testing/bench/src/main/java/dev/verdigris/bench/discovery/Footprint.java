@@ -1,7 +1,6 @@
 package dev.verdigris.bench.discovery;
 
 import dev.verdigris.bench.harness.ProductSandbox;
-import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
@@ -96,20 +95,11 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
   }
 
   private Agent confine(Agent unstarted, @Nullable Path cgroup) {
-    String script =
-        cgroup == null
-            ? "VERDIGRIS_MEMORY_LIMIT_MIB=" + LIMIT_MIB + " exec \"$@\""
-            : "echo $$ >\"$0/cgroup.procs\" && exec \"$@\"";
-    String config = sandbox.directory().resolve("confined1/config.toml").toString();
-    String launcher = System.getProperty(JavaCommand.LAUNCHER);
-    var command =
-        List.of("sh", "-c", script, String.valueOf(cgroup), launcher, "agent", "-c", config);
-    return new Agent(
-        sandbox.server("in-cgroup.log", "TERM", command),
-        unstarted.http(),
-        unstarted.dns(),
-        unstarted.own(),
-        unstarted.metrics());
+    Path directory = sandbox.directory().resolve("confined1");
+    String enter = "echo $$ >\"$0/cgroup.procs\" && exec \"$@\"";
+    return cgroup == null
+        ? unstarted.withMemoryLimit(sandbox, directory, LIMIT_MIB)
+        : unstarted.startedBy(sandbox, directory, List.of("sh", "-c", enter, cgroup.toString()));
   }
 
   /// Returns a limited child of the cgroup in [#CGROUP_PARENT], or null if that is not set.

@@ -16,7 +16,8 @@ public enum Workload {
   LARGE_SERVICE("large-service"),
   CATALOG_SIZE("catalog-size"),
   CATALOG_REGISTER("catalog-register"),
-  CATALOG_JOIN("catalog-join");
+  CATALOG_JOIN("catalog-join"),
+  STALE_RETURN("stale-return");
 
   private final String label;
 
