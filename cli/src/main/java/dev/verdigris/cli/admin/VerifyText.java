@@ -112,7 +112,7 @@ final class VerifyText {
             compared,
             count(peers.size(), "peer"),
             repaired + unrepaired == 0
-                ? "no differences found. Transactions that a node has yet to apply do not count"
+                ? "no differences found"
                 : String.format(
                     Locale.ROOT,
                     "%s, %,d repaired",

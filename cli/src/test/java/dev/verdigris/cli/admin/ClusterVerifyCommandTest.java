@@ -75,8 +75,7 @@ class ClusterVerifyCommandTest {
             .untilAsserted(
                 () ->
                     assertThat(verify(0).out())
-                        .contains("1 row in 1 table with 1 of 1 peer: no differences found.")
-                        .contains("Transactions that a node has yet to apply do not count"));
+                        .contains("1 row in 1 table with 1 of 1 peer: no differences found."));
         await()
             .pollInSameThread()
             .atMost(TIMEOUT)

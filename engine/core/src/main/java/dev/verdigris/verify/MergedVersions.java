@@ -25,6 +25,28 @@ public record MergedVersions(SortedMap<ActorId, RangeSet> byActor) {
         .allMatch(entry -> of(entry.getKey()).containsAll(entry.getValue()));
   }
 
+  MergedVersions plus(MergedVersions other) {
+    var union = new TreeMap<>(byActor);
+    other.byActor.forEach((actor, versions) -> union.merge(actor, versions, RangeSet::plus));
+    return new MergedVersions(union);
+  }
+
+  /// Returns how many of the `wanted` versions are missing here. A replica with too many actors lists
+  /// only some, and the others are then not counted.
+  long countMissing(MergedVersions wanted) {
+    boolean listsAll = byActor.keySet().stream().noneMatch(MergedVersions::isSummary);
+    return wanted.byActor.entrySet().stream()
+        .filter(entry -> !isSummary(entry.getKey()))
+        .filter(entry -> listsAll || byActor.containsKey(entry.getKey()))
+        .mapToLong(entry -> entry.getValue().minus(of(entry.getKey())).count())
+        .sum();
+  }
+
+  /// Returns whether this is the invented actor that stands for the omitted ones.
+  private static boolean isSummary(ActorId actor) {
+    return actor.high() == 0;
+  }
+
   private RangeSet of(ActorId actor) {
     return byActor.getOrDefault(actor, RangeSet.EMPTY);
   }

@@ -8,7 +8,7 @@ public record PeerStatus(State state, String detail) {
 
   public enum State {
     COMPARED,
-    /// One of the two nodes is missing so many versions that a comparison is pointless for now.
+    /// One of the two nodes is missing versions, so the rows that those wrote were not compared.
     BEHIND,
     /// One of the two nodes does not know a message of the other.
     UNSUPPORTED,

@@ -10,6 +10,7 @@ import dev.verdigris.verify.PeerStatus;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.Verification;
 import dev.verdigris.verify.VerifyOptions;
+import dev.verdigris.verify.VersionBarrier;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,16 +48,25 @@ final class RequestedRun extends FindingRecorder {
       var options = VerifyOptions.of(repair ? VerifyOptions.Repair.ALL : VerifyOptions.Repair.NONE);
       var verification = new Verification(replicas, replicas.peers(), options, this);
       tables = selected != null ? selected : verification.listTables();
+      Map<ActorId, PeerStatus> unequal =
+          tables.isEmpty() ? Map.of() : VersionBarrier.await(replicas, tables.getFirst());
+      // A peer that is behind is compared anyway, so that its other rows can be repaired.
       for (TableRef each : tables) {
         verification.compare(each);
       }
+      var statuses = new TreeMap<>(verification.statuses());
+      statuses.replaceAll(
+          (peer, status) ->
+              status.state() == PeerStatus.State.COMPARED
+                  ? unequal.getOrDefault(peer, status)
+                  : status);
       var unreadable = new TreeMap<String, String>();
       verification.unreadableTables().forEach((ref, error) -> unreadable.put(nameOf(ref), error));
       return new VerifyReport(
           local.actor(),
           tables.size(),
           rows,
-          peerResults(verification.statuses(), replicas),
+          peerResults(statuses, replicas),
           found.values().stream()
               .limit(VerifyReport.DIFFERENCES_MAX)
               .map(each -> RowReport.of(each, names()))

@@ -21,6 +21,7 @@ import dev.verdigris.verify.Verification;
 import dev.verdigris.verify.VerifyOptions;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
+import dev.verdigris.verify.VersionBarrier;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.VerifyCodec;
 import java.time.Duration;
@@ -132,6 +133,25 @@ final class VerifiedCluster implements AutoCloseable {
         .extracting(PeerStatus::state)
         .containsExactly(PeerStatus.State.COMPARED);
     return found;
+  }
+
+  /// Runs a [VersionBarrier] on a node, and describes each peer that fails it as "peer state detail".
+  List<String> awaitVersions(int node) throws InterruptedException {
+    var access = new Access(node);
+    TableRef table =
+        new Verification(
+                access, access.peers(), VerifyOptions.of(VerifyOptions.Repair.NONE), _ -> {})
+            .listTables()
+            .getFirst();
+    return VersionBarrier.await(access, table).entrySet().stream()
+        .map(
+            each ->
+                each.getKey().low()
+                    + " "
+                    + each.getValue().state()
+                    + " "
+                    + each.getValue().detail())
+        .toList();
   }
 
   /// Asserts that all nodes have the same rows and clocks, and that each is consistent in itself.
