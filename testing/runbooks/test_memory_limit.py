@@ -152,7 +152,9 @@ def test_small_node_skips_large_rows_and_makes_its_peers_reject_them(cluster: Cl
     small.register(SERVICE)
     with within(small, 192, "rows that it cannot hold"):
         await_true("the problem", lambda: "row_too_large" in str(small.health()["problems"]))
+        assert small.health()["health"] == "unwell"
         await_equal(lambda: small.column("SELECT id FROM blobs"), [3])
+        assert large.try_run("cluster", "verify").returncode == 4
         await_true("the limit", lambda: not insert(1, 4_000_000))
         assert insert(4, 3 << 20)
         large.execute("DELETE FROM blobs WHERE id < 3")

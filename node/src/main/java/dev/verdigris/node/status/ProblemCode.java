@@ -17,6 +17,8 @@ public enum ProblemCode {
   EVENT_LOOP_STALLED(true),
   /// This node's certificate was revoked or has expired, so peers reject it.
   CERTIFICATE_INVALID(true),
+  /// This node is missing a transaction, because it has too little memory to receive one of its rows.
+  ROW_TOO_LARGE(true),
   /// A server component cannot do its work.
   COMPONENT_FAILING(true),
   /// So many remote transactions are parked that further ones are rejected.
@@ -30,8 +32,6 @@ public enum ProblemCode {
   PARKED_VERSIONS(false),
   /// Past tables or columns use 80 % of a limit.
   LIMIT_NEAR(false),
-  /// Peers have a row that this node has too little memory to receive.
-  ROW_TOO_LARGE(false),
 
   /// The disk that holds the database has little free space.
   DISK_NEARLY_FULL(false),
