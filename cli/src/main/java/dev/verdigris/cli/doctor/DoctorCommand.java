@@ -127,11 +127,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
         return false;
       }
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
-      findings.addAll(
-          PeerChecks.examine(
-              stats,
-              send(admin, BasicCommand.CLUSTER_LAG),
-              send(admin, BasicCommand.UNREACHABLE_PEERS)));
+      checkPeers(admin, stats);
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
       findings.addAll(
           DataChecks.examine(
@@ -163,6 +159,26 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
           String.valueOf(missingField.getMessage()),
           "run `verdigris doctor` from the same release as the node");
       return true;
+    }
+  }
+
+  private void checkPeers(AdminClient admin, AdminResponse stats) {
+    List<AdminResponse> unreached = send(admin, BasicCommand.UNREACHABLE_PEERS);
+    var replaceable =
+        new ReplaceableHosts(send(admin, BasicCommand.MEMBERSHIP_STATES), certifiedNodes(admin));
+    findings.addAll(
+        PeerChecks.examine(
+            stats,
+            send(admin, BasicCommand.CLUSTER_LAG),
+            unreached.stream().filter(peer -> !replaceable.contains(peer)).toList()));
+    findings.addAll(replaceable.examine(unreached));
+  }
+
+  private static List<AdminResponse> certifiedNodes(AdminClient admin) {
+    try {
+      return send(admin, new PkiRequest.ListNodes());
+    } catch (ClientException _) {
+      return List.of(); // The cluster has its own CA. A lost connection fails the next request.
     }
   }
 

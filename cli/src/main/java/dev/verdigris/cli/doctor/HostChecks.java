@@ -15,6 +15,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the configuration and the host. These checks do not need a running node.
@@ -32,6 +34,7 @@ public final class HostChecks {
   public static List<Finding> examine(Config config, Instant now) {
     var checks = new HostChecks(config);
     checks.checkDisk(config.db().path());
+    checks.checkRetiredDatabases(config.db().path());
     checks.checkSchemaPaths(config.db().schemaPaths());
     checks.checkGossipSecurity();
     checks.checkConfigWarnings();
@@ -69,6 +72,28 @@ public final class HostChecks {
             Finding.notice(
                 freeText + ", which is less than 5 %", "enlarge the disk before it is full"))
         : Optional.empty();
+  }
+
+  /// Finds the databases that release 0.4.0 set aside when it rebuilt a stale node.
+  private void checkRetiredDatabases(Path database) {
+    Path path = database.toAbsolutePath();
+    Pattern retired =
+        Pattern.compile(Pattern.quote(path.getFileName() + "-behind-") + "\\d+(-done)?");
+    String[] names =
+        path.resolveSibling("").toFile().list((_, name) -> retired.matcher(name).matches());
+    for (String name : names == null ? List.<String>of() : Stream.of(names).sorted().toList()) {
+      findings.add(
+          Finding.notice(
+              path.resolveSibling(name)
+                  + " is the database from before an earlier release rebuilt this node, and may"
+                  + " hold the only copy of lost rows",
+              name.endsWith("-done")
+                  ? "recover any missing rows from it before you delete it"
+                      + " (docs/operations/tombstones.md)"
+                  : "keep it: the node merges it once it has caught up, and then appends -done to"
+                      + " its name; if that does not happen, check the log"
+                      + " (docs/operations/tombstones.md)"));
+    }
   }
 
   private void checkSchemaPaths(List<Path> paths) {

@@ -62,6 +62,26 @@ class HostChecksTest {
     return HostChecks.examine(Config.parse(toml.formatted(directory), "test", Map.of()), now);
   }
 
+  @Test
+  void reportsTheDatabasesThatARebuildLeft() throws IOException {
+    for (String name :
+        List.of(
+            "state.db-behind-1-done",
+            "state.db-behind-12",
+            "state.db-behind-12-wal",
+            "other.db-behind-1")) {
+      Files.createFile(directory.resolve(name));
+    }
+
+    assertThat(examine(NOW, VALID_CONFIG + "gossip.plaintext = true"))
+        .filteredOn(found -> found.problem().contains("only copy of lost rows"))
+        .allMatch(found -> found.level() == Finding.Level.NOTICE)
+        .allMatch(found -> found.fix().contains("docs/operations/tombstones.md"))
+        .satisfiesExactly(
+            done -> assertThat(done.toString()).contains("state.db-behind-1-done ", "recover"),
+            pending -> assertThat(pending.toString()).contains("state.db-behind-12 ", "merges"));
+  }
+
   private List<Finding> examineTls(Instant now, String bindAddress) {
     return examine(
         now,

@@ -26,10 +26,12 @@ final class Lifetimes {
     return (isUnattended ? UNATTENDED_PREFIX : "") + Digests.random(8);
   }
 
+  static boolean isUnattended(String nodeId) {
+    return nodeId.startsWith(UNATTENDED_PREFIX);
+  }
+
   static Duration ofCertificate(String nodeId, Duration configured) {
-    return nodeId.startsWith(UNATTENDED_PREFIX)
-        ? Collections.min(List.of(configured, UNATTENDED))
-        : configured;
+    return isUnattended(nodeId) ? Collections.min(List.of(configured, UNATTENDED)) : configured;
   }
 
   /// Returns when a node's revocation may be discarded: one lifetime after its last certificate
@@ -37,7 +39,7 @@ final class Lifetimes {
   static Instant revocationEnd(Ledger.Entry node, Duration configured, Instant now) {
     if (node.signer() != null) {
       return FOREVER; // its intermediate lasts as long as the root
-    } else if (node.id().startsWith(UNATTENDED_PREFIX)) {
+    } else if (isUnattended(node.id())) {
       return nextMidnight(now.plus(UNATTENDED.multipliedBy(2)));
     } else if (node.actor().isEmpty()
         || node.expires().isAfter(now.plus(Enrollment.AUTHORITY_LIFETIME))) {

@@ -267,6 +267,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
     json.put("expires", entry.expires().toString());
     json.put("revoked", pki.revocations().isRevoked(entry.id()));
     json.put("signer", entry.signer() != null);
+    json.put("unattended", Lifetimes.isUnattended(entry.id()));
     return json;
   }
 }
