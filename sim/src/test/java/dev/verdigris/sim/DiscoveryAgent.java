@@ -69,6 +69,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   /// The registry's queue waits for the disk until this moment.
   long diskStalledUntilNanos;
 
+  /// No sync ends before this moment, although writes reach the page cache.
+  long syncStalledUntilNanos;
+
   private final DiscoveryCluster cluster;
   private final DiscoveryHost host;
   private final Database database;
@@ -190,15 +193,22 @@ final class DiscoveryAgent implements Environment, CatalogStore {
 
   @Override
   public DiscoveryQueue newQueue(String name) {
-    boolean usesDisk = name.equals("discovery-registry");
     var queue =
         new DiscoveryQueue(
             schedule,
             random,
-            () -> Math.max(host.machine.pausedUntilNanos, usesDisk ? diskStalledUntilNanos : 0),
+            () -> Math.max(host.machine.pausedUntilNanos, waitsForDiskUntilNanos(name)),
             this::reportBug);
     queues.add(queue);
     return queue;
+  }
+
+  private long waitsForDiskUntilNanos(String queue) {
+    return switch (queue) {
+      case "discovery-registry" -> diskStalledUntilNanos;
+      case "discovery-sync" -> Math.max(diskStalledUntilNanos, syncStalledUntilNanos);
+      default -> 0;
+    };
   }
 
   @Override
@@ -277,6 +287,14 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   public Connection openRegistrations() {
     return registrations;
   }
+
+  @Override
+  public void syncRegistrations() {
+    host.syncedRegistrationFile = registrations.serialize();
+  }
+
+  @Override
+  public void syncRows() {} // the simulated database loses no commit
 
   @Override
   public <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction) {

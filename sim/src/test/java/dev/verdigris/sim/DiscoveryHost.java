@@ -33,6 +33,9 @@ final class DiscoveryHost {
 
   byte[] registrationFile = {};
 
+  /// The file as it was last synced, which is all that a power failure is certain to leave.
+  byte[] syncedRegistrationFile = {};
+
   /// The share of the packets from and to this host that are lost.
   double loss;
 

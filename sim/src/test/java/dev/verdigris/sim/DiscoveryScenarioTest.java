@@ -185,6 +185,89 @@ class DiscoveryScenarioTest {
     webs.forEach(each -> assertAnswersWithin(0, each, each != web));
   }
 
+  @Test
+  void acknowledgedChangesSurviveAPowerFailure() {
+    DiscoveryInstance added = add(owner, web.service, "added", 83);
+    clients.register(added, null, this::restartWithSyncedFile);
+    observe(15);
+    assertAnswersWithin(0, added, true);
+
+    clients.setMaintenance(web, true, this::restartWithSyncedFile);
+    observe(15);
+    assertAnswersWithin(0, web, false);
+
+    clients.deregister(only, owner, this::restartWithSyncedFile);
+    observe(15);
+    assertAnswersWithin(0, only, false);
+  }
+
+  private void restartWithSyncedFile() {
+    cluster.powerOff(owner);
+    owner.registrationFile = owner.syncedRegistrationFile;
+    cluster.start(owner);
+  }
+
+  @Test
+  void changesAreAnnouncedButNotAcknowledgedWhileASyncStalls() {
+    for (DiscoveryHost each : hosts) {
+      Objects.requireNonNull(each.agent).syncStalledUntilNanos =
+          cluster.now() + Duration.ofSeconds(10).toNanos();
+    }
+    DiscoveryInstance foreign = webs.get(1);
+
+    clients.setMaintenance(web, true, () -> {});
+    assertAnswersWithin(1, web, false);
+    clients.deregister(only, owner, () -> {});
+    assertAnswersWithin(1, only, false);
+    clients.deregister(foreign, hosts.getFirst(), () -> {});
+    assertAnswersWithin(1, foreign, false);
+
+    observe(5);
+    assertThat(List.of(web, only, foreign)).allMatch(each -> each.isPending);
+    observe(6);
+    assertThat(List.of(web, only, foreign)).noneMatch(each -> each.isPending);
+  }
+
+  @Test
+  void runningNodeStaysInTheAnswersUntilItHasRewrittenRowsThatAPeerDeleted() {
+    cluster.stallStore(owner, Duration.ofSeconds(20), false);
+
+    deleteRowsOfOwner();
+
+    for (int second = 0; second < 30; second++) {
+      observe(1);
+      assertAnswersWithin(0, only, true);
+    }
+    assertThat(hosts.getFirst().machine.store.query("SELECT name FROM discovery_nodes"))
+        .hasSize(HOSTS);
+  }
+
+  @Test
+  void nodeWhoseRowsWereDeletedLeavesTheCatalogOnceItIsDown() {
+    cluster.stallStore(owner, Duration.ofSeconds(20), false);
+    deleteRowsOfOwner();
+    observe(5);
+    DiscoveryAgent peer = Objects.requireNonNull(hosts.getFirst().agent);
+    assertThat(peer.catalog.node(owner.name)).isNotNull();
+
+    cluster.powerOff(owner);
+
+    observe(20);
+    assertThat(peer.catalog.node(owner.name)).isNull();
+  }
+
+  /// Writes what arrives from a site that has been cut off for longer than failed nodes are kept.
+  private void deleteRowsOfOwner() {
+    var _ =
+        Objects.requireNonNull(hosts.getFirst().agent)
+            .write(
+                Duration.ofSeconds(1),
+                rows -> {
+                  rows.deleteNode(owner.name);
+                  return true;
+                });
+  }
+
   private DiscoveryInstance add(DiscoveryHost host, String service, String id, int port) {
     return cluster.add(
         new DiscoveryInstance(

@@ -324,6 +324,12 @@ public final class HealthProtocol {
     return gossip.logOf(member) != null;
   }
 
+  /// Returns whether a node is a member, and has announced since it last joined that it runs discovery.
+  public boolean isPresent(ActorId node) {
+    return node.equals(ring.self().actor())
+        || Gossip.isCurrent(gossip.logOf(node), ring.find(node));
+  }
+
   /// Returns the findings of the peers that are responsible for probing an instance.
   public List<Report> reportsOn(ActorId owner, String instance) {
     var reports = new ArrayList<Report>();

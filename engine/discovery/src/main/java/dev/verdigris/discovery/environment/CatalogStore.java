@@ -38,6 +38,12 @@ public interface CatalogStore {
   /// Opens the database that stores this node's registrations, which the caller closes.
   Connection openRegistrations() throws IOException;
 
+  /// Blocks until the commits to the file of registrations would survive a power failure.
+  void syncRegistrations() throws IOException;
+
+  /// Does the same for the transactions that [#write] has completed.
+  void syncRows() throws IOException;
+
   /// Starts a transaction, and returns at once. The result fails with a
   /// [dev.verdigris.store.StoreException] if the writer is busy for longer than `timeout`.
   <T> CompletableFuture<T> write(Duration timeout, Transaction<T> transaction);

@@ -415,6 +415,11 @@ public final class HealthTracker implements AutoCloseable {
     return Objects.requireNonNull(call(() -> protocol().isAnnouncing(member)));
   }
 
+  /// See [HealthProtocol#isPresent].
+  public boolean isPresent(ActorId member) {
+    return Objects.requireNonNull(call(() -> protocol().isPresent(member)));
+  }
+
   /// In a task: runs an action after the announcements have been sent and the catalog shows them.
   public void afterStep(Runnable action) {
     thread.afterStep(action);

@@ -77,6 +77,7 @@ public final class CatalogLoader implements AutoCloseable {
   private final Runnable wakeForMembers;
   private final HealthTracker health;
   private final Map<String, ActorId> owners = new HashMap<>();
+  private final KeptNodes kept;
 
   private final Listener listener;
   private volatile Map<ActorId, NodeAddress> activeAddresses = Map.of();
@@ -99,6 +100,7 @@ public final class CatalogLoader implements AutoCloseable {
     this.node = node;
     this.catalog = catalog;
     this.listener = listener;
+    kept = new KeptNodes(node, catalog, health);
     worker = node.newQueue("discovery-catalog");
     wakeForRows = worker.coalescing(() -> guarded(this::applyTableChanges));
     wakeForMembers = worker.coalescing(() -> guarded(this::poll));
@@ -184,6 +186,10 @@ public final class CatalogLoader implements AutoCloseable {
       hasImportedTables = hasTables;
       loadAll();
       reloadAtNanos = now + RELOAD_DELAY.toNanos() + 20 * (node.now().nanos() - now);
+    }
+    List<CatalogKey> keptNodes = kept.keys();
+    if (!keptNodes.isEmpty()) {
+      edit(importer -> importer.load(keptNodes, Set.of()));
     }
     if (catalog.isComplete(Topic.Listing.ALL)) {
       overflow = null;
@@ -288,7 +294,7 @@ public final class CatalogLoader implements AutoCloseable {
     reader()
         .read(
             rows -> {
-              work.accept(new RowImporter(rows, catalog, health, owners, hasImportedTables));
+              work.accept(new RowImporter(rows, catalog, health, owners, kept, hasImportedTables));
               return true;
             });
   }

@@ -45,6 +45,7 @@ final class RowImporter {
   private final MemoryCatalog catalog;
   private final HealthTracker health;
   private final Map<String, ActorId> owners;
+  private final KeptNodes kept;
   private final boolean hasImportedTables;
   private final List<Consumer<CatalogEditor>> edits = new ArrayList<>();
   private final Set<String> editedNodes = new HashSet<>();
@@ -56,7 +57,9 @@ final class RowImporter {
       MemoryCatalog catalog,
       HealthTracker health,
       Map<String, ActorId> owners,
+      KeptNodes kept,
       boolean hasImportedTables) {
+    this.kept = kept;
     this.rows = rows;
     this.catalog = catalog;
     this.health = health;
@@ -70,6 +73,7 @@ final class RowImporter {
     if (hasImportedTables) {
       names.addAll(rows.importedNodes());
     }
+    names.removeIf(this::isKept);
     catalog.reload(
         () -> {
           names.forEach(this::loadNode);
@@ -98,6 +102,17 @@ final class RowImporter {
         }
       }
     }
+    var touched = new HashSet<>(wholeNodes);
+    touched.addAll(instancesByNode.keySet());
+    for (String node : touched) {
+      boolean wasKept = kept.contains(node);
+      if (isKept(node)) {
+        wholeNodes.remove(node);
+        instancesByNode.remove(node);
+      } else if (wasKept) {
+        wholeNodes.add(node);
+      }
+    }
     instancesByNode.forEach(
         (node, ids) -> {
           // Imported checks have no index by instance, and a node's checks affect all its
@@ -110,6 +125,10 @@ final class RowImporter {
         });
     wholeNodes.forEach(this::loadNode);
     applyEdits();
+  }
+
+  private boolean isKept(String name) {
+    return kept.update(name, owners.get(name), rows);
   }
 
   private void applyEdits() {

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The few writes to rows that this node does not own: deregistration requests, external nodes, and
 /// the removal of failed nodes. Each validates and writes in one transaction. Its result completes when
-/// the catalog shows the change, or fails with a [RegistryException]. Thread-safe.
+/// the catalog shows the change and, if a client has requested it, when it is on the disk. Or it fails with a
+/// [RegistryException]. Thread-safe.
 public final class ForeignRows {
   private static final System.Logger LOG = Environment.logger(ForeignRows.class);
 
@@ -54,11 +55,18 @@ public final class ForeignRows {
   private final Catalog catalog;
   private final CatalogLoader loader;
   private final HealthTracker health;
+  private final GroupSync rowSync;
 
   /// The last removal of failed nodes. Confined to the registry's thread.
   private CompletableFuture<Void> removal = CompletableFuture.completedFuture(null);
 
-  ForeignRows(Environment node, Catalog catalog, CatalogLoader loader, HealthTracker health) {
+  ForeignRows(
+      Environment node,
+      Catalog catalog,
+      CatalogLoader loader,
+      HealthTracker health,
+      GroupSync rowSync) {
+    this.rowSync = rowSync;
     this.health = health;
     this.node = node;
     this.catalog = catalog;
@@ -73,6 +81,7 @@ public final class ForeignRows {
         ? loader
             .read(rows -> new Target(rows.node(host), rows.service(host, id)))
             .thenCompose(target -> deregister(host, id, target))
+            .thenCompose(_ -> rowSync.request())
         : notReady();
   }
 
@@ -151,7 +160,7 @@ public final class ForeignRows {
               Reason.INVALID,
               "node " + name + " already exists as " + namesake.name() + "; use that spelling"));
     }
-    return transact(
+    return transactDurably(
         rows -> {
           NodeRow stored = requireExternal(rows, name);
           var keys = new ArrayList<CatalogKey>();
@@ -219,7 +228,7 @@ public final class ForeignRows {
   }
 
   public CompletableFuture<Void> deregisterExternalCheck(String host, String id) {
-    return transact(
+    return transactDurably(
         rows -> {
           requireExternal(rows, host);
           if (rows.check(host, id) == null) {
@@ -232,7 +241,7 @@ public final class ForeignRows {
   }
 
   public CompletableFuture<Void> deregisterNode(String host) {
-    return transact(
+    return transactDurably(
         rows -> {
           if (rows.node(host) == null) {
             throw catalog.node(host) != null
@@ -335,6 +344,10 @@ public final class ForeignRows {
   private static RegistryException imported(String subject) {
     return new RegistryException(
         Reason.INVALID, subject + " is imported by Consul sync; deregister it in Consul");
+  }
+
+  private CompletableFuture<Void> transactDurably(CatalogStore.Transaction<List<CatalogKey>> work) {
+    return transact(work).thenCompose(_ -> rowSync.request());
   }
 
   /// @param work returns the keys that it has touched

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// The registrations of one node, with the catalog and the health protocol that follow them.
 ///
 /// It owns the task queue `discovery-registry`, on which requests change the [Registrations] and the
-/// [RowWriter] plans their rows. That queue may wait for the disk, so check results bypass it. The
+/// [RowWriter] plans their rows. That queue may wait for the disk, so check results bypass it. A change is
+/// announced first, and acknowledged once the queue `discovery-sync` has made it durable. The
 /// public methods are thread-safe. Those that return a future behave as described in [Registry], but
 /// do not block; the future may fail with a [RegistryException].
 public final class LocalRegistry implements AutoCloseable {
@@ -60,6 +61,8 @@ public final class LocalRegistry implements AutoCloseable {
 
   private final RegistryCounters counters = new RegistryCounters();
   private final TaskQueue worker;
+  private final TaskQueue syncQueue;
+  private final GroupSync fileSync;
   private final HealthTracker health;
   private final CheckMonitor monitor;
   private final DeferredWrites deferred;
@@ -73,6 +76,8 @@ public final class LocalRegistry implements AutoCloseable {
   public LocalRegistry(Environment node, MemoryCatalog catalog, RegistrySettings settings) {
     this.worker = node.newQueue("discovery-registry");
     this.requestFlush = worker.coalescing(this::flush);
+    this.syncQueue = node.newQueue("discovery-sync");
+    this.fileSync = new GroupSync(syncQueue, node.store()::syncRegistrations);
     this.node = node;
     this.catalog = catalog;
     this.settings = settings;
@@ -95,7 +100,9 @@ public final class LocalRegistry implements AutoCloseable {
             deferred::checkChanged,
             check -> worker.execute(() -> removeIfStillCritical(check)));
     this.loader = new CatalogLoader(node, catalog, health, new LoaderEvents());
-    this.foreignRows = new ForeignRows(node, catalog, loader, health);
+    this.foreignRows =
+        new ForeignRows(
+            node, catalog, loader, health, new GroupSync(syncQueue, node.store()::syncRows));
   }
 
   private final class LoaderEvents implements CatalogLoader.Listener {
@@ -145,7 +152,8 @@ public final class LocalRegistry implements AutoCloseable {
               counters,
               key -> parts().rows().markOutdated(key));
       var reader = new CatalogReader(node.store().openReader());
-      var rows = new RowWriter(node, catalog, loader, health, reader, registrations, worker);
+      var rows =
+          new RowWriter(node, catalog, loader, health, reader, registrations, worker, fileSync);
       parts = new Parts(reader, registrations, rows);
       registrations.load(reader.read(stored -> stored.checks(name)));
     } catch (IOException | InvalidDefinitionException problem) {
@@ -221,7 +229,8 @@ public final class LocalRegistry implements AutoCloseable {
   ///
   /// @param areAllValid false if a file could not be read
   public CompletableFuture<?> replaceFiles(Definitions definitions, boolean areAllValid) {
-    return submit(registrations -> registrations.replaceFiles(definitions, areAllValid), false);
+    // No sync is needed, because the next start reads the files again.
+    return enqueue(registrations -> registrations.replaceFiles(definitions, areAllValid), false);
   }
 
   /// @param host a node name as the catalog spells it
@@ -265,8 +274,22 @@ public final class LocalRegistry implements AutoCloseable {
     return monitor.latestOutput(checkId);
   }
 
+  /// Applies a request, and then syncs the file while the rows are written. A request that changes
+  /// nothing syncs too, because it may repeat one that is not durable yet.
+  ///
   /// @param isAnnounced whether the change takes effect on all nodes without its rows
-  private CompletableFuture<Boolean> submit(Request request, boolean isAnnounced) {
+  private CompletableFuture<Void> submit(Request request, boolean isAnnounced) {
+    var applied = new CompletableFuture<Void>();
+    CompletableFuture<Void> synced = applied.thenCompose(_ -> fileSync.request());
+    Request applyAndSync =
+        registrations -> {
+          request.apply(registrations);
+          applied.complete(null);
+        };
+    return enqueue(applyAndSync, isAnnounced).thenCompose(_ -> synced);
+  }
+
+  private CompletableFuture<Boolean> enqueue(Request request, boolean isAnnounced) {
     if (queued.incrementAndGet() > QUEUED_MAX) {
       queued.decrementAndGet();
       return CompletableFuture.failedFuture(
@@ -316,6 +339,7 @@ public final class LocalRegistry implements AutoCloseable {
   private void removeIfStillCritical(CheckMonitor.Running check) {
     try {
       parts().registrations().removeIfStillCritical(check);
+      var _ = fileSync.request();
     } catch (SqliteException _) { // the disk is full or failing, which is no bug
       var _ = worker.schedule(MAINTENANCE_INTERVAL, () -> removeIfStillCritical(check));
     }
@@ -357,6 +381,7 @@ public final class LocalRegistry implements AutoCloseable {
 
   @Override
   public void close() {
+    syncQueue.close(() -> {});
     worker.close(
         () -> {
           Parts current = parts;

@@ -59,7 +59,10 @@ final class Publisher {
   private @Nullable Long conflictSinceNanos;
 
   /// The writes of one transaction, and the keys that they touch.
-  record Plan(List<Consumer<CatalogRows>> writes, Set<CatalogKey> keys) {
+  ///
+  /// @param obeyedRequests the removed instances whose deregistration requests it deletes
+  record Plan(
+      List<Consumer<CatalogRows>> writes, Set<CatalogKey> keys, Set<String> obeyedRequests) {
     private void add(CatalogKey key, Consumer<CatalogRows> write) {
       keys.add(key);
       writes.add(write);
@@ -108,7 +111,7 @@ final class Publisher {
     return plan;
   }
 
-  /// Starts to execute a plan in one transaction.
+  /// Starts to execute a plan in one transaction. Thread-safe.
   CompletableFuture<Boolean> write(Plan plan) {
     return plan.writes().isEmpty()
         ? CompletableFuture.completedFuture(true)
@@ -122,7 +125,7 @@ final class Publisher {
   }
 
   private Plan plan(CatalogRows rows) {
-    var plan = new Plan(new ArrayList<>(), new HashSet<>());
+    var plan = new Plan(new ArrayList<>(), new HashSet<>(), new HashSet<>());
     NodeRow stored = rows.node(name);
     NodeView namesake = stored == null ? catalog.node(name) : null; // lookups ignore case
     if (isOwnedByAnother(rows, namesake == null ? stored : rows.node(namesake.name()))) {
@@ -176,6 +179,9 @@ final class Publisher {
     if (requestedAt != null) {
       obey(id, requestedAt, service -> rows.isDeregistrationOf(name, service));
       plan.add(key, target -> target.deleteDeregistration(name, id));
+      if (registrations.service(id) == null) {
+        plan.obeyedRequests().add(id);
+      }
     }
     Registrations.Registered wanted = registrations.service(id);
     ServiceRow stored = rows.service(name, id);

@@ -36,6 +36,7 @@ final class RowWriter {
   private final HealthTracker health;
   private final Registrations registrations;
   private final TaskQueue worker;
+  private final GroupSync fileSync;
   private final Publisher publisher;
   private final Runnable requestFlush;
   private final Set<CatalogKey> outdated = new LinkedHashSet<>();
@@ -53,13 +54,15 @@ final class RowWriter {
       HealthTracker health,
       CatalogReader reader,
       Registrations registrations,
-      TaskQueue worker) {
+      TaskQueue worker,
+      GroupSync fileSync) {
     this.node = node;
     this.catalog = catalog;
     this.loader = loader;
     this.health = health;
     this.registrations = registrations;
     this.worker = worker;
+    this.fileSync = fileSync;
     publisher = new Publisher(node, catalog, loader, health, reader, registrations, outdated);
     requestFlush = worker.coalescing(this::flush);
   }
@@ -125,9 +128,14 @@ final class RowWriter {
       onWritten(plan, down, callers);
       return;
     }
+    // A peer's request is deleted only when a power failure can no longer undo its effect.
+    CompletableFuture<Void> synced =
+        plan.obeyedRequests().isEmpty()
+            ? CompletableFuture.completedFuture(null)
+            : fileSync.request();
     write =
-        publisher
-            .write(plan)
+        synced
+            .thenCompose(_ -> publisher.write(plan))
             .thenCompose(_ -> loader.refresh(plan.keys()))
             .thenCompose(
                 _ ->

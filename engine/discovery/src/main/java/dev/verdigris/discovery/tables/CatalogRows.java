@@ -6,6 +6,7 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.hash.SeaHash;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.SqlNames;
@@ -79,6 +80,11 @@ public final class CatalogRows {
 
   public List<NodeRow> nodes() {
     return query(SELECT_NODES, decoder::node);
+  }
+
+  public boolean hasNodeOf(ActorId owner) {
+    return !names("SELECT name FROM discovery_nodes WHERE actor = ? LIMIT 1", owner.toString())
+        .isEmpty();
   }
 
   public @Nullable ServiceRow service(String node, String id) {

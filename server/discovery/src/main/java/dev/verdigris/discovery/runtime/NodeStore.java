@@ -10,10 +10,11 @@ import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.ReplicaConfig;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,16 +50,35 @@ record NodeStore(NodeContext node, Path registrationFile) implements CatalogStor
           registrationFile,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
-    boolean isSynced = node.settings().storage().durability() == ReplicaConfig.Durability.FULL;
     Connection connection = Connection.open(registrationFile, OpenMode.READ_WRITE_CREATE);
     try {
       connection.exec("PRAGMA locking_mode = EXCLUSIVE");
       connection.exec("PRAGMA journal_mode = WAL");
-      connection.exec("PRAGMA synchronous = " + (isSynced ? "FULL" : "NORMAL"));
+      connection.exec("PRAGMA synchronous = NORMAL"); // see syncRegistrations
       return connection;
     } catch (RuntimeException failure) {
       connection.close();
       throw failure;
+    }
+  }
+
+  @Override
+  public void syncRegistrations() throws IOException {
+    syncWal(registrationFile);
+  }
+
+  @Override
+  public void syncRows() throws IOException {
+    syncWal(node.settings().storage().database());
+  }
+
+  /// Does what `synchronous = FULL` adds to a commit, but without occupying the connection. SQLite holds
+  /// no POSIX lock on the write-ahead log, so closing the channel releases none.
+  private static void syncWal(Path database) throws IOException {
+    // SQLite creates the log next to the target of a symbolic link.
+    Path wal = Path.of(database.toRealPath() + "-wal");
+    try (FileChannel channel = FileChannel.open(wal, StandardOpenOption.WRITE)) {
+      channel.force(false);
     }
   }
 
