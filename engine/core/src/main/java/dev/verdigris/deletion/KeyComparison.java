@@ -3,10 +3,13 @@ package dev.verdigris.deletion;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.verify.InitialLengths;
+import dev.verdigris.verify.LiveKey;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes an [Effect.CompareKeys]: asks a peer about each local row whose tombstone it may have
@@ -15,9 +18,21 @@ import org.jspecify.annotations.Nullable;
 /// No transaction spans two steps, so clients keep writing. The horizon is adopted last, so a node
 /// whose comparison is interrupted is still stale, and repeats it.
 public final class KeyComparison {
+  /// Findings are resolved together up to one of these limits. Clients then usually see related rows
+  /// of several tables, such as a host and its instances, disappear in one transaction.
+  private static final int PENDING_ROWS_MAX = 32_768;
+
+  private static final int PENDING_BYTES_MAX = 4 << 20;
+
+  /// The approximate size of an epoch in a finding, with its share of the writers' versions.
+  private static final int EPOCH_BYTES = 128;
+
   private final Effect.CompareKeys task;
   private final LocalRows local;
   private final ArrayDeque<TableRef> tables = new ArrayDeque<>();
+  private final List<LocalRows.Finding> pending = new ArrayList<>();
+  private int pendingRows;
+  private long pendingBytes;
   private InitialLengths lengths = InitialLengths.NONE;
   private @Nullable PackedKey after;
   private VerifyRequest request = new VerifyRequest.ListCollected();
@@ -76,7 +91,7 @@ public final class KeyComparison {
     } else if (request instanceof VerifyRequest.FindAbsent asked
         && response instanceof VerifyResponse.Absent absent) {
       if (!absent.rows().isEmpty()) {
-        outcome = outcome.plus(local.resolve(asked.table(), absent));
+        add(new LocalRows.Finding(asked.table(), absent));
       }
     } else {
       return new Step.Failed(
@@ -85,6 +100,26 @@ public final class KeyComparison {
               : "the response does not match the request");
     }
     return nextPage();
+  }
+
+  private void add(LocalRows.Finding finding) {
+    List<LiveKey> rows = finding.absent().rows();
+    pending.add(finding);
+    pendingRows += rows.size();
+    pendingBytes += (long) EPOCH_BYTES * finding.absent().epochs().size();
+    pendingBytes += rows.stream().mapToLong(row -> row.key().bytes().length).sum();
+    if (pendingRows >= PENDING_ROWS_MAX || pendingBytes >= PENDING_BYTES_MAX) {
+      resolvePending();
+    }
+  }
+
+  private void resolvePending() {
+    if (!pending.isEmpty()) {
+      outcome = outcome.plus(local.resolve(List.copyOf(pending)));
+      pending.clear();
+      pendingRows = 0;
+      pendingBytes = 0;
+    }
   }
 
   private Step nextPage() {
@@ -100,6 +135,7 @@ public final class KeyComparison {
         return new Step.Ask(request);
       }
     }
+    resolvePending();
     local.finish(task.horizon());
     return new Step.Done(outcome);
   }

@@ -23,7 +23,7 @@ public interface LocalRows {
   Page read(TableRef table, @Nullable PackedKey after, long lengthBelow);
 
   /// [Judges][AbsentRow#judge] the rows as they are now. Removes the deleted ones, and lists the undecided ones.
-  Outcome resolve(TableRef table, VerifyResponse.Absent absent);
+  Outcome resolve(List<Finding> findings);
 
   /// Adopts the peer's horizon, and records that the comparison is complete.
   void finish(GcHorizon horizon);
@@ -37,11 +37,14 @@ public interface LocalRows {
   /// @param stoppedAt the last key that was scanned, or null at the end of the table
   record Page(VerifyRequest.FindAbsent request, @Nullable PackedKey stoppedAt) {}
 
+  /// The rows of one page that the peer lacks.
+  record Finding(TableRef table, VerifyResponse.Absent absent) {}
+
   /// Numbers of rows.
   record Outcome(long removed, long undecided) {
     public static final Outcome NONE = new Outcome(0, 0);
 
-    Outcome plus(Outcome other) {
+    public Outcome plus(Outcome other) {
       return new Outcome(removed + other.removed, undecided + other.undecided);
     }
   }

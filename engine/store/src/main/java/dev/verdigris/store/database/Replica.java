@@ -243,8 +243,8 @@ public final class Replica implements AutoCloseable {
       }
 
       @Override
-      public LocalRows.Outcome resolve(TableRef table, VerifyResponse.Absent absent) {
-        return core.repairer().resolveAbsent(table, absent, onCommitted);
+      public LocalRows.Outcome resolve(List<LocalRows.Finding> findings) {
+        return core.repairer().resolveAbsent(findings, onCommitted);
       }
 
       @Override

@@ -9,7 +9,6 @@ import dev.verdigris.store.writer.ClusterWrites;
 import dev.verdigris.store.writer.Writer;
 import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.TableRef;
-import dev.verdigris.verify.VerifyResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +36,8 @@ final class StoreRows implements LocalRows {
   }
 
   @Override
-  public LocalRows.Outcome resolve(TableRef table, VerifyResponse.Absent absent) {
-    return writes.resolveAbsent(table, absent);
+  public LocalRows.Outcome resolve(List<Finding> findings) {
+    return writes.resolveAbsent(findings);
   }
 
   @Override

@@ -92,8 +92,13 @@ public final class RowRepairer {
 
   /// See [LocalRows#resolve].
   public LocalRows.Outcome resolveAbsent(
-      TableRef table, VerifyResponse.Absent absent, Consumer<RemoteResult> onCommitted) {
-    return commit(changed -> engine.absentRows().resolve(table, absent, changed), onCommitted);
+      List<LocalRows.Finding> findings, Consumer<RemoteResult> onCommitted) {
+    return commit(
+        changed ->
+            findings.stream()
+                .map(each -> engine.absentRows().resolve(each.table(), each.absent(), changed))
+                .reduce(LocalRows.Outcome.NONE, LocalRows.Outcome::plus),
+        onCommitted);
   }
 
   private <T> T commit(Function<Consumer<RowKey>, T> work, Consumer<RemoteResult> onCommitted) {

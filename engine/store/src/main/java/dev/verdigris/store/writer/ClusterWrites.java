@@ -13,7 +13,6 @@ import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.replica.ReplicaCore;
-import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.lang.System.Logger.Level;
@@ -112,9 +111,9 @@ public final class ClusterWrites {
   }
 
   /// See [LocalRows#resolve].
-  public LocalRows.Outcome resolveAbsent(TableRef table, VerifyResponse.Absent absent) {
+  public LocalRows.Outcome resolveAbsent(List<LocalRows.Finding> findings) {
     return writer.call(
-        replica -> replica.repairer().resolveAbsent(table, absent, this::publishConsequences));
+        replica -> replica.repairer().resolveAbsent(findings, this::publishConsequences));
   }
 
   private void publishConsequences(RemoteResult result) {

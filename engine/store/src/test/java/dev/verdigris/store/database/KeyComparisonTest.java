@@ -7,6 +7,7 @@ import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.deletion.KeyComparison;
+import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
@@ -143,8 +144,26 @@ class KeyComparisonTest {
                                 : peer.verify(request, _ -> {})))
         .hasMessage("gone");
     assertThat(stale.loadGcState().horizon()).isEqualTo(GcHorizon.EMPTY);
-    assertThat(Peers.compareKeys(stale, peer).removed()).isEqualTo(2);
+    assertThat(Peers.compareKeys(stale, peer).removed()).isEqualTo(4);
     reunite();
+  }
+
+  @Test
+  void rowsOfSeveralTablesAreRemovedInOneTransaction() {
+    List<String> schema = List.of(TABLE, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL, a)");
+    peer.applySchema(schema);
+    stale.applySchema(schema);
+    write(peer, "INSERT INTO other VALUES (1, 'a')");
+    Peers.sendMissing(peer, stale);
+    write(peer, "DELETE FROM other");
+    deleteAndCollect("true");
+    var rowsAfterCommits = new ArrayList<List<String>>();
+    LocalRows rows =
+        stale.localRows(
+            _ -> rowsAfterCommits.add(query(stale, IDS + " UNION ALL SELECT id FROM other")));
+    new KeyComparison(new Effect.CompareKeys(peer.actor(), GcHorizon.EMPTY), rows)
+        .run(request -> peer.verify(request, _ -> {}));
+    assertThat(rowsAfterCommits).containsExactly(List.of());
   }
 
   @Test
