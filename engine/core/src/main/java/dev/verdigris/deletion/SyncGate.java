@@ -68,9 +68,9 @@ public final class SyncGate {
     if (peer.isLegacyCollector()) {
       return admitsLegacyCollector(peer, local, now, out);
     }
-    if (!isStale(local, horizon, peer.horizon().entries())) {
+    if (!lacksCollected(local, horizon, peer.horizon().entries())) {
       withdrawReportOf(peer.actor(), out);
-      return !isStale(peer.versions(), peer.horizon(), entriesFor(peer));
+      return !lacksCollected(peer.versions(), peer.horizon(), entriesFor(peer));
     }
     Duration staleFor = now.since(report(peer.actor(), false, now, out).since());
     boolean mayFindBetterPeer =
@@ -85,7 +85,7 @@ public final class SyncGate {
   }
 
   /// A contested version counts as missing, because the node may have the other transaction of that number.
-  private boolean isStale(SyncState node, GcHorizon own, Stream<GcHorizon.Entry> other) {
+  private boolean lacksCollected(SyncState node, GcHorizon own, Stream<GcHorizon.Entry> other) {
     return other.anyMatch(
         entry -> {
           RangeSet needed = own.uncovered(entry);
@@ -170,6 +170,11 @@ public final class SyncGate {
     if (retryAt == null || !retryAt.isAfter(now)) {
       comparison = next;
     }
+  }
+
+  /// Returns whether this node is stale towards any peer.
+  public boolean isStale() {
+    return report != null;
   }
 
   /// Returns whether this node has last found itself stale towards this peer. Only another sync with the

@@ -42,6 +42,10 @@ public final class CatalogLoader implements AutoCloseable {
   /// The interval at which round-trip times are refreshed and a failed load is retried.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+  /// How long a starting node that is stale waits before it serves its stored catalog. A short comparison
+  /// of keys ends sooner, and the node then serves the current one.
+  private static final Duration STALE_WAIT_MAX = Duration.ofSeconds(2);
+
   /// How long a node that has caught up waits to hear of the catalog's nodes. A new node learns the
   /// members gradually, and would otherwise report the missing ones as failed.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
@@ -91,6 +95,8 @@ public final class CatalogLoader implements AutoCloseable {
   private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
+  private boolean hadStoredCatalog;
+  private long startNanos;
   private long firstLoadNanos;
   private long reloadAtNanos;
 
@@ -111,6 +117,8 @@ public final class CatalogLoader implements AutoCloseable {
         () -> {
           reader = new CatalogReader(node.store().openReader());
           storedDownNodes = reader.read(CatalogRows::downNodes);
+          hadStoredCatalog = hasOwnRow(); // Later, the row may be the first of a partial sync.
+          startNanos = node.now().nanos();
         });
     node.followMembership(
         (_, _) -> {},
@@ -215,11 +223,20 @@ public final class CatalogLoader implements AutoCloseable {
     }
   }
 
-  /// A node that finds no peer may serve what it stored in an earlier run, but not an empty catalog.
+  /// A node that finds no peer, or is stale, may serve what it stored in an earlier run, but not an empty catalog.
   private boolean hasCurrentData() {
     return firstLoadNanos != 0
         || node.isCaughtUp()
-        || (node.isReady() && reader().read(rows -> rows.node(catalog.localNode().name()) != null));
+        || (hadStoredCatalog && isStillStale())
+        || (node.isReady() && hasOwnRow());
+  }
+
+  private boolean isStillStale() {
+    return node.isStale() && node.now().nanos() - startNanos >= STALE_WAIT_MAX.toNanos();
+  }
+
+  private boolean hasOwnRow() {
+    return reader().read(rows -> rows.node(catalog.localNode().name()) != null);
   }
 
   private boolean knowsAllOwners() {
