@@ -187,6 +187,11 @@ class DiscoveryScenarioTest {
 
   @Test
   void acknowledgedChangesSurviveAPowerFailure() {
+    cluster.crash(owner);
+    owner.syncedRegistrationFile = owner.registrationFile; // else the rows would restore it
+    cluster.start(owner);
+    observe(15);
+
     DiscoveryInstance added = add(owner, web.service, "added", 83);
     clients.register(added, null, this::restartWithSyncedFile);
     observe(15);
