@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The local database, as a [KeyComparison] uses it. Each call is one transaction.
 public interface LocalRows {
-  /// Adopts the peer's initial causal lengths, and records that a comparison is incomplete.
+  /// Adopts the peer's initial causal lengths.
   ///
   /// @return all tables that have clocks
   List<TableRef> begin(InitialLengths lengths);
@@ -23,6 +23,7 @@ public interface LocalRows {
   Page read(TableRef table, @Nullable PackedKey after, long lengthBelow);
 
   /// [Judges][AbsentRow#judge] the rows as they are now. Removes the deleted ones, and lists the undecided ones.
+  /// A removal marks the comparison as incomplete until [#finish].
   Outcome resolve(List<Finding> findings);
 
   /// Adopts the peer's horizon, and records that the comparison is complete.

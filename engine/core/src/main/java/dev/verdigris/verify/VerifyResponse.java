@@ -82,7 +82,8 @@ public sealed interface VerifyResponse {
   /// @param replica its actor
   record Collected(ActorId replica, InitialLengths lengths) implements VerifyResponse {}
 
-  /// @param rows the requested rows for which the replica has no clock, or one with a lower causal length
+  /// @param rows the requested rows for which the replica has no clock, one with a lower causal length,
+  ///     or a tombstone that its horizon covers
   /// @param versions its versions of the requested writers at that moment, including contested ones
   /// @param epochs the epochs of those writers, which the requesting node may not have stored yet
   record Absent(List<LiveKey> rows, MergedVersions versions, List<Epoch> epochs)

@@ -6,6 +6,7 @@ import dev.verdigris.crr.discards.MissedDeletionLog;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.RangeSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -81,6 +82,9 @@ public final class AbsentRows {
         log.addRevived(table, row);
         undecided++;
       }
+    }
+    if (removed > 0) {
+      new GcMarks(sql).setComparing(true);
     }
     return new LocalRows.Outcome(removed, undecided);
   }

@@ -2,6 +2,7 @@ package dev.verdigris.crr.verify;
 
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -122,15 +123,22 @@ final class KeyReader {
   private List<LiveKey> absentAmong(ReplicatedTable table, List<LiveKey> rows) {
     String select = new TableSql(table).selectClock();
     var states = new RowStates(sql, sites, table);
+    var marks = new GcMarks(sql);
     var absent = new ArrayList<LiveKey>();
     for (LiveKey row : rows) {
       if (clock.load(table, KeyBinder.bind(sql.get(select), row.key()))
-          ? clock.causalLength() < row.causalLength()
+          ? clock.causalLength() < row.causalLength() || isCoveredTombstone(marks)
           : !states.hasRowWithoutClock(row.key())) {
         absent.add(row);
       }
     }
     return absent;
+  }
+
+  /// Such a tombstone may be collected before sync delivers it. The stale node has then adopted a horizon
+  /// that covers it, and would not compare again.
+  private boolean isCoveredTombstone(GcMarks marks) {
+    return !clock.isAlive() && clock.version() <= marks.horizonOf(sites.actor(clock.site()));
   }
 
   private RangeSet appliedVersions(long site) {

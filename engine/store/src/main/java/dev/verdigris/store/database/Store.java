@@ -124,12 +124,7 @@ public final class Store
   private final MaintenanceThread maintenance;
 
   private Store(
-      StoreConfig config,
-      WalPolicy wal,
-      Path file,
-      ReplicaCore replica,
-      HybridClock clock,
-      StoreListener listener) {
+      StoreConfig config, WalPolicy wal, Path file, ReplicaCore replica, StoreListener listener) {
     TransactionManager transactions = replica.transactions();
     this.actor = transactions.actor();
 
@@ -182,7 +177,7 @@ public final class Store
     OnlineVacuum.deleteCopy(file);
     ReplicaCore replica = ReplicaCore.open(writerConfig(config), clock);
     try {
-      return new Store(config, wal, file, replica, clock, listener);
+      return new Store(config, wal, file, replica, listener);
     } catch (Throwable e) {
       replica.close();
       throw e;

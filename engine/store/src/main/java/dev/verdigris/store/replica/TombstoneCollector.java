@@ -44,11 +44,7 @@ public final class TombstoneCollector {
 
   /// See [dev.verdigris.deletion.LocalRows#begin].
   public List<TableRef> beginComparison(InitialLengths lengths) {
-    transactions.inTransaction(
-        () -> {
-          engine.raiseInitialLengths(lengths);
-          new GcMarks(engine.sql()).setComparing(true);
-        });
+    transactions.inTransaction(() -> engine.raiseInitialLengths(lengths));
     return engine.tables().all().stream()
         .map(table -> new TableRef(table.identity(), table.keys().size()))
         .toList();

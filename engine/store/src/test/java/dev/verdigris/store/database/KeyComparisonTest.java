@@ -77,6 +77,17 @@ class KeyComparisonTest {
   }
 
   @Test
+  void rowIsRemovedIfItsTombstoneIsCollectedBetweenTheComparisonAndTheSync() {
+    Reaper.Rules all = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
+    write(peer, "DELETE FROM t WHERE id = 1");
+    assertThat(peer.reap(all)).isZero();
+    Peers.compareKeys(stale, peer);
+    assertThat(peer.reap(all)).isEqualTo(1);
+    Peers.sendMissing(peer, stale);
+    assertThat(query(stale, IDS)).containsExactly("2");
+  }
+
+  @Test
   void rowsOfAParkedVersionAreNotDeleted() {
     write(stale, "INSERT INTO t VALUES (3, 'a', 'b')");
     Peers.failClockInserts(peer, "NEW.id = 3");
