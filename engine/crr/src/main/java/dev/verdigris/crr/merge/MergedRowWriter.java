@@ -120,6 +120,9 @@ final class MergedRowWriter {
   /// Sets the key of the row that the other methods read and write.
   void select(PackedKey rowKey) {
     key = rowKey;
+    // A row that changes only in shadow storage runs no statement that would reset these.
+    placeholders.begin();
+    writtenInputs.clear();
   }
 
   /// Inserts the rows whose clocks [NewRowRuns#insertClocks] has written.

@@ -72,6 +72,20 @@ class UniqueTest {
   }
 
   @Test
+  void writeToADroppedColumnDoesNotInheritThePlaceholderOfThePreviousRow() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, email TEXT UNIQUE, fax TEXT)");
+    run(a, "INSERT INTO t VALUES (1, 'ida@x', NULL)");
+    syncAll();
+    run(a, "ALTER TABLE t DROP COLUMN fax");
+    run(a, "INSERT INTO t VALUES (2, 'ole@x')");
+    run(b, "INSERT INTO t VALUES (3, 'ole@x', NULL)");
+    run(b, "UPDATE t SET fax = '555' WHERE id = 1");
+    syncAll();
+    assertThat(a.digest().clocks()).isEqualTo(b.digest().clocks());
+    assertThat(Checker.check(a.connection(), CheckProgress.NONE).findings()).isEmpty();
+  }
+
+  @Test
   void firstWriterKeepsTheValue() {
     createPersonTable();
     run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 7)");
