@@ -279,14 +279,18 @@ final class DeletionModel {
           return Optional.of("a write is lost");
         }
       } else if (!row.isEmpty()) {
-        if (row.stream().noneMatch(cell -> isConcurrentWithDeletion(state, cell))) {
+        // A concurrent insert of the key keeps the row, and its cells then compete with the deleted
+        // ones.
+        int length = lengthOf(actual, key);
+        if (Stream.concat(row.stream(), inserts(state, key, length))
+            .noneMatch(cell -> isConcurrentWithDeletion(state, cell))) {
           return Optional.of("a deleted row returns although no node has written to it");
         }
         boolean isListed =
             (state.listed() >> key & 1) != 0
                 || state.nodes().stream().anyMatch(node -> !node.writes().containsAll(row));
         if (!isListed
-            && inserts(state, key, lengthOf(actual, key))
+            && inserts(state, key, length)
                 .noneMatch(insert -> isConcurrentWithDeletion(state, insert))) {
           return Optional.of("a deleted row returns and is not listed");
         }
