@@ -9,6 +9,7 @@ import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
@@ -24,6 +25,7 @@ import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -184,7 +186,8 @@ class KeyComparisonTest {
     deleteAndCollect("id = 1");
     peer.apply(new Effect.Apply(Peers.writtenBy(stale), List.of(), RangeSet.of(0, 1)));
     assertThat(query(peer, "SELECT id || a FROM t")).containsExactly("2x");
-    assertThat(peer.versionVector().get(stale.actor()).gaps()).isEqualTo(RangeSet.of(1, 1));
+    ActorVersions received = Objects.requireNonNull(peer.versionVector().get(stale.actor()));
+    assertThat(received.gaps()).isEqualTo(RangeSet.of(1, 1));
   }
 
   @Test
