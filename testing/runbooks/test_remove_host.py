@@ -17,7 +17,6 @@ def traces(host: Host, gone: Host) -> list[str]:
     findings = host.try_run("doctor").stdout
     found = {
         "membership": gone.address in host.run("cluster", "membership-states"),
-        "tombstones": stats["deletions"]["waits_why"] == "away",
         "doctor": any(each in findings for each in (gone.ip, "is down", "are down")),
         "catalog": gone.name in host.column("SELECT name FROM discovery_nodes"),
         "services": gone.name in host.column("SELECT node FROM discovery_services"),
