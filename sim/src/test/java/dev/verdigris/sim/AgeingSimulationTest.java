@@ -30,6 +30,7 @@ class AgeingSimulationTest {
         .as("at most 12 days of deletions")
         .isLessThan(12 * 4 * 10 * 3);
     assertThat(report.late().databaseBytes() - report.early().databaseBytes())
-        .isLessThan(200L * (report.late().pastHosts() - report.early().pastHosts()));
+        .as("a past host leaves its versions, its epochs and its entry in the GC horizon")
+        .isLessThan(320L * (report.late().pastHosts() - report.early().pastHosts()));
   }
 }
