@@ -148,10 +148,11 @@ def test_small_node_skips_large_rows_and_makes_its_peers_reject_them(cluster: Cl
     assert insert(1, 8_000_000)
     large.execute("INSERT INTO blobs VALUES (2, randomblob(8000000))")
     assert insert(3, 10)
-    small.start()
+    small.launch()  # It does not become ready, because its problem is critical.
+    await_true("the problem", lambda: "row_too_large" in str(small.health()["problems"]))
+    await_true("the Consul API", lambda: small.consul("GET", "/v1/catalog/services").ok())
     small.register(SERVICE)
     with within(small, 192, "rows that it cannot hold"):
-        await_true("the problem", lambda: "row_too_large" in str(small.health()["problems"]))
         assert small.health()["health"] == "unwell"
         await_equal(lambda: small.column("SELECT id FROM blobs"), [3])
         assert large.try_run("cluster", "verify").returncode == 4
