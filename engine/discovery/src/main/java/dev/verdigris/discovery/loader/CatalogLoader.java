@@ -42,6 +42,9 @@ public final class CatalogLoader implements AutoCloseable {
   /// The interval at which round-trip times are refreshed and a failed load is retried.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+  /// How long a node with a stored catalog waits for a response from any peer. Lookups wait too.
+  private static final Duration PEER_WAIT_MAX = Duration.ofSeconds(2);
+
   /// How long a node that has caught up waits to hear of the catalog's nodes. A new node learns the
   /// members gradually, and would otherwise report the missing ones as failed.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
@@ -90,6 +93,8 @@ public final class CatalogLoader implements AutoCloseable {
   private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
+  private boolean hasNoPeer;
+  private boolean hadStoredCatalog;
   private long firstLoadNanos;
   private long reloadAtNanos;
 
@@ -109,6 +114,7 @@ public final class CatalogLoader implements AutoCloseable {
         () -> {
           reader = new CatalogReader(node.store().openReader());
           storedDownNodes = reader.read(CatalogRows::downNodes);
+          hadStoredCatalog = hasOwnRow(); // Later, the row may be the first of a partial sync.
         });
     node.followMembership(
         (_, _) -> {},
@@ -119,6 +125,13 @@ public final class CatalogLoader implements AutoCloseable {
         });
     node.followCatchUp(wakeForMembers);
     worker.repeat(POLL_INTERVAL, wakeForMembers);
+    var _ = worker.schedule(PEER_WAIT_MAX, this::stopWaitingIfIsolated);
+  }
+
+  /// Stored members count as alive until a probe fails, so only a round trip shows a peer.
+  private void stopWaitingIfIsolated() {
+    hasNoPeer = node.members().stream().allMatch(member -> member.roundTrips().isEmpty());
+    wakeForMembers.run();
   }
 
   public MembershipView membership() {
@@ -197,7 +210,9 @@ public final class CatalogLoader implements AutoCloseable {
 
   private void startServingIfInformed() {
     long waitedNanos = node.now().nanos() - firstLoadNanos;
-    if (isAnnounced || (waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && !knowsAllOwners())) {
+    boolean mayHearOfMembers =
+        waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && (!hasNoPeer || node.isCaughtUp());
+    if (isAnnounced || (mayHearOfMembers && !knowsAllOwners())) {
       return;
     }
     if (waitedNanos <= EVIDENCE_WAIT_MAX.toNanos() && health.awaitsOwnEvidence()) {
@@ -213,7 +228,12 @@ public final class CatalogLoader implements AutoCloseable {
   private boolean hasCurrentData() {
     return firstLoadNanos != 0
         || node.isCaughtUp()
-        || (node.isReady() && reader().read(rows -> rows.node(catalog.localNode().name()) != null));
+        || (hasNoPeer && hadStoredCatalog)
+        || (node.isReady() && hasOwnRow());
+  }
+
+  private boolean hasOwnRow() {
+    return reader().read(rows -> rows.node(catalog.localNode().name()) != null);
   }
 
   private boolean knowsAllOwners() {
