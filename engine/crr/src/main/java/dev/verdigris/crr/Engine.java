@@ -25,6 +25,7 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
 import dev.verdigris.crr.references.References;
+import dev.verdigris.crr.tables.BookkeepingViews;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
@@ -194,6 +195,7 @@ public final class Engine implements AutoCloseable {
     }
     var engine = new Engine(connection);
     engine.epochs.create();
+    BookkeepingViews.update(connection);
     engine.log.addContextColumn();
     engine.discardLog.create();
     engine.tables.refresh();
