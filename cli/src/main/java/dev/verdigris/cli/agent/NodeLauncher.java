@@ -2,6 +2,7 @@ package dev.verdigris.cli.agent;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.db.CorrosionConversion;
 import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.support.AddressText;
@@ -26,8 +27,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param target the global options
 /// @param logLevel the log filter, or null to use the configured one
+/// @param replacesCorrosion whether a Corrosion database is converted instead of rejected
 public record NodeLauncher(
-    Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
+    Target target,
+    boolean dev,
+    boolean untilEof,
+    @Nullable String logLevel,
+    boolean replacesCorrosion) {
+  public NodeLauncher(Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
+    this(target, dev, untilEof, logLevel, false);
+  }
+
   /// Loads the node's configuration and applies the command-line overrides.
   public Config config() throws IOException {
     List<ConfigSource.Option> overrides =
@@ -55,6 +65,10 @@ public record NodeLauncher(
       throws AgentException, IOException, InterruptedException {
     var manager = ServiceManager.fromEnvironment(System.getenv());
     try {
+      if (replacesCorrosion) {
+        Logging.set(config.log().json(), config.log().colors(), config.log().filter());
+        CorrosionConversion.runIfNeeded(config.db().path(), manager::notifyStarting);
+      }
       Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
       var running = new RunningAgent(agent, manager);
       PeriodicGcTuner.start();
