@@ -1,6 +1,7 @@
 package dev.verdigris.listener;
 
 import dev.verdigris.net.EventLoops;
+import dev.verdigris.net.FailureReason;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -84,8 +85,7 @@ public final class HttpListener implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       close();
-      throw new IOException(
-          errorMessage.apply(String.valueOf(bound.cause().getMessage())), bound.cause());
+      throw new IOException(errorMessage.apply(FailureReason.of(bound.cause())), bound.cause());
     }
     sockets.add(bound.channel());
   }

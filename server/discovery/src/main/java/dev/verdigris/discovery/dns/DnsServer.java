@@ -2,6 +2,7 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.net.EventLoops;
+import dev.verdigris.net.FailureReason;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -135,7 +136,8 @@ final class DnsServer implements AutoCloseable {
       InetSocketAddress address, String protocol, Throwable cause) {
     return new IOException(
         "cannot listen for DNS on %s:%d (%s): %s; set discovery.dns_addr to a free address"
-            .formatted(address.getHostString(), address.getPort(), protocol, cause.getMessage()),
+            .formatted(
+                address.getHostString(), address.getPort(), protocol, FailureReason.of(cause)),
         cause);
   }
 
