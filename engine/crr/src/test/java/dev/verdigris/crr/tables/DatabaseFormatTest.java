@@ -92,13 +92,13 @@ class DatabaseFormatTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, an older", "69, a newer"})
+  @CsvSource({"2, an older", "133, a newer"})
   void rejectsUnsupportedNumber(int number, String age) {
     setFormat(number);
     assertThatThrownBy(() -> DatabaseFormat.check(connection))
         .isInstanceOf(IncompatibleDatabaseException.class)
         .hasMessageStartingWith(
-            "the database has format %s, but this program supports formats 3 to 68; it was created"
+            "the database has format %s, but this program supports formats 3 to 132; it was created"
                 + " by %s version",
             number, age);
   }
