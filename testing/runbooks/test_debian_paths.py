@@ -27,13 +27,12 @@ INSTALL = "dpkg --install verdigris_*.deb\n"
 def package(tmp_path_factory: pytest.TempPathFactory) -> Path:
     directory = tmp_path_factory.mktemp("package")
     app = directory / "app"
-    for name in "etc", "runtime":
-        (app / name).mkdir(parents=True)
-    for name in "LICENSE", "THIRD-PARTY.txt", "runtime/libjvm.so":
-        (app / name).write_text("GLIBC_2.17")
+    (app / "etc").mkdir(parents=True)
+    for name in "LICENSE", "THIRD-PARTY.txt":
+        (app / name).touch()
     for file in PACKAGING / "config.toml", *PACKAGING.glob("*.service"):
         shutil.copy(file, app / "etc")
-    subprocess.run([PACKAGING / "make-deb", app, "1", "0", directory], check=True)
+    subprocess.run([PACKAGING / "make-deb", app, "1", "0", "libc6", directory], check=True)
     return directory
 
 
@@ -58,6 +57,8 @@ def test_new_installation_links_the_old_paths(package: Path) -> None:
     grep /run/verdigris/admin.sock /etc/verdigris/config.toml
     test /etc/corrosion/schema -ef /etc/verdigris/schema
     test /run/corrosion -ef /run/verdigris
+    mkdir -p /etc/verdigris/gateway/schema
+    (cd /etc/verdigris && touch cluster-ca.pem gateway/cluster-ca.pem gateway/config.toml)
     dpkg --purge verdigris
     test ! -L /etc/corrosion
     test ! -e /etc/verdigris

@@ -25,6 +25,11 @@ record ConfigText(
   /// A TOML string, or an array of strings.
   private static final String VALUE = "\"[^\"]*\"|'[^']*'|\\[(?:\"[^\"]*\"|'[^']*'|#.*|[\\s,])*+]";
 
+  private static final String DEFAULT_API = "127.0.0.1:8080";
+
+  /// The API address in the container image's file, which is otherwise that of the other packages.
+  private static final String IMAGE_API = "0.0.0.0:8080";
+
   /// The settings of the packages' configuration file.
   private static final List<String> PACKAGED =
       List.of(
@@ -32,7 +37,7 @@ record ConfigText(
           "path = \"/var/lib/verdigris/state.db\"",
           "schema_paths = [\"/etc/verdigris/schema\"]",
           "[api]",
-          "bind_addr = \"127.0.0.1:8080\"",
+          "bind_addr = " + quote(DEFAULT_API),
           "[gossip]",
           "bind_addr = \"127.0.0.1:8787\"",
           "plaintext = true");
@@ -50,8 +55,18 @@ record ConfigText(
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
             .filter(line -> !PACKAGED_ADMIN.contains(line))
             .map(line -> line.replace("/etc/corrosion/", "/etc/verdigris/"))
+            .map(line -> line.replace(IMAGE_API, DEFAULT_API))
             .toList();
     return settings.isEmpty() || settings.equals(PACKAGED);
+  }
+
+  /// Returns the API address for the file that replaces `text`. The image's address is kept, so that a
+  /// published port continues to work.
+  static String defaultApi(String text) {
+    Matcher address = key("bind_addr").matcher(text);
+    boolean isImage =
+        isUnedited(text) && address.find() && address.group(1).equals(quote(IMAGE_API));
+    return isImage ? IMAGE_API : DEFAULT_API;
   }
 
   /// Returns whether a file was written for this layout, so that [#update] can keep its other settings.

@@ -135,7 +135,7 @@ final class HostSetup {
     return text;
   }
 
-  private String apiAddress() {
+  private String apiAddress() throws IOException {
     ApiAddress api = target.apiAddress();
     if (api != null && HttpUrls.port(api.node()) < 0) {
       throw new CommandFailedException("the API needs a port; use --api-addr HOST:PORT");
@@ -143,7 +143,7 @@ final class HostSetup {
     if (api == null && regional != null) {
       return regional.api().getHost() + ":" + (regional.api().getPort() + 1);
     }
-    return api == null ? "127.0.0.1:8080" : api.node().getRawAuthority();
+    return api == null ? ConfigText.defaultApi(configText()) : api.node().getRawAuthority();
   }
 
   private boolean isConfigEdited() throws IOException {
