@@ -76,3 +76,21 @@ def test_upgrade_keeps_the_old_paths(package: Path) -> None:
     test ! -L /run/corrosion
     """
     run_on_host(package, EARLIER + edit + INSTALL + start_service() + checks)
+
+
+def test_upgrade_restarts_the_service_once_after_unpacking(package: Path) -> None:
+    record_calls = """
+    mkdir -p /run/systemd/system
+    printf '#!/bin/sh\\necho "$*" >>/tmp/calls\\n' >/usr/bin/deb-systemd-invoke
+    printf '#!/bin/sh\\nexit 1\\n' >/usr/bin/systemctl
+    """
+    checks = """
+    : >calls
+    dpkg --unpack verdigris_*.deb
+    test ! -s calls
+    dpkg --configure verdigris
+    test "$(cat calls)" = 'restart verdigris.service'
+    dpkg --remove verdigris
+    grep '^stop .*verdigris.service' calls
+    """
+    run_on_host(package, INSTALL + record_calls + checks)

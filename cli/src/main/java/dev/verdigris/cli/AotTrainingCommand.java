@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
 /// rows to them alternately and changes the status of checks so that the JVM profiles the hot methods,
 /// and runs some commands. A
 /// failure only makes later startups slower. See
-/// `docs/adr/0005-distribution-directory-and-aot-cache.md` and `0031-tune-jit-warm-up-and-gc.md`.
+/// `docs/design/startup.md`.
 @Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
 final class AotTrainingCommand extends CliCommand implements Runnable {
   /// How long to wait for the rows to replicate.

@@ -115,7 +115,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
     System.getLogger(Main.class.getName()); // initializes logging
     sqlite.markLoggingReady();
     try {
-      node.run(node.config(), out);
+      node.run(out);
       return ExitCode.OK;
     } catch (Exception failure) {
       return ErrorReporter.reportFailure(

@@ -238,6 +238,16 @@ class LauncherTest {
     assertThat(runStrictJvm("-XX:+Misspelled\n" + arguments)).isNotZero();
   }
 
+  /// Machine code in a package's cache would crash on a CPU with fewer instructions.
+  @Test
+  void cacheIsRecordedAndUsedWithoutMachineCode() throws Exception {
+    String command = run("--version").out();
+    String recording = Files.readString(Path.of(recordings + ".arguments"));
+
+    assertThat(List.of(recording, command))
+        .allSatisfy(each -> assertThat(each).contains("-XX:-AOTAdapterCaching"));
+  }
+
   /// Returns the exit code of a real JVM with the options of a command line.
   private static int runStrictJvm(String arguments) throws Exception {
     var options =

@@ -38,8 +38,7 @@ public final class AgentCommand extends CliCommand implements Callable<@Nullable
 
   @Override
   public @Nullable Void call() throws AgentException, IOException, InterruptedException {
-    NodeLauncher node = node();
-    node.run(node.config(), out());
+    node().run(out());
     return null;
   }
 

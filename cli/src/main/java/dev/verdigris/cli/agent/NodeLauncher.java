@@ -45,17 +45,25 @@ public record NodeLauncher(
   /// Runs the node until it is stopped, which ends the process.
   ///
   /// @throws AgentException if the node cannot start or fails later
-  public void run(Config config, PrintWriter out)
-      throws AgentException, IOException, InterruptedException {
-    run(config, out, _ -> {});
+  public void run(PrintWriter out) throws AgentException, IOException, InterruptedException {
+    run(out, _ -> {});
   }
 
   /// @param onStart receives the running node, and must not block
-  public void run(Config config, PrintWriter out, Consumer<Agent> onStart)
+  public void run(PrintWriter out, Consumer<Agent> onStart)
       throws AgentException, IOException, InterruptedException {
     var manager = ServiceManager.fromEnvironment(System.getenv());
     try {
-      Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
+      Config config;
+      Agent agent;
+      try {
+        config = config();
+        agent = dev ? startAtFreePort(config, manager) : start(config, manager);
+      } catch (AgentException | IOException | RuntimeException failure) {
+        // The next start will probably fail too. A client that is refused can try another server.
+        manager.sockets().releaseUnused();
+        throw failure;
+      }
       var running = new RunningAgent(agent, manager);
       PeriodicGcTuner.start();
       onStart.accept(agent);
@@ -108,7 +116,7 @@ public record NodeLauncher(
     if (!Terminal.isStandardInput()) { // in a terminal, a hangup must stop the node
       hangup.start();
     }
-    Agent agent = Agent.start(config);
+    Agent agent = Agent.start(config, manager.sockets());
     started.complete(agent);
     hangup.join(); // a supervisor may send SIGHUP as soon as the node is ready
     return agent;

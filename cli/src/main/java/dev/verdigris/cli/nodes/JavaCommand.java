@@ -50,13 +50,11 @@ public final class JavaCommand {
   }
 
   /// Returns whether a child can inherit a JVM option. Debugger ports, agents and recordings belong
-  /// to one process, a JVM does not start with two garbage collectors, and eager compilation would
-  /// slow the start of many nodes on one machine.
+  /// to one process, and a JVM does not start with two garbage collectors.
   private static boolean isInheritable(String option) {
     return !option.startsWith("-agent")
         && !option.startsWith("-javaagent")
         && !option.startsWith("-XX:AOTCacheOutput")
-        && !option.equals("-XX:+AOTCompileEagerly")
         && !option.startsWith("-Xrun")
         && !option.startsWith("-Dcom.sun.management")
         && !option.matches("-XX:\\+Use\\w*GC")

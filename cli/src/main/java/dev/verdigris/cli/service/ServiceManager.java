@@ -1,5 +1,6 @@
 package dev.verdigris.cli.service;
 
+import dev.verdigris.component.sockets.SocketStore;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class ServiceManager {
 
   private final @Nullable String socket;
   private final @Nullable Duration watchdog;
+  private final SocketStore sockets;
   private volatile boolean closing;
 
   /// A liveness check that runs periodically.
@@ -29,23 +31,25 @@ public final class ServiceManager {
     String statusLine() throws InterruptedException;
   }
 
-  private ServiceManager(@Nullable String socket, @Nullable Duration watchdog) {
+  private ServiceManager(
+      @Nullable String socket, @Nullable Duration watchdog, Map<String, String> environment) {
     this.socket = socket;
     this.watchdog = watchdog;
+    this.sockets = socket == null ? SocketStore.NONE : new DescriptorStore(environment, this::send);
   }
 
-  /// @param environment the environment, in which systemd sets `NOTIFY_SOCKET`, `WATCHDOG_USEC` and
-  ///     `WATCHDOG_PID`
+  /// @param environment the environment, in which systemd sets `NOTIFY_SOCKET`, `WATCHDOG_USEC`,
+  ///     `WATCHDOG_PID`, `LISTEN_PID` and `LISTEN_FDNAMES`
   public static ServiceManager fromEnvironment(Map<String, String> environment) {
     String socket = environment.get("NOTIFY_SOCKET");
     if (socket == null || !socket.startsWith("/") && !socket.startsWith("@")) {
-      return new ServiceManager(null, null);
+      return new ServiceManager(null, null, environment);
     }
     String process = environment.get("WATCHDOG_PID");
     boolean isForThisProcess =
         process == null || process.equals(String.valueOf(ProcessHandle.current().pid()));
     return new ServiceManager(
-        socket, isForThisProcess ? micros(environment.get("WATCHDOG_USEC")) : null);
+        socket, isForThisProcess ? micros(environment.get("WATCHDOG_USEC")) : null, environment);
   }
 
   private static @Nullable Duration micros(@Nullable String number) {
@@ -55,6 +59,11 @@ public final class ServiceManager {
     } catch (NumberFormatException | ArithmeticException _) {
       return null;
     }
+  }
+
+  /// Returns the store in which the service manager keeps listening sockets during a restart.
+  public SocketStore sockets() {
+    return sockets;
   }
 
   /// Reports the current startup activity.
@@ -98,7 +107,11 @@ public final class ServiceManager {
   }
 
   private void send(String message) {
-    if (socket != null && !HostCalls.sendDatagram(socket, message)) {
+    send(message, HostCalls.NONE);
+  }
+
+  private void send(String message, int descriptor) {
+    if (socket != null && !HostCalls.sendDatagram(socket, message, descriptor)) {
       LOG.log(
           Level.WARNING,
           "failed to notify systemd socket={0} message={1}",

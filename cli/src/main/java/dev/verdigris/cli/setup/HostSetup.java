@@ -309,7 +309,6 @@ final class HostSetup {
       report("Running the node. Press Ctrl-C to stop it, and start it again with: " + agent);
       var node = new NodeLauncher(target, false, false, null);
       node.run(
-          node.config(),
           spec.commandLine().getOut(),
           running -> Thread.startVirtualThread(() -> confirm(running, confirmation)));
     }

@@ -466,6 +466,10 @@ class JoinCommandTest {
     String legacy =
         packaged.replace("/etc/verdigris", "/etc/corrosion").replaceFirst("\\[admin]\n.*", "");
     assertThat(ConfigText.isUnedited(legacy)).isTrue();
+    String image = packaged.replace("127.0.0.1:8080", "0.0.0.0:8080");
+    assertThat(ConfigText.isUnedited(image)).isTrue();
+    assertThat(ConfigText.defaultApi(image)).isEqualTo("0.0.0.0:8080");
+    assertThat(ConfigText.defaultApi(packaged)).isEqualTo("127.0.0.1:8080");
     assertThat(ConfigText.isUnedited(packaged + "bootstrap = []\n")).isFalse();
   }
 

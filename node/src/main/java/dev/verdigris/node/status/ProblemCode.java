@@ -40,6 +40,9 @@ public enum ProblemCode {
   /// A file with service definitions cannot be applied.
   INVALID_SERVICE_FILE(false),
 
+  /// A listener waits for an address that this host does not have.
+  ADDRESS_UNAVAILABLE(false),
+
   /// The query of a DNS zone fails, so the zone is not served.
   DNS_ZONE_FAILING(false),
 

@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.Telemetry;
@@ -40,12 +41,18 @@ public final class Agent implements AutoCloseable {
   ///
   /// @throws AgentException if it cannot start; nothing is left running
   public static Agent start(Config config) throws AgentException, InterruptedException {
+    return start(config, SocketStore.NONE);
+  }
+
+  /// Does the same as [#start(Config)], with listening sockets that outlive a restart.
+  public static Agent start(Config config, SocketStore sockets)
+      throws AgentException, InterruptedException {
     ReloadBindings.configureLogging(config.log());
     for (String warning : config.warnings()) {
       LOG.log(Level.WARNING, "configuration: {0}", warning);
     }
     var stopRequest = new StopRequest();
-    var server = new ServerHooks(config, stopRequest);
+    var server = new ServerHooks(config, stopRequest, sockets);
     try {
       return new Agent(
           NodeSupervisor.start(NodeSettingsMapper.of(config), server), server, stopRequest);

@@ -10,6 +10,8 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
+import dev.verdigris.component.sockets.SocketBinder;
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
@@ -48,13 +50,16 @@ final class ComponentSet implements ComponentContext {
   private final NodeContext node;
   private final UserDirectory users;
   private final StopRequest stopRequest;
+  private final SocketBinder sockets;
   private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
   private volatile Supplier<Config> latestConfig;
   private volatile @Nullable ClientObserver clientObserver;
   private volatile @Nullable ConfigReloader boundReloader;
   private volatile boolean isStarted;
 
-  private ComponentSet(NodeContext node, Config latest, StopRequest stopRequest) {
+  private ComponentSet(
+      NodeContext node, Config latest, StopRequest stopRequest, SocketStore store) {
+    this.sockets = new SocketBinder(store);
     this.stopRequest = stopRequest;
     this.node = node;
     this.users = new UserDirectory(node, latest.get(AccessConfig.class));
@@ -70,10 +75,12 @@ final class ComponentSet implements ComponentContext {
       Config initial,
       Config latest,
       StopRequest stopRequest,
+      SocketStore store,
       ShutdownStack resources) {
-    var set = new ComponentSet(node, latest, stopRequest);
+    var set = new ComponentSet(node, latest, stopRequest, store);
     resources.add("users", set.users);
     node.problems().addSource(set::componentProblems);
+    node.problems().addSource(set.sockets::problems);
     for (Section<?> section : initial.schema().sections()) {
       if (section instanceof ComponentType<?> type) {
         set.add(type, initial, resources);
@@ -144,6 +151,11 @@ final class ComponentSet implements ComponentContext {
   @Override
   public Identities identities() {
     return users.identities();
+  }
+
+  @Override
+  public SocketBinder sockets() {
+    return sockets;
   }
 
   UserDirectory users() {

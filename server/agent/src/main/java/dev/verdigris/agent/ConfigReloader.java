@@ -79,8 +79,8 @@ final class ConfigReloader implements AutoCloseable {
   private final Config initial;
   private final SchemaReconciler schema;
   private final List<Binding> bindings = new ArrayList<>();
-  private Config current; // guarded by this, as are the fields below
-  private FileWatcher files;
+  private volatile Config current; // written under the lock of this
+  private FileWatcher files; // guarded by this, as are the fields below
   private List<String> needRestart = List.of();
   private Set<String> pendingRetry = Set.of(); // keys that a listener failed to apply
   private @Nullable String lastError; // the configuration error that the last poll found
@@ -135,8 +135,8 @@ final class ConfigReloader implements AutoCloseable {
   }
 
   /// Returns the most recently loaded configuration. Keys that require a restart already have their
-  /// new values in it.
-  synchronized Config config() {
+  /// new values in it. Does not block, because a reload may be waiting for the caller's thread.
+  Config config() {
     return current;
   }
 

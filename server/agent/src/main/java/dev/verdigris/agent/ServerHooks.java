@@ -3,6 +3,7 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.admin.AdminSocket;
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.Config;
 import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.net.tls.TlsException;
@@ -13,6 +14,7 @@ import dev.verdigris.node.settings.NodeSettings;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +30,12 @@ final class ServerHooks implements NodeHooks {
 
   private final Config initial;
   private final StopRequest stopRequest;
+  private final SocketStore sockets;
   private @Nullable ComponentSet prepared; // confined to the thread that starts an actor
   private volatile @Nullable Running running;
 
-  ServerHooks(Config initial, StopRequest stopRequest) {
+  ServerHooks(Config initial, StopRequest stopRequest, SocketStore sockets) {
+    this.sockets = sockets;
     this.initial = initial;
     this.stopRequest = stopRequest;
   }
@@ -55,7 +59,7 @@ final class ServerHooks implements NodeHooks {
 
   @Override
   public void prepare(NodeContext node, ShutdownStack resources) {
-    prepared = ComponentSet.create(node, initial, latest(), stopRequest, resources);
+    prepared = ComponentSet.create(node, initial, latest(), stopRequest, sockets, resources);
   }
 
   @Override
@@ -67,7 +71,9 @@ final class ServerHooks implements NodeHooks {
         resources.add("configuration reloader", new ConfigReloader(initial, node.schema()));
     ReloadBindings.bind(reloader, node, components.users()::reconfigure);
     components.bindTo(reloader);
+    reloader.on(List.of("discovery", "telemetry"), _ -> sockets.releaseUnused());
     reloader.start(latest(), node.scheduler());
+    sockets.releaseUnused();
 
     var routes = new ArrayList<AdminRoute<?>>();
     routes.add(

@@ -15,6 +15,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSchema;
@@ -220,7 +221,8 @@ class ComponentTest {
             NodeSupervisor.start(NodeSettingsMapper.of(initial), NodeHooks.NONE);
         var resources = new ShutdownStack()) {
       ComponentSet components =
-          ComponentSet.create(node.current(), initial, latest, new StopRequest(), resources);
+          ComponentSet.create(
+              node.current(), initial, latest, new StopRequest(), SocketStore.NONE, resources);
       components.start(resources);
       int port = components.addresses(PostgresConfig.class).getFirst().getPort();
       DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/verdigris", "anna", "x")

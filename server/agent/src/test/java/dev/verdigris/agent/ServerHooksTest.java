@@ -2,6 +2,7 @@ package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.Config;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsIdentity;
@@ -33,7 +34,7 @@ class ServerHooksTest {
     Files.writeString(file, (base + "gossip.plaintext = true").formatted(directory));
     Config config = Config.load(file, Map.of());
     NodeSettings initial = NodeSettingsMapper.of(config);
-    var hooks = new ServerHooks(config, new StopRequest());
+    var hooks = new ServerHooks(config, new StopRequest(), SocketStore.NONE);
     try (var _ = NodeSupervisor.start(initial, hooks)) {
       Files.writeString(file, (base + tls).formatted(directory));
       hooks.running().reloader().reload();

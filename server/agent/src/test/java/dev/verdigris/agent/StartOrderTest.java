@@ -2,6 +2,7 @@ package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.node.lifecycle.ShutdownStack;
@@ -35,7 +36,8 @@ class StartOrderTest {
     try (NodeSupervisor node = NodeSupervisor.start(NodeSettingsMapper.of(config), NodeHooks.NONE);
         var resources = new ShutdownStack()) {
       ComponentSet components =
-          ComponentSet.create(node.current(), config, config, new StopRequest(), resources);
+          ComponentSet.create(
+              node.current(), config, config, new StopRequest(), SocketStore.NONE, resources);
 
       assertThat(components.inStartOrder())
           .map(component -> component.getClass().getSimpleName())

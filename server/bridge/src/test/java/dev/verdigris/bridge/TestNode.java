@@ -5,6 +5,7 @@ import dev.verdigris.bridge.BridgeConfig.Api;
 import dev.verdigris.client.Statement;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.RegionTables;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.http.HealthStatus;
 import dev.verdigris.http.HttpConfig;
 import dev.verdigris.http.HttpLimits;
@@ -58,7 +59,8 @@ final class TestNode implements HealthStatus.Source, AutoCloseable {
                 HttpLimits.DEFAULT,
                 null,
                 new OriginPolicy(),
-                List.of(new GatewayMonitor(context).heartbeatRoute())),
+                List.of(new GatewayMonitor(context).heartbeatRoute()),
+                SocketBinder.withoutStore()),
             context.store(),
             context.liveQueries(),
             context.positions(),

@@ -23,6 +23,8 @@ public interface Component<C> extends AutoCloseable {
   enum StartPhase {
     /// For a component that may forbid writes, and must do so before any client connects.
     RESTRICTIONS,
+    /// For service discovery, which all applications of the host wait for.
+    LOOKUPS,
     /// For a SQL listener, which must accept clients once the HTTP API responds to health checks.
     SQL_LISTENERS,
     DEFAULT

@@ -1,6 +1,7 @@
 package dev.verdigris.component;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.store.Health;
@@ -14,6 +15,9 @@ public interface ComponentContext {
 
   /// Returns the users who may connect. The server updates them when the configuration changes.
   Identities identities();
+
+  /// Returns the binder through which listeners open their addresses.
+  SocketBinder sockets();
 
   /// Returns the version of Verdigris.
   String version();

@@ -13,11 +13,11 @@ import dev.verdigris.discovery.admin.ServiceCommands;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
-import dev.verdigris.discovery.catalog.SampleCatalog;
 import dev.verdigris.discovery.definition.Names;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
+import dev.verdigris.discovery.frontend.StartupHold;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.regions.RegionsConfig;
@@ -48,6 +48,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   private final List<FrontEnd<?>> frontEnds = new ArrayList<>();
   private final ShutdownStack created = new ShutdownStack();
   private final ShutdownStack started = new ShutdownStack();
+
+  private final CompletableFuture<Void> mayServe = new CompletableFuture<>();
 
   /// Null without front ends.
   private @Nullable QueryStore queries;
@@ -93,7 +96,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     this(context.node(), config, Long.MAX_VALUE, context::requestShutdown);
     var store = new QueryStore(node, catalog);
     queries = store;
-    var shared = new DiscoveryContext(context, catalog, registry, files, store);
+    var shared = new DiscoveryContext(context, catalog, registry, files, store, mayServe);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
       created.add("discovery front end", frontEnd.component);
@@ -192,6 +195,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   @Override
+  public StartPhase startPhase() {
+    return StartPhase.LOOKUPS;
+  }
+
+  @Override
   public synchronized void start() throws IOException, TlsException {
     boolean isStarted = false;
     try {
@@ -202,7 +210,6 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
           .add("service definition files", files)
           .configure(initial.services(), initial.servicePaths());
       registry.startPublishing();
-      var _ = SampleCatalog.create();
       if (queries != null) {
         started.add("prepared queries", queries).start();
       }
@@ -210,6 +217,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
         each.component.start();
         started.add("discovery front end", each.component::stop);
       }
+      StartupHold.endWhenReady(mayServe, catalog);
       isStarted = true;
     } finally {
       if (!isStarted) {

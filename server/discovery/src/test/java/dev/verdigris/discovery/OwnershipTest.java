@@ -266,7 +266,7 @@ class OwnershipTest {
     TestNode b = nodes.add("b").start();
     b.stop();
     a.stop();
-    b.catchUpTimeout = Duration.ofMillis(1);
+    b.catchUpTimeout = Duration.ofHours(1);
 
     b.start();
 

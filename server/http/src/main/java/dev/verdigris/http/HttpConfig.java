@@ -2,6 +2,7 @@ package dev.verdigris.http;
 
 import dev.verdigris.access.Identities;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.http.transport.OriginPolicy;
 import dev.verdigris.listener.ListenerTls;
 import java.net.InetSocketAddress;
@@ -27,7 +28,8 @@ public record HttpConfig(
     HttpLimits limits,
     @Nullable ListenerTls tls,
     OriginPolicy origins,
-    List<WebRoute> componentRoutes) {
+    List<WebRoute> componentRoutes,
+    SocketBinder sockets) {
   public HttpConfig {
     bindAddresses = List.copyOf(bindAddresses);
     if (bindAddresses.isEmpty()) {

@@ -100,10 +100,13 @@ public final class HttpServer implements AutoCloseable {
             EVENT_LOOPS,
             new HttpListener.Limits(
                 connections.openMax(), connections.idleTimeout(), connections.shutdownGrace()),
-            new ConnectionSetup(exchanges, dispatcher, timeouts));
-    for (InetSocketAddress address : config.bindAddresses()) {
-      listener.bind(address, config.tls(), reason -> "cannot listen on " + address + ": " + reason);
-    }
+            new ConnectionSetup(exchanges, dispatcher, timeouts),
+            config.sockets());
+    listener.listen(
+        "the HTTP API",
+        config.bindAddresses(),
+        config.tls(),
+        (address, reason) -> "cannot listen on " + address + ": " + reason);
     listener.repeat(Duration.ofSeconds(1), exchanges::tick);
     return listener;
   }

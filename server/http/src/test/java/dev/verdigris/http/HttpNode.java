@@ -3,6 +3,7 @@ package dev.verdigris.http;
 import dev.verdigris.access.Identities;
 import dev.verdigris.access.User;
 import dev.verdigris.component.ClientObserver;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.http.transport.OriginPolicy;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
@@ -90,7 +91,8 @@ final class HttpNode implements AutoCloseable {
                 limits,
                 null,
                 new OriginPolicy(),
-                List.of()),
+                List.of(),
+                SocketBinder.withoutStore()),
             store,
             live,
             new Positions(store, new Inbox()),

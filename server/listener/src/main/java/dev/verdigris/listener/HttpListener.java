@@ -1,10 +1,10 @@
 package dev.verdigris.listener;
 
+import dev.verdigris.component.sockets.AddressSet;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.net.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -15,22 +15,21 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a [Protocol] at one or more addresses, on event loops of its own. Thread-safe.
 public final class HttpListener implements AutoCloseable {
-  /// The length of the operating system's queue of connections waiting to be accepted.
-  private static final int ACCEPT_BACKLOG = 4_096;
-
   private static final int IDLE_CHECKS_PER_TIMEOUT = 4;
   private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
@@ -42,13 +41,29 @@ public final class HttpListener implements AutoCloseable {
   private final Limits limits;
   private final Protocol protocol;
   private final EventLoopGroup eventLoops;
-  private final List<Channel> sockets = new CopyOnWriteArrayList<>();
+  private final SocketBinder sockets;
+  private final ListeningChannels channels;
+  private final List<AddressSet> addresses = new CopyOnWriteArrayList<>();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final AtomicInteger openCount = new AtomicInteger();
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
   /// @param name the name of the threads
-  public HttpListener(String name, int threads, Limits limits, Protocol protocol) {
+  public HttpListener(
+      String name, int threads, Limits limits, Protocol protocol, SocketBinder sockets) {
+    this(name, threads, limits, protocol, sockets, CompletableFuture.completedFuture(null));
+  }
+
+  /// @param mayServe connections are accepted only after it has completed
+  public HttpListener(
+      String name,
+      int threads,
+      Limits limits,
+      Protocol protocol,
+      SocketBinder sockets,
+      CompletableFuture<Void> mayServe) {
+    this.sockets = sockets;
+    this.channels = new ListeningChannels(sockets.store(), mayServe);
     this.limits = limits;
     this.protocol = protocol;
     this.eventLoops = EventLoops.create(threads, name);
@@ -57,20 +72,43 @@ public final class HttpListener implements AutoCloseable {
         () -> closeIdle(limits.idleTimeout()));
   }
 
-  /// Starts to accept connections at an address.
+  /// Starts to accept connections at some addresses.
   ///
+  /// @param name see [SocketBinder#listen]
   /// @param tls null for plain HTTP
-  /// @param errorMessage builds the exception's message from the operating system's reason
-  /// @throws IOException if the address cannot be bound; the whole listener is then closed
-  public void bind(
-      InetSocketAddress address, @Nullable ListenerTls tls, UnaryOperator<String> errorMessage)
+  /// @param errorMessage builds an exception's message from the operating system's reason
+  /// @return the addresses. Removing one also closes its connections
+  /// @throws IOException if an address cannot be bound; the whole listener is then closed
+  public AddressSet listen(
+      String name,
+      List<InetSocketAddress> requested,
+      @Nullable ListenerTls tls,
+      BiFunction<InetSocketAddress, String, String> errorMessage)
       throws IOException {
-    ChannelFuture bound =
+    AddressSet.Opener opener =
+        address -> {
+          try {
+            return open(address, tls);
+          } catch (IOException failure) {
+            throw new IOException(
+                errorMessage.apply(address, String.valueOf(failure.getMessage())), failure);
+          }
+        };
+    try {
+      AddressSet opened = sockets.listen(name, requested, opener);
+      addresses.add(opened);
+      return opened;
+    } catch (IOException failure) {
+      close();
+      throw failure;
+    }
+  }
+
+  private AddressSet.Open open(InetSocketAddress address, @Nullable ListenerTls tls)
+      throws IOException {
+    ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(eventLoops)
-            .channelFactory((ChannelFactory<ClientChannel.Acceptor>) ClientChannel.Acceptor::new)
-            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
-            .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true) // Detects dead clients.
             .childHandler(
@@ -79,19 +117,32 @@ public final class HttpListener implements AutoCloseable {
                   protected void initChannel(ClientChannel connection) {
                     accept(connection, tls != null && tls.isRequired() ? tls : null);
                   }
-                })
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      close();
-      throw new IOException(
-          errorMessage.apply(String.valueOf(bound.cause().getMessage())), bound.cause());
+                });
+    ListeningChannels.Bound bound =
+        channels.open(bootstrap, ServerSocketChannel.open(), ClientChannel.Acceptor::new, address);
+    return new AddressSet.Open(
+        bound.address(),
+        () -> {
+          bound.close();
+          awaitAcceptedConnections();
+          if (!isClosed.get()) {
+            var _ =
+                connections
+                    .close(each -> bound.channel().equals(each.parent()))
+                    .awaitUninterruptibly();
+          }
+        });
+  }
+
+  /// Returns when the connections that were accepted so far are in `connections`.
+  private void awaitAcceptedConnections() {
+    for (EventExecutor each : eventLoops) {
+      var _ = each.submit(() -> {}).awaitUninterruptibly();
     }
-    sockets.add(bound.channel());
   }
 
   private void accept(ClientChannel connection, @Nullable ListenerTls tls) {
-    if (openCount.incrementAndGet() > limits.connectionsMax() || isClosed.get()) {
+    if (openCount.incrementAndGet() > limits.connectionsMax()) {
       openCount.decrementAndGet();
       reject(connection, tls);
       return;
@@ -106,7 +157,7 @@ public final class HttpListener implements AutoCloseable {
 
   /// With TLS, the response waits for the handshake, which times out after 10 seconds.
   private void reject(Channel connection, @Nullable ListenerTls tls) {
-    String text = isClosed.get() ? null : protocol.reject();
+    String text = protocol.reject();
     SSLEngine engine = text == null || tls == null ? null : tls.newEngine(List.of());
     if (text == null || (tls != null && engine == null)) {
       var _ = connection.close();
@@ -132,7 +183,7 @@ public final class HttpListener implements AutoCloseable {
 
   /// Returns the bound addresses, with their actual ports, in the order in which they were bound.
   public List<InetSocketAddress> addresses() {
-    return sockets.stream().map(each -> (InetSocketAddress) each.localAddress()).toList();
+    return addresses.stream().flatMap(each -> each.bound().stream()).toList();
   }
 
   public int openConnections() {
@@ -156,7 +207,8 @@ public final class HttpListener implements AutoCloseable {
     if (isClosed.getAndSet(true)) {
       return;
     }
-    sockets.forEach(each -> each.close().awaitUninterruptibly());
+    addresses.forEach(AddressSet::close);
+    connections.forEach(each -> ClientChannel.of(each).awaitFirstRequest());
     protocol.beginShutdown();
     connections.newCloseFuture().awaitUninterruptibly(limits.shutdownGrace().toMillis());
     closeIdle(Duration.ZERO);

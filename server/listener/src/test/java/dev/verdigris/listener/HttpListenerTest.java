@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.component.SslContexts;
+import dev.verdigris.component.sockets.AddressSet;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;
@@ -43,6 +45,7 @@ class HttpListenerTest {
           "tls", new ListenerTls(resources.add("scheduler", new Scheduler()), "test.tls"));
   private final CompletableFuture<Boolean> mayClose = new CompletableFuture<>();
   @TempDir private Path directory;
+  private AddressSet addresses;
 
   private final class Echo implements Protocol {
     @Override
@@ -140,9 +143,23 @@ class HttpListenerTest {
     Socket client = connect(listener);
     echo(client, 'x');
 
-    assertThatThrownBy(() -> listener.bind(address, null, reason -> "no: " + reason))
+    assertThatThrownBy(
+            () -> listener.listen("test", List.of(address), null, (_, why) -> "no: " + why))
         .hasMessageStartingWith("no: ")
         .hasCauseInstanceOf(BindException.class);
+    assertThat(client.getInputStream().read()).isEqualTo(-1);
+    new ServerSocket(address.getPort(), 1, address.getAddress()).close();
+  }
+
+  @Test
+  void removingAnAddressClosesItsConnections() throws IOException {
+    HttpListener listener = listen(1, NEVER);
+    InetSocketAddress address = listener.addresses().getFirst();
+    Socket client = connect(listener);
+    echo(client, 'b');
+
+    addresses.update(List.of());
+
     assertThat(client.getInputStream().read()).isEqualTo(-1);
     new ServerSocket(address.getPort(), 1, address.getAddress()).close();
   }
@@ -150,8 +167,10 @@ class HttpListenerTest {
   private HttpListener listen(int connectionsMax, Duration idleTimeout) throws IOException {
     var limits = new HttpListener.Limits(connectionsMax, idleTimeout, Duration.ZERO);
     HttpListener listener =
-        resources.add("listener", new HttpListener("test", 1, limits, new Echo()));
-    listener.bind(ANY_PORT, tls, reason -> reason);
+        resources.add(
+            "listener",
+            new HttpListener("test", 1, limits, new Echo(), SocketBinder.withoutStore()));
+    addresses = listener.listen("test", List.of(ANY_PORT), tls, (_, reason) -> reason);
     return listener;
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.metrics;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.listener.HttpListener;
 import dev.verdigris.listener.ListenerTls;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -7,6 +8,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP endpoint that Prometheus scrapes. It requires no authentication, and no metric contains
@@ -29,7 +31,8 @@ public final class MetricsServer implements AutoCloseable {
       InetSocketAddress address,
       @Nullable ListenerTls tls,
       Metrics metrics,
-      MetricsSnapshot.Source source)
+      MetricsSnapshot.Source source,
+      SocketBinder sockets)
       throws IOException {
     listener =
         new HttpListener(
@@ -42,14 +45,18 @@ public final class MetricsServer implements AutoCloseable {
                     .addLast(
                         new HttpServerCodec(),
                         new HttpObjectAggregator(BODY_BYTES_MAX, true),
-                        new ScrapeHandler(metrics, source)));
-    listener.bind(
-        address, tls, reason -> "cannot listen for Prometheus on " + address + ": " + reason);
+                        new ScrapeHandler(metrics, source)),
+            sockets);
+    listener.listen(
+        "the Prometheus endpoint",
+        List.of(address),
+        tls,
+        (_, reason) -> "cannot listen for Prometheus on " + address + ": " + reason);
   }
 
-  /// Returns the bound address, including the assigned port if port 0 was requested.
-  public InetSocketAddress address() {
-    return listener.addresses().getFirst();
+  /// Returns the address with its actual port, or nothing until this host has the address.
+  public List<InetSocketAddress> addresses() {
+    return listener.addresses();
   }
 
   @Override

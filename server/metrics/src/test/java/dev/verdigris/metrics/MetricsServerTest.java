@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +29,9 @@ class MetricsServerTest {
   private volatile MetricsSnapshot.Source source = () -> null;
 
   MetricsServerTest() throws IOException {
-    server = new MetricsServer(ANY_PORT, null, metrics, () -> source.take());
+    server =
+        new MetricsServer(
+            ANY_PORT, null, metrics, () -> source.take(), SocketBinder.withoutStore());
   }
 
   @AfterEach
@@ -38,7 +41,8 @@ class MetricsServerTest {
   }
 
   private Socket connect() throws IOException {
-    return new Socket(server.address().getAddress(), server.address().getPort());
+    return new Socket(
+        server.addresses().getFirst().getAddress(), server.addresses().getFirst().getPort());
   }
 
   private static String send(Socket socket, String request) throws IOException {
@@ -139,8 +143,15 @@ class MetricsServerTest {
 
   @Test
   void bindFailureReportsAddress() {
-    assertThatThrownBy(() -> new MetricsServer(server.address(), null, metrics, () -> null))
+    assertThatThrownBy(
+            () ->
+                new MetricsServer(
+                    server.addresses().getFirst(),
+                    null,
+                    metrics,
+                    () -> null,
+                    SocketBinder.withoutStore()))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("cannot listen for Prometheus on " + server.address());
+        .hasMessageContaining("cannot listen for Prometheus on " + server.addresses().getFirst());
   }
 }

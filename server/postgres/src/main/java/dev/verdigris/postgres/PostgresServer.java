@@ -1,6 +1,8 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.component.sockets.AddressSet;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.backend.BackendRegistry;
 import dev.verdigris.postgres.catalog.Catalogs;
@@ -20,11 +22,17 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The server for PostgreSQL's wire protocol. Thread-safe.
 public final class PostgresServer implements AutoCloseable {
   private final BackendRegistry backends;
-  private final List<Listener> listeners = new ArrayList<>();
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final List<AddressSet> addresses = new ArrayList<>();
+
+  /// The settings of the last reload, for listeners whose addresses appear later. Guarded by this.
+  private List<ListenerConfig> reloaded = List.of();
 
   private PostgresServer(BackendRegistry backends) {
     this.backends = backends;
@@ -42,7 +50,8 @@ public final class PostgresServer implements AutoCloseable {
       Positions positions,
       Identities identities,
       Path spillDirectory,
-      SessionListener sessionListener)
+      SessionListener sessionListener,
+      SocketBinder sockets)
       throws IOException {
     store.prepareWriter(
         writer -> {
@@ -66,7 +75,11 @@ public final class PostgresServer implements AutoCloseable {
     var server = new PostgresServer(backends);
     try {
       for (ListenerConfig config : configs) {
-        server.listeners.add(Listener.open(config, services, backends));
+        server.addresses.add(
+            sockets.listen(
+                "the PostgreSQL protocol",
+                List.of(config.bindAddr()),
+                _ -> server.open(config, services)));
       }
       return server;
     } catch (Throwable e) {
@@ -75,19 +88,29 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
+  private synchronized AddressSet.Open open(ListenerConfig initial, Services services)
+      throws IOException {
+    Listener listener =
+        Listener.open(reloadedFor(initial.bindAddr()).orElse(initial), services, backends);
+    listeners.add(listener);
+    return new AddressSet.Open(listener.address(), listener::stopAccepting);
+  }
+
   /// Applies new listener settings to future connections. The addresses do not change.
-  public void reconfigure(List<ListenerConfig> configs) {
+  public synchronized void reconfigure(List<ListenerConfig> configs) {
+    reloaded = List.copyOf(configs);
     for (Listener listener : listeners) {
-      configs.stream()
-          .filter(next -> next.bindAddr().equals(listener.configuredAddress()))
-          .findFirst()
-          .ifPresent(listener::reconfigure);
+      reloadedFor(listener.configuredAddress()).ifPresent(listener::reconfigure);
     }
+  }
+
+  private Optional<ListenerConfig> reloadedFor(InetSocketAddress address) {
+    return reloaded.stream().filter(next -> next.bindAddr().equals(address)).findFirst();
   }
 
   /// Returns the bound addresses, in the order of their configurations.
   public List<InetSocketAddress> addresses() {
-    return listeners.stream().map(Listener::address).toList();
+    return addresses.stream().flatMap(each -> each.bound().stream()).toList();
   }
 
   /// Returns the number of client connections, authenticated or not.
@@ -98,7 +121,7 @@ public final class PostgresServer implements AutoCloseable {
   /// Stops accepting connections and terminates the open sessions with an error message.
   @Override
   public void close() {
-    listeners.forEach(Listener::stopAccepting);
+    addresses.forEach(AddressSet::close);
     backends.close();
     listeners.forEach(Listener::close);
   }

@@ -4,6 +4,7 @@ import dev.verdigris.access.Identities;
 import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.User;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
@@ -65,7 +66,8 @@ final class PostgresNode implements AutoCloseable {
               new Positions(store, new Inbox()),
               identities,
               directory.resolve("spill"),
-              SessionListener.NONE);
+              SessionListener.NONE,
+              SocketBinder.withoutStore());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

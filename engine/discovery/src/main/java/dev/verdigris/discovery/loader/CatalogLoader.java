@@ -46,6 +46,9 @@ public final class CatalogLoader implements AutoCloseable {
   /// of keys ends sooner, and the node then serves the current one.
   private static final Duration STALE_WAIT_MAX = Duration.ofSeconds(2);
 
+  /// How long a node with a stored catalog waits for a response from any peer. Lookups wait too.
+  private static final Duration PEER_WAIT_MAX = Duration.ofSeconds(2);
+
   /// How long a node that has caught up waits to hear of the catalog's nodes. A new node learns the
   /// members gradually, and would otherwise report the missing ones as failed.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
@@ -95,6 +98,7 @@ public final class CatalogLoader implements AutoCloseable {
   private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
+  private boolean hasNoPeer;
   private boolean hadStoredCatalog;
   private long startNanos;
   private long firstLoadNanos;
@@ -129,6 +133,13 @@ public final class CatalogLoader implements AutoCloseable {
         });
     node.followCatchUp(wakeForMembers);
     worker.repeat(POLL_INTERVAL, wakeForMembers);
+    var _ = worker.schedule(PEER_WAIT_MAX, this::stopWaitingIfIsolated);
+  }
+
+  /// Stored members count as alive until a probe fails, so only a round trip shows a peer.
+  private void stopWaitingIfIsolated() {
+    hasNoPeer = node.members().stream().allMatch(member -> member.roundTrips().isEmpty());
+    wakeForMembers.run();
   }
 
   public MembershipView membership() {
@@ -211,7 +222,9 @@ public final class CatalogLoader implements AutoCloseable {
 
   private void startServingIfInformed() {
     long waitedNanos = node.now().nanos() - firstLoadNanos;
-    if (isAnnounced || (waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && !knowsAllOwners())) {
+    boolean mayHearOfMembers =
+        waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && (!hasNoPeer || node.isCaughtUp());
+    if (isAnnounced || (mayHearOfMembers && !knowsAllOwners())) {
       return;
     }
     if (waitedNanos <= EVIDENCE_WAIT_MAX.toNanos() && health.awaitsOwnEvidence()) {
@@ -227,7 +240,7 @@ public final class CatalogLoader implements AutoCloseable {
   private boolean hasCurrentData() {
     return firstLoadNanos != 0
         || node.isCaughtUp()
-        || (hadStoredCatalog && isStillStale())
+        || (hadStoredCatalog && (hasNoPeer || isStillStale()))
         || (node.isReady() && hasOwnRow());
   }
 

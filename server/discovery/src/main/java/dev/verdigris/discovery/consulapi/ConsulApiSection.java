@@ -17,10 +17,12 @@ import java.util.List;
 public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   private static final Key<List<InetSocketAddress>> ADDR =
       Key.of("discovery.consul_api_addr", Types.listOf(Types.ADDRESS))
-          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8500)));
+          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8500)))
+          .reloadable();
   private static final Key<AnonymousAccess> ANONYMOUS =
       Key.of("discovery.consul_api_anonymous", Types.choice(AnonymousAccess.class))
-          .orElse(AnonymousAccess.AUTO);
+          .orElse(AnonymousAccess.AUTO)
+          .reloadable();
   private static final Key<Long> WATCHERS_MAX =
       Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000)).orElse(16_384L);
 

@@ -11,10 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the endpoints to the node and the server.
-record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.Agent {
+record LocalAgent(DiscoveryContext context, Supplier<DnsConfig> dns) implements Endpoints.Agent {
   private static final Duration SYNC_TIMEOUT = Duration.ofMillis(500);
 
   @Override
@@ -29,7 +30,7 @@ record LocalAgent(DiscoveryContext context, DnsConfig dns) implements Endpoints.
 
   @Override
   public List<InetSocketAddress> dnsAddresses() {
-    return dns.addresses();
+    return dns.get().addresses();
   }
 
   @Override

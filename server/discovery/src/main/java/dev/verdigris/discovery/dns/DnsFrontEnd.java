@@ -2,14 +2,17 @@ package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.status.NodeProblem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,9 @@ final class DnsFrontEnd implements Component<DnsConfig> {
   private final Supplier<QueryIndex> queries;
   private final Supplier<LiveQueries> liveQueries;
   private final DnsConfig config;
+  private final Supplier<DnsConfig> latestConfig;
+  private final SocketBinder sockets;
+  private final CompletableFuture<Void> mayServe;
   private final DnsStats stats = new DnsStats();
   private volatile @Nullable DnsService service;
 
@@ -27,25 +33,48 @@ final class DnsFrontEnd implements Component<DnsConfig> {
       Catalog catalog,
       Supplier<QueryIndex> queries,
       Supplier<LiveQueries> liveQueries,
-      DnsConfig config) {
+      DnsConfig config,
+      Supplier<DnsConfig> latestConfig,
+      SocketBinder sockets,
+      CompletableFuture<Void> mayServe) {
+    this.latestConfig = latestConfig;
+    this.sockets = sockets;
+    this.mayServe = mayServe;
     this.catalog = catalog;
     this.queries = queries;
     this.liveQueries = liveQueries;
     this.config = config;
   }
 
+  /// Uses the latest addresses, so that a restart as a new actor does not reopen a removed one.
   @Override
   public void start() throws IOException {
-    if (!config.addresses().isEmpty()) {
-      service = new DnsService(catalog, queries, liveQueries, config, stats);
+    DnsConfig latest = latestConfig.get();
+    try {
+      apply(latest);
+    } catch (IOException failure) {
+      if (latest.equals(config)) {
+        throw failure;
+      }
+      apply(config); // A reload that failed must not stop the node. The next one reports it.
     }
   }
 
   @Override
-  public void reload(DnsConfig next) {
+  public void reload(DnsConfig next) throws ReloadFailedException {
+    try {
+      apply(next);
+    } catch (IOException failure) {
+      throw new ReloadFailedException(String.valueOf(failure.getMessage()), failure);
+    }
+  }
+
+  private void apply(DnsConfig next) throws IOException {
     DnsService started = service;
     if (started != null) {
       started.reconfigure(next);
+    } else if (!next.addresses().isEmpty()) {
+      service = new DnsService(catalog, queries, liveQueries, next, stats, sockets, mayServe);
     }
   }
 

@@ -39,7 +39,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
 
   private static final Key<List<InetSocketAddress>> ADDR =
       Key.of("discovery.dns_addr", Types.listOf(Types.ADDRESS))
-          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8600)));
+          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8600)))
+          .reloadable();
   private static final Key<String> DOMAIN =
       Key.of("discovery.dns_domain", DnsSection::domain).orElse("consul").reloadable();
   private static final Key<Long> TTL =
@@ -87,7 +88,14 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   public Component<DnsConfig> create(DiscoveryContext context, DnsConfig config) {
     NodeContext node = context.server().node();
     var frontEnd =
-        new DnsFrontEnd(context.catalog(), context.queries()::current, node::liveQueries, config);
+        new DnsFrontEnd(
+            context.catalog(),
+            context.queries()::current,
+            node::liveQueries,
+            config,
+            () -> context.latestConfig(DnsConfig.class, config),
+            context.server().sockets(),
+            context.mayServe());
     node.problems().addSource(frontEnd::problems);
     return frontEnd;
   }

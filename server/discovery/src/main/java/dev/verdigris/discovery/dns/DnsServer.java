@@ -1,13 +1,15 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.component.sockets.AddressSet;
+import dev.verdigris.component.sockets.SocketBinder;
+import dev.verdigris.listener.ListeningChannels;
 import dev.verdigris.net.EventLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -23,8 +25,9 @@ import io.netty.handler.flow.FlowControlHandler;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +64,8 @@ final class DnsServer implements AutoCloseable {
   }
 
   private final EventLoopGroup eventLoop = EventLoops.create(1, "dns");
-  private final List<InetSocketAddress> addresses = new ArrayList<>();
+  private final ListeningChannels channels;
+  private final AddressSet addresses;
   private final TcpLimits limits;
   private final DnsStats stats;
 
@@ -70,19 +74,24 @@ final class DnsServer implements AutoCloseable {
 
   private volatile Responder responder;
 
+  /// @param mayServe queries are read only after it has completed
   /// @throws IOException if an address cannot be bound
   DnsServer(
-      List<InetSocketAddress> requested, Responder responder, TcpLimits limits, DnsStats stats)
+      List<InetSocketAddress> requested,
+      Responder responder,
+      TcpLimits limits,
+      DnsStats stats,
+      SocketBinder sockets,
+      CompletableFuture<Void> mayServe)
       throws IOException {
     this.responder = responder;
     this.limits = limits;
     this.stats = stats;
+    this.channels = new ListeningChannels(sockets.store(), mayServe);
     try {
-      for (InetSocketAddress address : requested) {
-        addresses.add(bind(address));
-      }
+      addresses = sockets.listen("DNS", requested, this::open);
     } catch (IOException failure) {
-      close();
+      stopThread();
       throw failure;
     }
     long periodNanos = limits.idleTimeout().toNanos() / 10;
@@ -93,7 +102,12 @@ final class DnsServer implements AutoCloseable {
 
   /// Returns the bound addresses, with their actual ports.
   List<InetSocketAddress> addresses() {
-    return List.copyOf(addresses);
+    return addresses.bound();
+  }
+
+  /// See [AddressSet#update].
+  void setAddresses(List<InetSocketAddress> next) throws IOException {
+    addresses.update(next);
   }
 
   /// Answers all further queries with `next`.
@@ -108,25 +122,36 @@ final class DnsServer implements AutoCloseable {
 
   @Override
   public void close() {
+    addresses.close();
+    stopThread();
+  }
+
+  private void stopThread() {
     var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  private InetSocketAddress bind(InetSocketAddress address) throws IOException {
+  private AddressSet.Open open(InetSocketAddress address) throws IOException {
     for (int attempt = 1; ; attempt++) {
-      ChannelFuture udp = bindUdp(address).awaitUninterruptibly();
-      if (!udp.isSuccess()) {
-        throw bindFailure(address, "UDP", udp.cause());
+      ListeningChannels.Bound udp;
+      try {
+        udp = bindUdp(address);
+      } catch (IOException failure) {
+        throw bindFailure(address, "UDP", failure);
       }
-      var bound =
-          new InetSocketAddress(
-              address.getAddress(), ((InetSocketAddress) udp.channel().localAddress()).getPort());
-      ChannelFuture tcp = bindTcp(bound).awaitUninterruptibly();
-      if (tcp.isSuccess()) {
-        return bound;
-      }
-      udp.channel().close().awaitUninterruptibly();
-      if (address.getPort() != 0 || attempt == BIND_ATTEMPTS) {
-        throw bindFailure(address, "TCP", tcp.cause());
+      var bound = new InetSocketAddress(address.getAddress(), udp.address().getPort());
+      try {
+        ListeningChannels.Bound tcp = bindTcp(bound);
+        return new AddressSet.Open(
+            bound,
+            () -> {
+              udp.close();
+              tcp.close();
+            });
+      } catch (IOException failure) {
+        udp.close();
+        if (address.getPort() != 0 || attempt == BIND_ATTEMPTS) {
+          throw bindFailure(address, "TCP", failure);
+        }
       }
     }
   }
@@ -139,41 +164,42 @@ final class DnsServer implements AutoCloseable {
         cause);
   }
 
-  private ChannelFuture bindUdp(InetSocketAddress address) {
-    return new Bootstrap()
-        .group(eventLoop)
-        .channel(NioDatagramChannel.class)
-        .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES)
-        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_BACKLOG)
-        .option(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new FixedRecvByteBufAllocator(QUERY_BYTES_MAX).maxMessagesPerRead(DATAGRAMS_PER_READ))
-        .handler(new UdpHandler())
-        .bind(address);
+  private ListeningChannels.Bound bindUdp(InetSocketAddress address) throws IOException {
+    Bootstrap bootstrap =
+        new Bootstrap()
+            .group(eventLoop)
+            .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_BUFFER_BYTES)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_BACKLOG)
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new FixedRecvByteBufAllocator(QUERY_BYTES_MAX)
+                    .maxMessagesPerRead(DATAGRAMS_PER_READ))
+            .handler(new UdpHandler());
+    return channels.open(bootstrap, DatagramChannel.open(), NioDatagramChannel::new, address);
   }
 
-  private ChannelFuture bindTcp(InetSocketAddress address) {
-    return new ServerBootstrap()
-        .group(eventLoop)
-        .channel(NioServerSocketChannel.class)
-        .option(ChannelOption.SO_REUSEADDR, true)
-        .childOption(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new FixedRecvByteBufAllocator(QUERY_BYTES_MAX).maxMessagesPerRead(1))
-        .childHandler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel connection) {
-                connection
-                    .pipeline()
-                    .addLast(
-                        new LengthFieldBasedFrameDecoder(
-                            Short.BYTES + QUERY_BYTES_MAX, 0, Short.BYTES, 0, Short.BYTES),
-                        new FlowControlHandler(),
-                        new TcpHandler());
-              }
-            })
-        .bind(address);
+  private ListeningChannels.Bound bindTcp(InetSocketAddress address) throws IOException {
+    ServerBootstrap bootstrap =
+        new ServerBootstrap()
+            .group(eventLoop)
+            .childOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new FixedRecvByteBufAllocator(QUERY_BYTES_MAX).maxMessagesPerRead(1))
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel connection) {
+                    connection
+                        .pipeline()
+                        .addLast(
+                            new LengthFieldBasedFrameDecoder(
+                                Short.BYTES + QUERY_BYTES_MAX, 0, Short.BYTES, 0, Short.BYTES),
+                            new FlowControlHandler(),
+                            new TcpHandler());
+                  }
+                });
+    return channels.open(
+        bootstrap, ServerSocketChannel.open(), NioServerSocketChannel::new, address);
   }
 
   private void closeIdleConnections() {

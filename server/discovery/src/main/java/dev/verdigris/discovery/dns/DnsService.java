@@ -1,8 +1,9 @@
 package dev.verdigris.discovery.dns;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.catalog.Catalog;
-import dev.verdigris.discovery.catalog.SampleCatalog;
+import dev.verdigris.discovery.frontend.StartupHold;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.status.NodeProblem;
@@ -10,13 +11,9 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.Type;
 
 /// The running DNS server with its zones.
 final class DnsService implements AutoCloseable {
@@ -34,13 +31,14 @@ final class DnsService implements AutoCloseable {
       Supplier<QueryIndex> queries,
       Supplier<LiveQueries> liveQueries,
       DnsConfig config,
-      DnsStats stats)
+      DnsStats stats,
+      SocketBinder sockets,
+      CompletableFuture<Void> mayServe)
       throws IOException {
     this.catalog = catalog;
     this.queries = queries;
     this.liveQueries = liveQueries;
     this.stats = stats;
-    warmUp(config);
     this.zones = zonesFor(config);
     try {
       this.server =
@@ -48,7 +46,9 @@ final class DnsService implements AutoCloseable {
               config.addresses(),
               new Responder(catalog, queries, zones, config, stats),
               DnsServer.TcpLimits.DEFAULT,
-              stats);
+              stats,
+              sockets,
+              StartupHold.extend(mayServe, zones.stream().map(SqlZone::firstLoad).toList()));
     } catch (IOException failure) {
       zones.forEach(SqlZone::close);
       throw failure;
@@ -57,20 +57,11 @@ final class DnsService implements AutoCloseable {
         Level.INFO, "serving DNS addresses={0} domain={1}", server.addresses(), config.domain());
   }
 
-  /// Answers queries from a [SampleCatalog], so that the first real query is as fast as later ones.
-  private static void warmUp(DnsConfig config) throws IOException {
-    var responder =
-        new Responder(
-            SampleCatalog.create(), () -> QueryIndex.EMPTY, List.of(), config, new DnsStats());
-    Name name = Name.fromString(SampleCatalog.SERVICE + ".service." + config.domain(), Name.root);
-    for (int type : List.of(Type.A, Type.SRV)) {
-      byte[] query = Message.newQuery(Record.newRecord(name, type, DClass.IN)).toWire();
-      var _ = responder.respond(query, Transport.UDP, Runnable::run);
-    }
-  }
-
-  /// Applies everything but the addresses. A zone whose definition is unchanged keeps its records.
-  void reconfigure(DnsConfig config) {
+  /// A zone whose definition is unchanged keeps its records.
+  ///
+  /// @throws IOException if a new address cannot be bound, in which case nothing has changed
+  void reconfigure(DnsConfig config) throws IOException {
+    server.setAddresses(config.addresses());
     List<SqlZone> previous = zones;
     List<SqlZone> next = zonesFor(config);
     server.setResponder(new Responder(catalog, queries, next, config, stats));

@@ -13,6 +13,7 @@ import dev.verdigris.node.status.ProblemCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.ExtendedErrorCodeOption;
@@ -47,6 +48,7 @@ final class SqlZone implements Zone, AutoCloseable {
   private final LiveQueries liveQueries;
   private final int rowsMax;
   private final Thread thread;
+  private final CompletableFuture<Void> firstLoad = new CompletableFuture<>();
   private volatile @Nullable SqlZoneTable table;
   private volatile @Nullable NodeProblem problem;
   private volatile int recordCount;
@@ -87,6 +89,11 @@ final class SqlZone implements Zone, AutoCloseable {
   public Answer lookup(Name name, int type) {
     SqlZoneTable current = table;
     return current == null ? UNAVAILABLE : current.lookup(name, type);
+  }
+
+  /// The result completes when the zone is served for the first time.
+  CompletableFuture<Void> firstLoad() {
+    return firstLoad;
   }
 
   /// Returns why the zone cannot be served, or null.
@@ -180,6 +187,7 @@ final class SqlZone implements Zone, AutoCloseable {
     }
     problem = null;
     table = loader.table();
+    firstLoad.complete(null);
   }
 
   private void fail(String cause) {

@@ -5,11 +5,23 @@ import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
+import java.util.concurrent.CompletableFuture;
 
 /// What a front end may use. Valid for the lifetime of one actor, and thread-safe.
+///
+/// @param mayServe completes when the catalog is ready, or when clients have waited long enough for
+///     that. Until then, a front end leaves their requests in its sockets' queues
 public record DiscoveryContext(
     ComponentContext server,
     Catalog catalog,
     Registry registry,
     DefinitionFiles files,
-    QueryStore queries) {}
+    QueryStore queries,
+    CompletableFuture<Void> mayServe) {
+
+  /// Returns a front end's record as it was last reloaded, or `initial` if `[discovery]` was removed.
+  public <C> C latestConfig(Class<C> type, C initial) {
+    DiscoveryConfig latest = server.latestConfig(DiscoveryConfig.class);
+    return latest.isEnabled() ? latest.frontEnd(type) : initial;
+  }
+}

@@ -3,6 +3,8 @@ package dev.verdigris.discovery.xds;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
 import dev.verdigris.component.Metric;
+import dev.verdigris.component.sockets.AddressSet;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
@@ -20,11 +22,22 @@ final class XdsFrontEnd implements Component<XdsConfig> {
   private final XdsConfig config;
   private final Supplier<XdsConfig> latestConfig;
   private final XdsStats stats = new XdsStats();
+  private final SocketBinder sockets;
+  private volatile @Nullable AddressSet addresses;
   private volatile @Nullable XdsListener listener;
+
+  /// The rules with which the listener opens, which may be after a reload. Guarded by this.
+  private XdsConfig rules;
 
   /// @param latestConfig returns the keys as they were last reloaded
   XdsFrontEnd(
-      Catalog catalog, Scheduler scheduler, XdsConfig config, Supplier<XdsConfig> latestConfig) {
+      Catalog catalog,
+      Scheduler scheduler,
+      XdsConfig config,
+      Supplier<XdsConfig> latestConfig,
+      SocketBinder sockets) {
+    this.sockets = sockets;
+    this.rules = config;
     this.scheduler = scheduler;
     this.latestConfig = latestConfig;
     this.catalog = catalog;
@@ -34,26 +47,47 @@ final class XdsFrontEnd implements Component<XdsConfig> {
   /// Listens on the initial address with the latest rules, so that a restart as a new actor does not
   /// briefly accept clients that a reload has locked out.
   @Override
-  public void start() throws IOException, TlsException {
+  public void start() throws IOException {
     InetSocketAddress address = config.address();
-    if (address == null) {
-      return;
+    if (address != null) {
+      remember(latestConfig.get());
+      addresses = sockets.listen("xDS", List.of(address), this::open);
     }
-    XdsConfig latest = latestConfig.get();
-    XdsConfig rules = latest.address() == null || latest.exposes(address) ? config : latest;
+  }
+
+  private synchronized void remember(XdsConfig next) {
+    InetSocketAddress address = config.address();
+    if (address != null && next.address() != null && !next.exposes(address)) {
+      rules = next;
+    }
+  }
+
+  private synchronized AddressSet.Open open(InetSocketAddress address) throws IOException {
     try {
-      listener = new XdsListener(address, catalog, rules, stats, scheduler);
+      XdsListener opened = openWithUsableRules(address);
+      listener = opened;
+      return new AddressSet.Open(opened.address(), opened::close);
+    } catch (TlsException unusable) {
+      throw new IOException(unusable.getMessage(), unusable);
+    }
+  }
+
+  private XdsListener openWithUsableRules(InetSocketAddress address)
+      throws IOException, TlsException {
+    try {
+      return new XdsListener(address, catalog, rules, stats, scheduler);
     } catch (TlsException unusable) {
       if (rules.equals(config)) {
         throw unusable;
       }
       // A reload that failed must not stop the node. The reload after the restart reports it.
-      listener = new XdsListener(address, catalog, config, stats, scheduler);
+      return new XdsListener(address, catalog, config, stats, scheduler);
     }
   }
 
   @Override
-  public void reload(XdsConfig next) throws ReloadFailedException {
+  public synchronized void reload(XdsConfig next) throws ReloadFailedException {
+    remember(next);
     XdsListener started = listener;
     // Without an address, the listener runs until a restart, and keeps its certificates.
     if (started != null && next.address() != null) {
@@ -63,7 +97,7 @@ final class XdsFrontEnd implements Component<XdsConfig> {
 
   @Override
   public void stop() {
-    XdsListener started = listener;
+    AddressSet started = addresses;
     if (started != null) {
       started.close();
     }

@@ -39,7 +39,8 @@ public final class XdsSection implements FrontEndType<XdsConfig> {
         context.catalog(),
         context.server().node().scheduler(),
         config,
-        () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class));
+        () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(XdsConfig.class),
+        context.server().sockets());
   }
 
   @Override

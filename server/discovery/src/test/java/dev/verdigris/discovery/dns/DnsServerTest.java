@@ -8,6 +8,7 @@ import static dev.verdigris.discovery.dns.DnsFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.dns.DnsServer.TcpLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
@@ -112,13 +114,22 @@ class DnsServerTest {
   void addressInUseIsReportedWithTheKeyToChange() throws IOException {
     try (DnsServer server = start(NO_TIMEOUT)) {
       assertThatThrownBy(
-              () -> new DnsServer(server.addresses(), dns.responder, NO_TIMEOUT, dns.stats).close())
+              () ->
+                  start(server.addresses(), NO_TIMEOUT, CompletableFuture.completedFuture(null))
+                      .close())
           .hasMessageContainingAll(":" + address(server).getPort(), "discovery.dns_addr");
     }
   }
 
   private DnsServer start(TcpLimits limits) throws IOException {
-    return new DnsServer(List.of(ANY_PORT), dns.responder, limits, dns.stats);
+    return start(List.of(ANY_PORT), limits, CompletableFuture.completedFuture(null));
+  }
+
+  private DnsServer start(
+      List<InetSocketAddress> addresses, TcpLimits limits, CompletableFuture<Void> mayServe)
+      throws IOException {
+    return new DnsServer(
+        addresses, dns.responder, limits, dns.stats, SocketBinder.withoutStore(), mayServe);
   }
 
   private static InetSocketAddress address(DnsServer server) {

@@ -3,12 +3,14 @@ package dev.verdigris.discovery.dns;
 import static dev.verdigris.discovery.dns.DnsFixture.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,9 @@ class RecursorsTest {
                 config("test", List.of()),
                 remote.stats),
             DnsServer.TcpLimits.DEFAULT,
-            remote.stats);
+            remote.stats,
+            SocketBinder.withoutStore(),
+            CompletableFuture.completedFuture(null));
     use(recursor.addresses());
     dns.register("a", Service.of("db", "db", "b.node.test", 5432));
   }

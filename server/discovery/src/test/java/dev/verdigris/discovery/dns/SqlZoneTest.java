@@ -3,6 +3,7 @@ package dev.verdigris.discovery.dns;
 import static dev.verdigris.discovery.dns.DnsFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.queries.QueryIndex;
 import dev.verdigris.live.LiveConfig;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,10 +202,17 @@ class SqlZoneTest {
   }
 
   @Test
-  void reloadAddsAndRemovesZones() throws IOException {
+  void reloadAddsAndRemovesZones() throws Exception {
     insert("('app', NULL, '10.2.0.1')");
     var frontEnd =
-        new DnsFrontEnd(dns.catalog, () -> QueryIndex.EMPTY, () -> live, withZone("one"));
+        new DnsFrontEnd(
+            dns.catalog,
+            () -> QueryIndex.EMPTY,
+            () -> live,
+            withZone("one"),
+            () -> withZone("one"),
+            SocketBinder.withoutStore(),
+            CompletableFuture.completedFuture(null));
     frontEnd.start();
     try {
       var resolver = new SimpleResolver(frontEnd.addresses().getFirst());

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.xds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.net.tls.CertificateAuthority;
@@ -110,7 +111,9 @@ class XdsListenerTest {
   @Test
   void restartAsANewActorUsesTheReloadedRulesFromTheStart() throws Exception {
     var plaintext = new XdsConfig(ANY_PORT, false, true, false, null);
-    var frontEnd = new XdsFrontEnd(catalog, scheduler, plaintext, () -> config("cert.pem"));
+    var frontEnd =
+        new XdsFrontEnd(
+            catalog, scheduler, plaintext, () -> config("cert.pem"), SocketBinder.withoutStore());
     frontEnd.start();
     try {
       address = frontEnd.addresses().getFirst();

@@ -48,7 +48,8 @@ final class HttpComponent implements Component<ApiSettings> {
             HttpLimits.DEFAULT,
             tls,
             origins,
-            context.webRoutes());
+            context.webRoutes(),
+            context.sockets());
     NodeContext node = context.node();
     server =
         HttpServer.start(

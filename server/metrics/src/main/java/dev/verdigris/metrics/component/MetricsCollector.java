@@ -1,5 +1,6 @@
 package dev.verdigris.metrics.component;
 
+import dev.verdigris.component.ComponentContext;
 import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
@@ -36,9 +37,10 @@ final class MetricsCollector implements MetricsSnapshot.Source {
 
   /// Opens the Prometheus endpoint.
   static MetricsServer serve(
-      InetSocketAddress address, ListenerTls tls, Metrics metrics, NodeContext node)
+      InetSocketAddress address, ListenerTls tls, Metrics metrics, ComponentContext context)
       throws IOException {
-    return new MetricsServer(address, tls, metrics, new MetricsCollector(node));
+    return new MetricsServer(
+        address, tls, metrics, new MetricsCollector(context.node()), context.sockets());
   }
 
   @Override

@@ -110,13 +110,14 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
   /// Opens the new endpoint first, so that the previous one stays open if that fails.
   private void listen(@Nullable InetSocketAddress address) throws IOException {
     MetricsServer opened =
-        address == null
-            ? null
-            : MetricsCollector.serve(address, tls, completeMetrics(), context.node());
+        address == null ? null : MetricsCollector.serve(address, tls, completeMetrics(), context);
     stop();
     server = opened;
     if (opened != null) {
-      LOG.log(Level.INFO, "serving Prometheus metrics address={0}", opened.address());
+      LOG.log(
+          Level.INFO,
+          "serving Prometheus metrics address={0}",
+          opened.addresses().isEmpty() ? address : opened.addresses().getFirst());
     }
   }
 
@@ -138,7 +139,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
 
   @Override
   public synchronized List<InetSocketAddress> addresses() {
-    return server == null ? List.of() : List.of(server.address());
+    return server == null ? List.of() : server.addresses();
   }
 
   @Override

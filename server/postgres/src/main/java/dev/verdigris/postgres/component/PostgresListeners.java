@@ -59,7 +59,8 @@ final class PostgresListeners implements AutoCloseable {
             context.node().positions(),
             context.identities(),
             context.spillDirectory(),
-            new ObserverAdapter(context.clientObserver()));
+            new ObserverAdapter(context.clientObserver()),
+            context.sockets());
     LOG.log(Level.INFO, "serving the PostgreSQL protocol addresses={0}", server.addresses());
     Scheduler scheduler = context.node().scheduler();
     reloader = new CertificateReloader(scheduler, "api.pg");

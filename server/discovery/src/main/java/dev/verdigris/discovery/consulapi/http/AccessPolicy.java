@@ -28,8 +28,9 @@ public final class AccessPolicy {
       new Identity(User.ANONYMOUS, Role.READ, false, null, new Policy(List.of()));
 
   private final Identities identities;
-  private final boolean isLoopback;
-  private final AnonymousAccess anonymous;
+  private volatile Rules rules;
+
+  private record Rules(boolean isLoopback, AnonymousAccess anonymous) {}
 
   /// What a request says about its sender. An absent value is empty.
   record Client(InetAddress address, String token, String host, boolean hasOrigin) {
@@ -52,8 +53,12 @@ public final class AccessPolicy {
 
   public AccessPolicy(Identities identities, boolean isLoopback, AnonymousAccess anonymous) {
     this.identities = identities;
-    this.isLoopback = isLoopback;
-    this.anonymous = anonymous;
+    this.rules = new Rules(isLoopback, anonymous);
+  }
+
+  /// Applies to all further requests.
+  public void reconfigure(boolean isLoopback, AnonymousAccess anonymous) {
+    rules = new Rules(isLoopback, anonymous);
   }
 
   /// @throws ApiException with status 403 if the client does not have the permission
@@ -100,6 +105,8 @@ public final class AccessPolicy {
   }
 
   private Identity admitAnonymous(Client client, Permission permission) {
+    Rules current = rules;
+    AnonymousAccess anonymous = current.anonymous();
     Identity user =
         identities.requiresToken() && anonymous != AnonymousAccess.NONE
             ? identities.anonymous()
@@ -107,7 +114,8 @@ public final class AccessPolicy {
     if (user == null) {
       user =
           switch (anonymous) {
-            case AUTO -> isLoopback && !identities.requiresToken() ? ANONYMOUS_ADMIN : null;
+            case AUTO ->
+                current.isLoopback() && !identities.requiresToken() ? ANONYMOUS_ADMIN : null;
             case NONE -> null;
             case READ -> permission == Permission.READ ? ANONYMOUS_READER : null;
             case WRITE -> ANONYMOUS_ADMIN;

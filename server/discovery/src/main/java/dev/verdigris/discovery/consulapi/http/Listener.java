@@ -1,5 +1,7 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import dev.verdigris.component.sockets.AddressSet;
+import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.listener.ClientChannel;
 import dev.verdigris.listener.HttpListener;
 import dev.verdigris.listener.ListenerTls;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Serves routes over HTTP/1.1 on an [HttpListener]. Thread-safe.
@@ -38,11 +41,6 @@ public final class Listener implements AutoCloseable {
           Duration.ofMinutes(2));
     }
   }
-
-  /// An address to listen on.
-  ///
-  /// @param tls null for plain HTTP
-  public record Binding(InetSocketAddress address, @Nullable ListenerTls tls) {}
 
   /// What the connections of a listener share.
   record Shared(
@@ -80,14 +78,14 @@ public final class Listener implements AutoCloseable {
   private final MemoryAccount unsent = MemoryPlan.PROCESS.open(MemoryUse.NETWORK);
   private final HttpListener http;
 
-  /// @throws IOException if an address cannot be bound
+  /// @param mayServe connections are accepted only after it has completed
   public Listener(
-      List<Binding> bindings,
       List<Route> routes,
       AccessPolicy access,
       Limits limits,
-      ListenerStats stats)
-      throws IOException {
+      ListenerStats stats,
+      SocketBinder sockets,
+      CompletableFuture<Void> mayServe) {
     memory = MemoryPlan.PROCESS.open(MemoryUse.CONSUL_API, limits.bodyMemoryBytes());
     var shared =
         new Shared(
@@ -102,21 +100,27 @@ public final class Listener implements AutoCloseable {
             "consul-api",
             EVENT_LOOPS,
             new HttpListener.Limits(limits.connections(), limits.idleTimeout(), Duration.ZERO),
-            shared);
-    for (Binding each : bindings) {
-      http.bind(each.address(), each.tls(), reason -> bindError(each, reason));
-    }
+            shared,
+            sockets,
+            mayServe);
     stats.connections = http::openConnections;
   }
 
-  private static String bindError(Binding binding, String reason) {
+  /// Starts to accept connections at some addresses.
+  ///
+  /// @param tls null for plain HTTP
+  /// @throws IOException if an address cannot be bound; the listener must then be closed
+  public AddressSet listen(List<InetSocketAddress> addresses, @Nullable ListenerTls tls)
+      throws IOException {
+    String key = tls == null ? "addr" : "tls.addr";
+    return http.listen(
+        "the Consul API", addresses, tls, (address, reason) -> bindError(address, reason, key));
+  }
+
+  private static String bindError(InetSocketAddress address, String reason, String key) {
     return ("cannot listen for the Consul API on %s:%s: %s; if Consul runs on this host, set"
             + " discovery.consul_api_%s to another port")
-        .formatted(
-            binding.address().getHostString(),
-            binding.address().getPort(),
-            reason,
-            binding.tls() == null ? "addr" : "tls.addr");
+        .formatted(address.getHostString(), address.getPort(), reason, key);
   }
 
   /// Returns the bound addresses, with their actual ports.

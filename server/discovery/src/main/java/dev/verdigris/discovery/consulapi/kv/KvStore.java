@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +64,7 @@ public final class KvStore implements AutoCloseable {
 
   private final Semaphore wakeUp = new Semaphore(0);
   private final Thread follower;
+  private final CompletableFuture<Void> firstLoad = new CompletableFuture<>();
   private volatile boolean isReady;
   private volatile boolean isClosed;
 
@@ -73,6 +75,11 @@ public final class KvStore implements AutoCloseable {
     this.index = new KvIndex(nextIndex);
     follower = Thread.ofVirtual().name("consul-api-kv").unstarted(this::followUntilClosed);
     follower.start();
+  }
+
+  /// The result completes when the keys have been loaded for the first time.
+  public CompletableFuture<Void> firstLoad() {
+    return firstLoad;
   }
 
   /// Returns whether the indexes reflect the table.
@@ -259,6 +266,7 @@ public final class KvStore implements AutoCloseable {
         try (KeyFeed feed = live.follow(List.of(TABLE), wakeUp::release)) {
           refresh(KeyRange.ALL);
           isReady = true;
+          firstLoad.complete(null);
           hasFailed = false;
           follow(feed);
         } catch (RuntimeException failure) {

@@ -2,12 +2,14 @@ package dev.verdigris.discovery.consulapi.http;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.component.sockets.SocketBinder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
 /// A listener on a free loopback port, which closes its test connections.
@@ -20,7 +22,14 @@ public final class TestListener implements AutoCloseable {
       throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     listener =
-        new Listener(List.of(new Listener.Binding(address, null)), routes, access, limits, stats);
+        new Listener(
+            routes,
+            access,
+            limits,
+            stats,
+            SocketBinder.withoutStore(),
+            CompletableFuture.completedFuture(null));
+    listener.listen(List.of(address), null);
   }
 
   public TestConnection connect() throws IOException {

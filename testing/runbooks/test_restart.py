@@ -1,0 +1,209 @@
+"""docs/reference/lifecycle.md: a restart costs no lookup, and listeners follow their addresses."""
+
+import json
+import os
+import signal
+import socket
+import subprocess
+import threading
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from http.client import HTTPConnection
+from pathlib import Path
+
+import dns.message
+import pytest
+
+from harness import launchers
+from harness.host import API_PORT, CONSUL_PORT, DNS_PORT, GOSSIP_PORT
+from harness.systemd import Service
+from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
+
+FIRST, SECOND = "127.0.79.1", "127.0.79.2"
+INSTANCE = "198.51.100.1"
+# A resolver waits for 5 s, but an overloaded CI machine may take longer than that to start a node.
+ANSWER_SECONDS = 60 if os.getenv("CI") else 5
+
+
+def configure(directory: Path, dns_ip: str = FIRST, consul_ip: str = FIRST, more: str = "") -> None:
+    (directory / "config.toml").write_text(f"""
+        db.path = "{directory}/state.db"
+        admin.uds_path = "{directory}/admin.sock"
+        api.bind_addr = "{FIRST}:{API_PORT}"
+        gossip.bind_addr = "{FIRST}:{GOSSIP_PORT}"
+        gossip.plaintext = true
+        discovery.node_name = "a"
+        discovery.dns_addr = "{dns_ip}:{DNS_PORT}"
+        discovery.consul_api_addr = "{consul_ip}:{CONSUL_PORT}"
+        {more}
+        [[discovery.services]]
+        name = "web"
+        address = "{INSTANCE}"
+    """)
+
+
+def verdigris(directory: Path, *arguments: str) -> list[str | Path]:
+    return [launchers.current(), *arguments, "--config", directory / "config.toml"]
+
+
+@pytest.fixture
+def service(tmp_path: Path) -> Iterator[Service]:
+    configure(tmp_path)
+    with closing(Service(verdigris(tmp_path, "agent"), tmp_path)) as created:
+        yield created
+        print(created.log.read_text())
+
+
+def lookup(ip: str = FIRST) -> bool:
+    """Sends one datagram. The connected socket also notices if the kernel refuses it."""
+    with socket.socket(type=socket.SOCK_DGRAM) as client:
+        client.settimeout(ANSWER_SECONDS)
+        client.connect((ip, DNS_PORT))
+        client.send(dns.message.make_query("web.service.consul", "A").to_wire())
+        return INSTANCE in str(dns.message.from_wire(client.recv(4096)))
+
+
+def status(ip: str, port: int, path: str) -> int:
+    with closing(HTTPConnection(ip, port, timeout=TIMEOUT_SECONDS)) as connection:
+        connection.request("GET", path)
+        return connection.getresponse().status
+
+
+def consul_lookup(ip: str = FIRST) -> bool:
+    return status(ip, CONSUL_PORT, "/v1/health/service/web") == 200
+
+
+def kv_lookup() -> bool:
+    return status(FIRST, CONSUL_PORT, "/v1/kv/absent") == 404
+
+
+def is_live() -> bool:
+    return status(FIRST, API_PORT, "/v1/health/live") == 200
+
+
+def is_refused(ip: str, port: int) -> bool:
+    with socket.socket() as client:
+        return client.connect_ex((ip, port)) != 0
+
+
+@contextmanager
+def requests(send: Callable[[], bool], per_second: int) -> Iterator[list[Future[bool]]]:
+    """Sends requests at a steady rate, without waiting for the earlier ones."""
+    sent: list[Future[bool]] = []
+    done = threading.Event()
+    with ThreadPoolExecutor(max_workers=1000) as clients:
+
+        def send_all() -> None:
+            while not done.wait(1 / per_second):
+                sent.append(clients.submit(send))
+
+        sender = threading.Thread(target=send_all)
+        sender.start()
+        try:
+            yield sent
+        finally:
+            done.set()
+            sender.join()
+
+
+def failures(sent: list[Future[bool]]) -> list[object]:
+    return [each.exception() or "wrong" for each in sent if each.exception() or not each.result()]
+
+
+@pytest.mark.parametrize("end", [signal.SIGTERM, signal.SIGKILL], ids=["restart", "crash"])
+def test_no_request_fails_while_the_node_restarts(service: Service, end: int) -> None:
+    service.start()
+    assert lookup()
+    with (
+        requests(lookup, 100) as lookups,
+        requests(consul_lookup, 10) as consul_lookups,
+        requests(kv_lookup, 10) as kv_lookups,
+        requests(is_live, 10) as probes,
+    ):
+        await_true("requests", lambda: len(probes) >= 5)
+        service.stop(end)
+        service.start()
+        assert lookup()
+
+    for sent in lookups, consul_lookups, kv_lookups, probes:
+        # A killed process may have read a request.
+        assert len(failures(sent)) <= (end == signal.SIGKILL), failures(sent)
+
+
+def test_node_that_starts_without_peers_answers_the_waiting_lookups(
+    service: Service, tmp_path: Path
+) -> None:
+    service.start()
+    assert lookup()
+    service.stop(signal.SIGTERM)
+    configure(tmp_path, more=f'gossip.bootstrap = ["{SECOND}:{GOSSIP_PORT}"]')
+    service.start()
+
+    assert lookup()
+    assert status(FIRST, API_PORT, "/v1/health/ready") == 503
+
+
+def test_kept_sockets_follow_the_configuration(service: Service, tmp_path: Path) -> None:
+    service.start()
+    configure(tmp_path, SECOND, SECOND, 'discovery.consul_api_anonymous = "none"')
+    subprocess.run(verdigris(tmp_path, "reload"), check=True)
+    assert lookup(SECOND)
+    assert status(SECOND, CONSUL_PORT, "/v1/health/service/web") == 403
+    await_true("the release", lambda: is_refused(FIRST, DNS_PORT))
+    await_true("the release", lambda: is_refused(FIRST, CONSUL_PORT))
+
+    # A reload to a port that is in use changes nothing.
+    with socket.create_server((FIRST, CONSUL_PORT)):
+        configure(tmp_path, SECOND, FIRST)
+        assert subprocess.run(verdigris(tmp_path, "reload"), check=False).returncode != 0
+    assert status(SECOND, CONSUL_PORT, "/v1/health/service/web") == 403
+
+    # An address that was changed while the node was down is released too.
+    service.stop(signal.SIGKILL)
+    configure(tmp_path)
+    service.start()
+    assert lookup()
+    assert consul_lookup()
+    await_true("the release", lambda: is_refused(SECOND, DNS_PORT))
+
+    # Clients must not wait for a node that cannot start.
+    service.stop(signal.SIGTERM)
+    configure(tmp_path, more="not TOML")
+    service.launch()
+    assert service.process.wait(TIMEOUT_SECONDS) != 0
+    await_equal(lambda: service.stored, {})
+
+
+def test_first_process_of_a_container_waits_for_an_address_and_reaps_orphans(
+    tmp_path: Path,
+) -> None:
+    bridge, orphans = "192.0.2.17", tmp_path / "orphans"
+    check = {"args": ["sh", "-c", f"true & echo $! >>{orphans}; exec true"], "interval": "1s"}
+    (tmp_path / "db.json").write_text(json.dumps({"service": {"name": "db", "check": check}}))
+    configure(tmp_path, bridge, more=f'discovery.service_paths = ["{tmp_path}/db.json"]')
+    namespaces = ["unshare", "--net", "--pid", "--kill-child", "--mount-proc"]
+    start = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", *verdigris(tmp_path, "agent")]
+
+    def inside(*command: str | Path) -> str:
+        enter = ["nsenter", "--target", first, "--net", "--pid", "--mount", *command]
+        return subprocess.run(enter, capture_output=True, text=True, check=False).stdout
+
+    with subprocess.Popen([*namespaces, *start], stdin=subprocess.DEVNULL) as node:
+        try:
+            await_true("a check", lambda: node.poll() or orphans.read_text().strip())
+            assert node.poll() is None
+            first = Path(f"/proc/{node.pid}/task/{node.pid}/children").read_text().strip()
+            orphan = orphans.read_text().split()[0]
+            await_true("the orphan to go", lambda: orphan not in inside("ls", "/proc").split())
+
+            report = verdigris(tmp_path, "health")
+            await_true("the problem", lambda: "address_unavailable" in inside(*report))
+            inside("ip", "address", "add", f"{bridge}/32", "dev", "lo")
+            await_true("the socket", lambda: bridge in inside("ss", "-Hlnu"))
+            await_true("no problem", lambda: "address_unavailable" not in inside(*report))
+
+            inside("sh", "-c", "kill -TERM 1")
+            assert node.wait(TIMEOUT_SECONDS) == 0
+        finally:
+            node.kill()
