@@ -2,6 +2,8 @@
 
 # The image in your registry, such as registry.example.com/verdigris:TAG. Required.
 image: ""
+# The architectures that the image has. Pods run only on such Kubernetes nodes.
+architectures: [amd64]
 imagePullSecrets: []
 clusterDomain: cluster.local
 
@@ -18,7 +20,7 @@ consulApiAnonymous: none
 # Further settings for all nodes, as TOML.
 config: ""
 
-# Schema files for all nodes, by file name.
+# Schema files for all nodes, by file name. A change is applied without a restart.
 schema: {}
 
 signers:

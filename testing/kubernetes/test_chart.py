@@ -45,29 +45,40 @@ def test_api_server_accepts_the_defaults(api: ApiServer) -> None:
     assert "daemonset" in api.run("kubectl", "create", *strict, "-f", "-", stdin=manifests)
 
 
-@pytest.mark.parametrize("setting", ["image=", "signers.replicas=1", "consulApiAnonymous=auto"])
+@pytest.mark.parametrize(
+    "setting", ["image=", "signers.replicas=1", "consulApiAnonymous=auto", "architectures={x86}"]
+)
 def test_helm_rejects_an_unusable_value(api: ApiServer, setting: str) -> None:
     result = api.try_run("helm", "template", CHART, IMAGE, "--set", setting)
     assert result.returncode != 0
     assert re.split("[.=]", setting)[0] in result.stderr
 
 
-def test_upgrade_restarts_the_pods_for_every_setting(api: ApiServer) -> None:
+def test_upgrade_restarts_the_pods_only_for_settings_that_may_need_it(api: ApiServer) -> None:
     def templates() -> list[object]:
         workloads = api.get("statefulset", "up-signer"), api.get("daemonset", "up-agent")
         return [each["spec"]["template"] for each in workloads]
 
     api.run("helm", "install", "up", CHART, IMAGE, "--set=consulApiAnonymous=write")
     upgrade = ("helm", "upgrade", "up", CHART, "--reuse-values")
-    for setting in "consulApiAnonymous=none", "config=# changed", r"schema.a\.sql=-- changed":
-        before = templates()
-        api.run(*upgrade, "--set", setting)
-        assert all(old != new for old, new in zip(before, templates(), strict=True)), setting
+    before = templates()
+    api.run(*upgrade, "--set", "config=# changed")
+    assert all(old != new for old, new in zip(before, templates(), strict=True))
 
     before = templates()
-    api.run(*upgrade)
+    api.run(*upgrade, "--set", r"consulApiAnonymous=none,schema.a\.sql=-- changed")
     assert templates() == before
     assert "cannot change" in api.try_run(*upgrade, "--set", "ports.gossip=9000").stderr
+
+
+def test_pods_require_an_architecture_of_the_image(api: ApiServer) -> None:
+    api.run("helm", "install", "arm", CHART, IMAGE, "--set=architectures={arm64}")
+    for workload in api.get("statefulset", "arm-signer"), api.get("daemonset", "arm-agent"):
+        affinity = workload["spec"]["template"]["spec"]["affinity"]["nodeAffinity"]
+        [term] = affinity["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
+        assert term["matchExpressions"] == [
+            {"key": "kubernetes.io/arch", "operator": "In", "values": ["arm64"]}
+        ]
 
 
 def test_service_keeps_an_agent_that_is_not_ready(api: ApiServer) -> None:
@@ -105,6 +116,15 @@ def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) 
     select = ("verdigris", "query", "SELECT id FROM items")
     await_equal(lambda: second.exec(*select).split(), ["7"])
     original = authority(first)
+
+    # The running nodes apply a changed schema.
+    schema = "CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY, name TEXT);"
+    values["schema"] = {"items.sql": schema}
+    api.run("helm", "upgrade", "vd", CHART, IMAGE, "-f", "-", stdin=json.dumps(values))
+    for pod in kubelet.pods:
+        pod.update_volumes()
+    columns = ("verdigris", "query", "SELECT name FROM pragma_table_info('items')")
+    await_equal(lambda: kept.exec(*columns).split(), ["id", "name"])
 
     # An agent returns without its volume while the signer that created the tokens is down.
     for pod in first, lost:

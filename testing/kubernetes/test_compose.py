@@ -2,6 +2,7 @@
 
 import os
 import signal
+import socket
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -16,8 +17,11 @@ from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
 
 
 class Service:
-    def __init__(self, image: Image, directory: Path, name: str, spec: dict[str, Any]) -> None:
+    def __init__(
+        self, image: Image, directory: Path, name: str, address: str, spec: dict[str, Any]
+    ) -> None:
         assert spec["read_only"]
+        self.address = address
         self._image, self._name, self._spec = image, name, spec
         self._process: subprocess.Popen[bytes] | None = None
         self._mounts = [Mount(directory / "hosts", "/etc/hosts")]
@@ -65,7 +69,9 @@ def services(image: Image, directory: Path) -> Iterator[list[Service]]:
     (directory / "hosts").write_text("".join(f"{ip} {name}\n" for name, ip in addresses.items()))
     for name, address in addresses.items():
         add_host(name, address)
-    created = [Service(image, directory, name, spec) for name, spec in specs.items()]
+    created = [
+        Service(image, directory, name, addresses[name], spec) for name, spec in specs.items()
+    ]
     yield created
     for service in created:
         service.kill()
@@ -75,6 +81,7 @@ def test_three_nodes_form_a_cluster_and_restart_without_a_token(services: list[S
     first, second, third = services
     first.start()
     first.await_healthy()
+    socket.create_connection((first.address, 8080)).close()  # as through the published port
     token = first.exec("verdigris", "join-token", "create", "--uses", "2").strip()
     for service in second, third:
         service.start(token)

@@ -10,9 +10,9 @@ app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
-{{/* Some settings apply only when a node starts, so every change restarts the pods. */}}
+{{/* Some keys apply only when a node starts, so a change of `config` restarts the pods. They reload the rest. */}}
 {{- define "verdigris.annotations" -}}
-checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
+checksum/config: {{ sha256sum .Values.config | quote }}
 {{- end }}
 
 {{- define "verdigris.pod" -}}
@@ -20,6 +20,12 @@ terminationGracePeriodSeconds: 60
 enableServiceLinks: false
 automountServiceAccountToken: false
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms:
+        - matchExpressions:
+            - { key: kubernetes.io/arch, operator: In, values: {{ toJson .Values.architectures }} }
 securityContext:
   runAsNonRoot: true
   runAsUser: 999
@@ -33,8 +39,6 @@ securityContext:
 {{- define "verdigris.volumes" -}}
 - name: settings
   configMap: { name: {{ (first .).Release.Name }}-settings }
-- name: schema
-  configMap: { name: {{ (first .).Release.Name }}-schema }
 - name: token
   secret: { secretName: {{ (first .).Release.Name }}-{{ last . }}-token, optional: true }
 - { name: run, emptyDir: {} }
@@ -54,7 +58,6 @@ securityContext:
 - { name: state, mountPath: /var/lib/verdigris, subPath: data }
 - { name: state, mountPath: /etc/verdigris, subPath: config }
 - { name: settings, mountPath: /etc/verdigris/config.d, readOnly: true }
-- { name: schema, mountPath: /etc/verdigris/schema, readOnly: true }
 - { name: run, mountPath: /run/verdigris }
 - { name: tmp, mountPath: /tmp }
 - { name: token, mountPath: /join, readOnly: true }

@@ -1,3 +1,15 @@
+{{- /*
+A node does not watch its schema files, but it applies them when db.schema_paths changes. So each name contains a
+checksum, and the files share a ConfigMap with that key, which Kubernetes updates atomically. The leading dot hides
+them from the scan of config.d.
+*/}}
+{{- $files := dict }}
+{{- $paths := list }}
+{{- range $name, $text := .Values.schema }}
+{{- $file := printf ".%s-%s" (sha256sum $text | trunc 12) $name }}
+{{- $_ := set $files $file $text }}
+{{- $paths = append $paths (print "/etc/verdigris/config.d/" $file) }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -5,10 +17,10 @@ metadata:
 data:
   10-chart.toml: |
     discovery.consul_api_anonymous = {{ .Values.consulApiAnonymous | quote }}
+    {{- if $paths }}
+    db.schema_paths = {{ toJson $paths }}
+    {{- end }}
   20-values.toml: {{ toJson .Values.config }}
----
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ .Release.Name }}-schema
-data: {{ toJson .Values.schema }}
+  {{- range $file, $text := $files }}
+  {{ quote $file }}: {{ toJson $text }}
+  {{- end }}

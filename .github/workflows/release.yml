@@ -1,0 +1,51 @@
+# Builds and tries the packages on each architecture, and combines them. It publishes nothing.
+# See docs/internals/releasing.md.
+name: Release
+
+on:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    strategy:
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: sudo --preserve-env=CI testing/postgres/debian-packages bubblewrap dpkg-dev python3-venv umoci unzip
+      - run: build/release
+      # As root, because Ubuntu restricts the user namespaces that bubblewrap needs.
+      - run: sudo --preserve-env=JAVA_HOME env "PATH=$PATH" build/try-release
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.architecture }}
+          path: target/release
+
+  combine:
+    needs: build
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          path: target
+      - run: build/combine-releases target/release target/amd64 target/arm64
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: target/release
