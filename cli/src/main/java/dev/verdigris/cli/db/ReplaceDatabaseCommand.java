@@ -33,7 +33,6 @@ abstract class ReplaceDatabaseCommand extends CliCommand implements Callable<Int
     DatabaseFile.requireReadableBackup(backup);
     Target target = target();
     Path database = target.database();
-    Path subscriptions = target.subscriptions();
     Restore.Report report;
 
     try (var progress = new StageProgress(err());
@@ -46,7 +45,7 @@ abstract class ReplaceDatabaseCommand extends CliCommand implements Callable<Int
               identity(),
               options.policy(target),
               interruptible(interruption, progress));
-      lock.databaseReplaced(subscriptions);
+      lock.databaseReplaced();
     }
 
     report.notes().forEach(note -> out().print("Note: " + TerminalText.visible(note) + "\n"));

@@ -7,7 +7,6 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.pki.LostCluster;
 import dev.verdigris.pki.PkiException;
@@ -87,7 +86,7 @@ final class RecoveryOptions {
               new Restore.Identity.Recovery(keyFile != null),
               new Restore.Policy(List.of(), true, users),
               progress::update);
-      lock.databaseReplaced(StorageSettings.defaultLiveQueryDirectory(database));
+      lock.databaseReplaced();
     }
     report.notes().forEach(note -> setup.report("Note: " + TerminalText.visible(note)));
     setup.report(

@@ -202,14 +202,6 @@ public record Target(
     return read(List.of()).db().path();
   }
 
-  /// Returns the directory that stores the results of the node's live queries.
-  public Path subscriptions() {
-    boolean isConfigured = configFile != null || Files.exists(context.defaultConfig());
-    return isConfigured
-        ? config().db().subscriptions()
-        : database().toAbsolutePath().resolveSibling("subscriptions");
-  }
-
   public AdminClient admin() {
     return AdminClient.connect(adminSocket());
   }

@@ -76,7 +76,7 @@ class BackupCommandsTest {
   @Test
   void backsUpRunningNodeAndRestoresStoppedNode() throws Exception {
     String backup = directory.resolve("backup.db").toString();
-    Path results = directory.resolve("data/subscriptions/live.db");
+    Path results = directory.resolve("data/state.db-subscriptions/live.db");
     String actor;
     try (Agent agent = start()) {
       actor = agent.actor().toUuidString();
@@ -103,9 +103,8 @@ class BackupCommandsTest {
       assertThat(cli.err()).endsWith("state.db; stop it first\n");
       assertThat(rows(agent)).isEqualTo("1|one\n2|two\n");
     }
-    assertThat(results).exists();
     assertThat(verdigris("restore", backup, "--self-actor-id")).isZero();
-    assertThat(results).doesNotExist();
+    assertThat(results).as("subscriptions survive a restore").exists();
     try (Agent agent = start()) {
       assertThat(agent.actor().toUuidString()).isEqualTo(actor);
       assertThat(rows(agent)).isEqualTo("1|one\n2|two\n");

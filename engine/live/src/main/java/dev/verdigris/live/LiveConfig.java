@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
 ///     last [#CHANGES_MIN] are retained longer
 /// @param historyBytesMax the disk space for the retained changes of all queries. At the limit, the
 ///     oldest changes of the largest histories are deleted, regardless of age and [#CHANGES_MIN]
+/// @param syncsChanges whether a change is synced to disk before it is sent, so that subscriptions
+///     survive a power failure
 /// @param nanoClock a monotonic clock
 public record LiveConfig(
     Path directory,
@@ -21,6 +23,7 @@ public record LiveConfig(
     Duration idleTimeout,
     Duration changeRetention,
     long historyBytesMax,
+    boolean syncsChanges,
     LongSupplier nanoClock) {
   public static final int QUERIES_MAX_DEFAULT = 20_000;
   public static final Duration IDLE_TIMEOUT_DEFAULT = Duration.ofMinutes(10);
@@ -46,7 +49,19 @@ public record LiveConfig(
       Duration idleTimeout,
       Duration changeRetention,
       LongSupplier nanoClock) {
-    this(directory, queriesMax, idleTimeout, changeRetention, HISTORY_BYTES_MAX_DEFAULT, nanoClock);
+    this(
+        directory,
+        queriesMax,
+        idleTimeout,
+        changeRetention,
+        HISTORY_BYTES_MAX_DEFAULT,
+        false,
+        nanoClock);
+  }
+
+  public LiveConfig withSyncedChanges(boolean isSynced) {
+    return new LiveConfig(
+        directory, queriesMax, idleTimeout, changeRetention, historyBytesMax, isSynced, nanoClock);
   }
 
   public static LiveConfig of(Path directory) {

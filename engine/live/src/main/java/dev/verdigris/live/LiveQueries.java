@@ -11,7 +11,6 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StatementOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -58,6 +57,7 @@ public final class LiveQueries implements AutoCloseable {
 
   private final ChangeSource store;
   private final LiveConfig config;
+  private final DirectoryLock directoryLock;
   private final AtomicLong bytesInFiles = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition closing = lock.newCondition();
@@ -73,7 +73,7 @@ public final class LiveQueries implements AutoCloseable {
     private volatile boolean failed;
 
     private Session() {
-      ResultTables.prepare(config.directory());
+      ResultTables.prepare(config.directory(), config.syncsChanges());
       live = new LiveThread(this::engine, config.nanoClock(), this::onFailure);
       var memory = new RunMemory(MemoryPlan.PROCESS.limitBytes(MemoryUse.LIVE_RESULTS));
       runners =
@@ -122,9 +122,10 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  private LiveQueries(ChangeSource store, LiveConfig config) {
+  private LiveQueries(ChangeSource store, LiveConfig config, DirectoryLock directoryLock) {
     this.store = store;
     this.config = config;
+    this.directoryLock = directoryLock;
     this.session = new Session();
   }
 
@@ -134,10 +135,17 @@ public final class LiveQueries implements AutoCloseable {
     ResultTables.remove(directory);
   }
 
-  /// Opens the live queries stored in the configured directory, or starts with none.
+  /// Moves stored results to another directory, unless that has results of its own. No node may be
+  /// using them. If a crash interrupts the move, the next call completes it.
+  public static void moveResults(Path from, Path to) throws IOException {
+    ResultTables.move(from, to);
+  }
+
+  /// Locks the configured directory, and opens the live queries that are stored there, if any.
   public static LiveQueries open(ChangeSource store, LiveConfig config) {
+    DirectoryLock directoryLock;
     try {
-      Files.createDirectories(config.directory());
+      directoryLock = DirectoryLock.acquire(config.directory());
     } catch (IOException failure) {
       throw new UncheckedIOException(
           "cannot store live queries in "
@@ -149,7 +157,13 @@ public final class LiveQueries implements AutoCloseable {
               + ")",
           failure);
     }
-    var opened = new LiveQueries(store, config);
+    LiveQueries opened;
+    try {
+      opened = new LiveQueries(store, config, directoryLock);
+    } catch (RuntimeException failure) {
+      directoryLock.close();
+      throw failure;
+    }
     try {
       opened.session.live.call(_ -> true); // Waits until the stored queries are loaded.
       return opened;
@@ -405,7 +419,7 @@ public final class LiveQueries implements AutoCloseable {
   @Override
   public void close() {
     lock.lock();
-    try {
+    try (directoryLock) {
       closed = true;
       closing.signalAll();
       session.close();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 
@@ -59,6 +60,10 @@ final class ResultTables {
   /// from [#BOOT], so that version 0.1.0 discards such a file instead of reusing change IDs.
   private static final int OPEN = BOOT == CLOSED ? CLOSED : BOOT ^ 2;
 
+  /// The `application_id` while the file is open, the journal is unused and every commit is synced.
+  /// Such a file is valid after any crash. Values derived from a boot ID are odd.
+  private static final int SYNCED = 4;
+
   private ResultTables() {}
 
   private static int boot() {
@@ -73,6 +78,11 @@ final class ResultTables {
     return BOOT == CLOSED;
   }
 
+  /// Returns whether the file was [prepared][#prepare] to sync every change.
+  static boolean syncsChanges(Connection connection) {
+    return queryLong(connection, "PRAGMA application_id") == SYNCED;
+  }
+
   /// Estimates the disk space of a change. In a table without rowid, a row that exceeds a quarter
   /// of a page continues on overflow pages, which it does not share.
   static long changeBytes(long cellBytes) {
@@ -85,12 +95,17 @@ final class ResultTables {
 
   /// Ensures that a readable database exists. One that may be corrupt is discarded with its
   /// subscriptions, and its clients must subscribe again from the start.
-  static void prepare(Path directory) {
+  ///
+  /// @param syncsChanges see [LiveConfig#syncsChanges]
+  static void prepare(Path directory, boolean syncsChanges) {
     try (Connection connection = writer(directory)) {
       long state = queryLong(connection, "PRAGMA application_id");
-      if (state == CLOSED || state == BOOT || state == OPEN && ChangeJournal.isIntact(directory)) {
+      if (state == CLOSED
+          || state == SYNCED
+          || state == BOOT
+          || state == OPEN && ChangeJournal.isIntact(directory)) {
         ChangeJournal.prepare(directory);
-        mark(connection, OPEN);
+        mark(connection, syncsChanges ? SYNCED : OPEN);
         connection.exec(
             "SELECT (SELECT count(*) FROM query), "
                 + "(SELECT max(query) FROM row), (SELECT max(query) FROM change)");
@@ -117,14 +132,35 @@ final class ResultTables {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete the stored live query results", e);
     }
-    prepare(directory);
+    prepare(directory, syncsChanges);
   }
 
   static void remove(Path directory) throws IOException {
-    for (String suffix : List.of("", "-wal", "-shm")) {
-      Files.deleteIfExists(Path.of(file(directory) + suffix));
+    for (Path file : files(directory)) {
+      Files.deleteIfExists(file);
     }
-    Files.deleteIfExists(ChangeJournal.file(directory));
+  }
+
+  /// The database is moved last, because its presence marks the move as complete.
+  static void move(Path from, Path to) throws IOException {
+    if (!Files.exists(file(from)) || Files.exists(file(to))) {
+      return;
+    }
+    Files.createDirectories(to);
+    for (Path file : files(from).reversed()) {
+      if (Files.exists(file)) {
+        Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+
+  private static List<Path> files(Path directory) {
+    Path database = file(directory);
+    return List.of(
+        database,
+        Path.of(database + "-wal"),
+        Path.of(database + "-shm"),
+        ChangeJournal.file(directory));
   }
 
   /// Syncs the database to disk and marks it as closed cleanly. Must be called last.
@@ -145,7 +181,9 @@ final class ResultTables {
     Connection connection = Connection.open(file(directory), OpenMode.READ_WRITE_CREATE);
     try {
       connection.busyTimeout(BUSY_TIMEOUT);
-      connection.exec("PRAGMA synchronous = " + (syncsWrites() ? "NORMAL" : "OFF"));
+      connection.exec(
+          "PRAGMA synchronous = "
+              + (syncsChanges(connection) ? "FULL" : syncsWrites() ? "NORMAL" : "OFF"));
       connection.exec("PRAGMA journal_mode = WAL"); // For a new file, [#mark] makes this durable.
       connection.exec("PRAGMA wal_autocheckpoint = 0"); // See [ResultCheckpointer].
       connection.exec("PRAGMA journal_size_limit = " + ResultCheckpointer.WAL_FILE_BYTES);

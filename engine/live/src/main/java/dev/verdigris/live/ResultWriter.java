@@ -44,6 +44,10 @@ final class ResultWriter implements AutoCloseable {
   private final Connection connection;
   private final PreparedStatements sql;
   private final ChangeJournal journal;
+
+  /// Whether changes bypass the journal, which does not survive a power failure.
+  private final boolean syncsChanges;
+
   private final List<BufferedRow> bufferedRows = new ArrayList<>();
   private final List<BufferedChange> bufferedChanges = new ArrayList<>();
 
@@ -53,7 +57,7 @@ final class ResultWriter implements AutoCloseable {
   /// The queries that have changes in the open transaction.
   private final List<LiveQuery> uncommitted = new ArrayList<>();
 
-  private boolean isJournalFull;
+  private boolean hasUnjournaledChanges;
   private boolean inTransaction;
   private int walFrames;
   private int nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
@@ -62,6 +66,7 @@ final class ResultWriter implements AutoCloseable {
   ResultWriter(Path directory) {
     journal = ChangeJournal.open(directory);
     connection = ResultTables.writer(directory);
+    syncsChanges = ResultTables.syncsChanges(connection);
     connection.afterCommit(this::onCommit);
     sql = new PreparedStatements(connection);
   }
@@ -223,7 +228,8 @@ final class ResultWriter implements AutoCloseable {
   /// Adds a change to the history of a query. It may be published once it [#isRecoverable].
   void appendChange(LiveQuery query, long id, RowChange change) {
     bufferedChanges.add(new BufferedChange(query, id, change));
-    isJournalFull = isJournalFull || !journal.append(query.id(), id, change);
+    hasUnjournaledChanges =
+        hasUnjournaledChanges || syncsChanges || !journal.append(query.id(), id, change);
   }
 
   private void writeChange(long query, long id, RowChange change) {
@@ -337,13 +343,13 @@ final class ResultWriter implements AutoCloseable {
 
   /// Returns whether all appended changes would survive a process crash without a commit.
   boolean isRecoverable() {
-    return !isJournalFull;
+    return !hasUnjournaledChanges;
   }
 
   /// Returns whether a transaction is open or the batch is full.
   boolean isCommitDue() {
     return inTransaction
-        || isJournalFull
+        || hasUnjournaledChanges
         || bufferedRows.size() >= BATCH_CHANGES
         || journal.length() >= BATCH_BYTES;
   }
@@ -355,7 +361,7 @@ final class ResultWriter implements AutoCloseable {
       sql.control("COMMIT");
       inTransaction = false;
       journal.clear();
-      isJournalFull = false;
+      hasUnjournaledChanges = false;
       uncommitted.forEach(LiveQuery::markCommitted);
       uncommitted.clear();
     }

@@ -120,6 +120,27 @@ class LiveLifecycleTest {
   }
 
   @Test
+  void syncedChangesSurviveHostCrash() throws IOException {
+    UUID id;
+    Path copy;
+    try (LiveNode synced = LiveNode.withSyncedChanges(directory, 2)) {
+      var subscriber = synced.subscribe(ALL);
+      id = subscriber.subscription().id();
+      subscriber.lines();
+      synced.write("INSERT INTO tests VALUES (1, 'a')");
+      synced.write("INSERT INTO tests VALUES (2, 'b')");
+      assertThat(subscriber.lines()).hasSize(2);
+      copy = copyAsIfKilled();
+    }
+    Files.delete(ChangeJournal.file(copy.resolve("live-2"))); // It is never synced.
+
+    try (LiveNode recovered = LiveNode.withSyncedChanges(copy, 2)) {
+      assertThat(recovered.subscribeExisting(id, new Start.After(1)).lines())
+          .containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],2]}");
+    }
+  }
+
+  @Test
   void queryWithoutSubscribersExpires() {
     var subscriber = node.subscribe(ALL);
     UUID id = subscriber.subscription().id();

@@ -49,6 +49,20 @@ final class LiveNode implements AutoCloseable {
   }
 
   LiveNode(Path directory, long actor, int queriesMax, long historyBytesMax) {
+    this(directory, actor, queriesMax, historyBytesMax, false);
+  }
+
+  static LiveNode withSyncedChanges(Path directory, long actor) {
+    return new LiveNode(
+        directory,
+        actor,
+        LiveConfig.QUERIES_MAX_DEFAULT,
+        LiveConfig.HISTORY_BYTES_MAX_DEFAULT,
+        true);
+  }
+
+  private LiveNode(
+      Path directory, long actor, int queriesMax, long historyBytesMax, boolean syncsChanges) {
     this.results = directory.resolve("live-" + actor);
     store = TestStores.open(directory.resolve(actor + ".db"), actor, List.of(SCHEMA));
     live =
@@ -60,6 +74,7 @@ final class LiveNode implements AutoCloseable {
                 LiveConfig.IDLE_TIMEOUT_DEFAULT,
                 LiveConfig.CHANGE_RETENTION_DEFAULT,
                 historyBytesMax,
+                syncsChanges,
                 () -> {
                   clockReads.incrementAndGet();
                   return nanos.get();

@@ -218,7 +218,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         PeerSnapshot.copyMissingState(replica, database);
       }
       staged.replaceDatabase();
-      lock.databaseReplaced(settings.liveQueryDirectory());
+      lock.databaseReplaced();
       return true;
     } catch (IOException
         | SqliteException

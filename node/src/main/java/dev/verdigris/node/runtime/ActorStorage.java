@@ -1,6 +1,5 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.node.lifecycle.NodeException;
@@ -10,6 +9,7 @@ import dev.verdigris.node.loop.LocalChangePublisher;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.DatabaseLock;
+import dev.verdigris.node.storage.LiveQueryStorage;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.storage.Stores;
@@ -60,9 +60,7 @@ record ActorStorage(
     schema.start();
     // Live queries must be open before any row can change.
     LiveQueries liveQueries =
-        resources.add(
-            "live queries",
-            LiveQueries.open(store, LiveConfig.of(settings.storage().liveQueryDirectory())));
+        resources.add("live queries", LiveQueryStorage.open(store, settings.storage()));
     return new ActorStorage(store, publisher, schema, liveQueries, initialHead);
   }
 

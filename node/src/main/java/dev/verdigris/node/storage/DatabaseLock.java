@@ -1,6 +1,5 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.live.LiveQueries;
 import dev.verdigris.node.files.FileProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -97,11 +96,7 @@ public final class DatabaseLock implements AutoCloseable {
 
   /// Discards the recorded state after the database has been replaced, so that the next node uses
   /// the new database's identity.
-  ///
-  /// @param liveQueryDirectory the stored live query results, which belong to the previous database
-  ///     and are deleted
-  public void databaseReplaced(Path liveQueryDirectory) throws IOException {
-    LiveQueries.deleteResults(liveQueryDirectory);
+  public void databaseReplaced() {
     clearOnClose = true;
   }
 
@@ -159,7 +154,7 @@ public final class DatabaseLock implements AutoCloseable {
     return file;
   }
 
-  private static Path lockFileOf(Path database) {
+  static Path lockFileOf(Path database) {
     return database.resolveSibling(database.getFileName() + "-lock");
   }
 

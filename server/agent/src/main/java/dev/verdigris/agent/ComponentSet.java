@@ -180,7 +180,8 @@ final class ComponentSet implements ComponentContext {
 
   @Override
   public Path spillDirectory() {
-    return node.settings().storage().database().toAbsolutePath().resolveSibling("spill");
+    Path database = node.settings().storage().database();
+    return database.toAbsolutePath().resolveSibling(database.getFileName() + "-spill");
   }
 
   @Override

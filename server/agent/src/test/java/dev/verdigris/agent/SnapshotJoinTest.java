@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.config.Config;
+import dev.verdigris.live.LiveInfo;
+import dev.verdigris.live.Start;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Position;
 import dev.verdigris.sqlite.Statement;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,6 +114,15 @@ class SnapshotJoinTest {
         start("old", null)) { // after a restart, it no longer broadcasts these rows
       try (Agent joining = start("fresh", existing)) {
         ActorId initialActor = joining.actor();
+        UUID subscription =
+            joining
+                .node()
+                .liveQueries()
+                .subscribe(
+                    "SELECT id FROM t WHERE id IN (1, 2)",
+                    Statement::expandedSql,
+                    new Start.Changes())
+                .id();
         var key = new IdempotencyKeys.Key("user", "key");
         var entry = new IdempotencyKeys.Entry("request", "result", null);
         Position position =
@@ -144,6 +156,11 @@ class SnapshotJoinTest {
                     .value())
             .as("the idempotency key is kept")
             .isTrue();
+        joining.node().liveQueries().awaitPublished();
+        assertThat(joining.node().liveQueries().info(subscription))
+            .as("the subscription is kept, and its result updated")
+            .isNotNull()
+            .returns(2L, LiveInfo::rows);
         write(joining, "UPDATE t SET a = 'later' WHERE id = 7");
         awaitEqual(joining, existing);
         assertThat(failureWatcher.isAlive()).as("the node has not failed").isTrue();
