@@ -1,9 +1,13 @@
 package dev.verdigris.swim;
 
+import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A member as shown to operators.
@@ -19,5 +23,21 @@ public record MemberView(
     @Nullable Integer ring) {
   public MemberView {
     roundTrips = List.copyOf(roundTrips);
+  }
+
+  /// Omits the members that another actor has replaced at their address, so that a host which has
+  /// restarted as a new actor appears once. The healthiest member at an address remains or, among
+  /// equals, the newest.
+  ///
+  /// @param self the address of this node, at which no other member can be running
+  public static List<MemberView> withoutReplaced(List<MemberView> members, NodeAddress self) {
+    BinaryOperator<MemberView> successor =
+        BinaryOperator.maxBy(
+            Comparator.comparing(MemberView::liveness, Comparator.reverseOrder())
+                .thenComparing(member -> member.identity().generation()));
+    var byAddress = new LinkedHashMap<NodeAddress, MemberView>();
+    members.forEach(member -> byAddress.merge(member.identity().address(), member, successor));
+    byAddress.remove(self);
+    return List.copyOf(byAddress.values());
   }
 }

@@ -18,7 +18,9 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -307,8 +309,21 @@ public final class Swim {
     return stats(List.of());
   }
 
-  /// Returns the statistics without counting the `removed` members as down.
+  /// Returns the statistics without counting as down the `removed` members, and those that
+  /// another actor has replaced at their address.
   public SwimStats stats(List<ActorId> removed) {
-    return counters.stats(members, removed, health, dissemination, damping);
+    var inUse = new HashSet<NodeAddress>(List.of(self().address()));
+    var gone = new TreeSet<>(removed);
+    for (Member member : members.all()) {
+      if (member.liveness().isActive()) {
+        inUse.add(member.identity().address());
+      }
+    }
+    for (Member member : members.all()) {
+      if (!member.liveness().isActive() && !inUse.add(member.identity().address())) {
+        gone.add(member.identity().actor());
+      }
+    }
+    return counters.stats(members, List.copyOf(gone), health, dissemination, damping);
   }
 }

@@ -77,6 +77,14 @@ public interface NodeContext {
   /// Returns all known members, including those that are down.
   List<MemberView> members() throws InterruptedException;
 
+  /// Returns one member for each other host: the [#members] that have been neither removed nor
+  /// replaced by another actor at the same address.
+  default List<MemberView> hosts() throws InterruptedException {
+    return inspect(
+        machine ->
+            MemberView.withoutReplaced(machine.membersExceptRemoved(), machine.self().address()));
+  }
+
   /// Returns the peers that this node is trying to reach without success.
   List<UnreachableTarget> unreachablePeers() throws InterruptedException;
 

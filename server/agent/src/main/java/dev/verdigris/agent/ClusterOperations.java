@@ -26,7 +26,7 @@ record ClusterOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNa
   void listMembers(Replies replies) throws IOException, InterruptedException {
     Map<ActorId, String> names = nodeNames.get();
     SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
-    for (MemberView member : node.members()) {
+    for (MemberView member : node.hosts()) {
       if (member.liveness().isActive()) {
         ActorId actor = member.identity().actor();
         replies.json(named(memberJson(member, syncs.get(actor)), names.get(actor)));
@@ -37,7 +37,7 @@ record ClusterOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNa
   void listMembershipStates(Replies replies) throws IOException, InterruptedException {
     replies.log("gathering membership states");
     Map<ActorId, String> names = nodeNames.get();
-    for (MemberView member : node.inspect(NodeStateMachine::membersExceptRemoved)) {
+    for (MemberView member : node.hosts()) {
       replies.json(named(membershipState(member), names.get(member.identity().actor())));
     }
   }

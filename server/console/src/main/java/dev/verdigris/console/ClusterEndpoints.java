@@ -8,7 +8,6 @@ import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.runtime.ProtocolSample;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.transport.Addresses;
-import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.UnreachableTarget;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.SwimStats;
@@ -100,7 +99,7 @@ final class ClusterEndpoints {
     sample.lag().actors().forEach(each -> missing.put(each.actor(), each.versions()));
     Map<ActorId, ActorVersions> versions = node.store().versionVector();
     var members = new ArrayList<Map<String, @Nullable Object>>();
-    for (MemberView member : node.inspect(NodeStateMachine::membersExceptRemoved)) {
+    for (MemberView member : node.hosts()) {
       ActorId actor = member.identity().actor();
       PeerLag.Behind lag = behind.get(actor);
       var json = new LinkedHashMap<String, @Nullable Object>();
