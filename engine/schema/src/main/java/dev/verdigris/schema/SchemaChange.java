@@ -485,7 +485,7 @@ public final class SchemaChange {
   }
 
   /// Compares canonical SQL, so that whitespace and comments do not cause a rebuild.
-  private static boolean isSame(String index, @Nullable String other) {
+  static boolean isSame(String index, @Nullable String other) {
     return other != null && Sql.parse(index).sql().equals(Sql.parse(other).sql());
   }
 

@@ -45,6 +45,10 @@ public interface LocalSession {
   /// Runs one statement to completion and returns the number of rows that it changed.
   long execute(String sql);
 
+  /// Runs the DDL that makes the replicated tables match definitions in the format of schema files.
+  /// It is denied if they are invalid, or if they differ and DDL does not replicate on this node.
+  void migrate(List<String> definitions);
+
   /// Returns the number of rows changed by the last `INSERT`, `UPDATE` or `DELETE`, excluding
   /// changes made by triggers.
   long changes();

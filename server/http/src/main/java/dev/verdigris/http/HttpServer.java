@@ -142,6 +142,12 @@ public final class HttpServer implements AutoCloseable {
             Role.WRITE,
             new Semaphore(permits),
             new TransactionHandler(store, waits, listener)),
+        new Route(
+            "POST",
+            MigrationHandler.PATH,
+            Role.ADMIN,
+            new Semaphore(RARE_ROUTE_PERMITS),
+            new MigrationHandler(store, waits)),
         readRoute(
             "POST",
             QueryHandler.PATH,

@@ -87,6 +87,8 @@ class AccessTest {
     assertThat(rejected.body())
         .contains("changing the schema needs the role admin, and app has write");
     assertThat(transact("boss", create).statusCode()).isEqualTo(200);
+    assertThat(post("app", MigrationHandler.PATH, "[\"\"]").statusCode()).isEqualTo(403);
+    assertThat(post("boss", MigrationHandler.PATH, "[\"\"]").statusCode()).isEqualTo(200);
   }
 
   @ParameterizedTest

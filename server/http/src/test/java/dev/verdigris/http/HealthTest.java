@@ -177,9 +177,4 @@ class HealthTest {
       assertThat(stream.status.get()).isEqualTo("200");
     }
   }
-
-  @Test
-  void case125MigrationsRouteDoesNotExist() {
-    assertThat(node.post("/v1/migrations", "[]").statusCode()).isEqualTo(404);
-  }
 }

@@ -6,6 +6,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -16,7 +17,9 @@ import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
 import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2GoAwayFrame;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -117,6 +120,22 @@ final class Http2Client implements AutoCloseable {
             new DefaultHttp2DataFrame(Unpooled.copiedBuffer(body, StandardCharsets.UTF_8), true))
         .sync();
     return stream;
+  }
+
+  /// Starts requests and cancels each before sending its body, until the connection is closed.
+  void startAndCancel(String target, int requestsMax) {
+    for (int i = 0; i < requestsMax && connection.isActive(); i++) {
+      var opened =
+          new Http2StreamChannelBootstrap(connection)
+              .handler(new ChannelInboundHandlerAdapter())
+              .open()
+              .awaitUninterruptibly();
+      if (opened.isSuccess()) {
+        Http2Headers headers = headers("POST", target).add("content-type", "application/json");
+        var _ = opened.getNow().write(new DefaultHttp2HeadersFrame(headers, false));
+        var _ = opened.getNow().writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL));
+      }
+    }
   }
 
   Stream get(String target) throws Exception {

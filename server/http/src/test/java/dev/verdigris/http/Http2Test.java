@@ -126,4 +126,34 @@ class Http2Test {
     assertThat(body(query)).contains("{\"row\":[500000,[500000]]}").contains("\"eoq\"");
     assertThat(client.goAway.get(60, TimeUnit.SECONDS)).isTrue();
   }
+
+  @Test
+  void cancellingStartedResponsesKeepsTheConnection() throws Exception {
+    for (int i = 0; i < 2_100; i++) {
+      var stream = client.post("/v1/updates/tests", "", true);
+      assertThat(stream.status.get(60, TimeUnit.SECONDS)).isEqualTo("200");
+      stream.reset();
+    }
+
+    assertThat(body(client.post(QueryHandler.PATH, "\"SELECT 1\"", true))).contains("eoq");
+    assertThat(client.goAway).isNotDone();
+  }
+
+  @Test
+  void floodOfUnansweredCancellationsClosesTheConnection() throws Exception {
+    client.startAndCancel(QueryHandler.PATH, 5_000);
+
+    assertThat(client.goAway.get(60, TimeUnit.SECONDS)).isTrue();
+    HttpNode.await().until(() -> node.server.openConnections() == 0);
+  }
+
+  @Test
+  void shutdownSendsGoAwayBeforeItResetsSubscriptions() throws Exception {
+    var stream = client.post(SubscriptionHandler.PATH, "\"SELECT * FROM tests\"", true);
+    HttpNode.await().until(() -> stream.text().contains("eoq"));
+    var wasToldFirst = stream.body.handle((_, reset) -> reset != null && client.goAway.isDone());
+    node.server.close();
+
+    assertThat(wasToldFirst.get(60, TimeUnit.SECONDS)).isTrue();
+  }
 }

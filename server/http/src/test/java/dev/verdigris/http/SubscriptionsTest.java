@@ -1,10 +1,8 @@
 package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -355,13 +353,11 @@ class SubscriptionsTest {
   }
 
   @Test
-  void shutdownAbortsStreamsImmediately() {
+  void shutdownEndsStreamsWithTheirLastChunk() {
     try (StreamClient subscriber = subscribe("", ALL)) {
       subscriber.next(3);
       node.server.close();
-      assertThatThrownBy(subscriber::isAtEnd)
-          .as("aborted, so that the client reconnects")
-          .isInstanceOf(UncheckedIOException.class);
+      assertThat(subscriber.isAtEnd()).isTrue();
     }
   }
 

@@ -5,10 +5,14 @@ import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.ProtectedTable;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Position;
+import dev.verdigris.schema.Migration;
 import dev.verdigris.schema.PostgresSteps;
+import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +119,26 @@ final class PrivilegedOperations {
     authorizer.disable();
     try {
       return ClientDdl.tryExecute(engine, authorizer, sql);
+    } finally {
+      authorizer.resume(); // Keeps the denial reason, if there is one.
+    }
+  }
+
+  /// See [Migration#plan].
+  List<String> planMigration(List<String> definitions) {
+    authorizer.disable();
+    try {
+      List<String> statements = Migration.plan(engine, SchemaText.all("migration", definitions));
+      if (!statements.isEmpty() && !authorizer.allowsClusterDdl()) {
+        throw authorizer.deny(
+            "the migration would change the replicated tables, starting with `"
+                + statements.getFirst()
+                + "`; change the schema files and run `verdigris reload`, or set db.ddl ="
+                + " \"cluster\" on all nodes");
+      }
+      return statements;
+    } catch (SchemaException rejection) {
+      throw authorizer.deny(rejection);
     } finally {
       authorizer.resume(); // Keeps the denial reason, if there is one.
     }

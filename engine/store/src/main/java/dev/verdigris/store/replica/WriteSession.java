@@ -121,6 +121,12 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
+  public void migrate(List<String> definitions) {
+    beginStatement();
+    privileged.planMigration(definitions).forEach(this::execute);
+  }
+
+  @Override
   public long changes() {
     return connection.changes();
   }

@@ -92,8 +92,10 @@ public final class ConnectionSetup implements Protocol {
                 Http2Settings.defaultSettings()
                     .maxConcurrentStreams(STREAMS_PER_CONNECTION_MAX)
                     .maxHeaderListSize(HEADER_BYTES_MAX))
+            .decoderEnforceMaxRstFramesPerWindow(0, 0) // See CancellationLimit.
             .gracefulShutdownTimeoutMillis(limits.drainTimeout().toMillis())
             .build();
+    var cancellations = new CancellationLimit();
     var streams =
         new Http2MultiplexHandler(
             new ChannelInitializer<>() {
@@ -101,6 +103,7 @@ public final class ConnectionSetup implements Protocol {
               protected void initChannel(Channel stream) {
                 stream
                     .pipeline()
+                    .addLast(cancellations.newStreamHandler())
                     .addLast(new Http2StreamFrameToHttpObjectCodec(true))
                     .addLast(new ExchangeHandler(exchanges, dispatcher, limits));
               }

@@ -27,6 +27,9 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
   /// The limit on polls in one event loop task, because the loop also serves other connections.
   private static final int POLLS_MAX = 4;
 
+  /// How long a slow client may delay the shutdown to receive the end of its stream.
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
   private static final Logger LOG = System.getLogger(EventSender.class.getName());
   private static final byte[] EMPTY_LINE = {'\n'};
   private static final byte[] EMPTY_COMMENT = {':', '\n', '\n'};
@@ -51,6 +54,12 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
   private volatile long heartbeatNanos;
   private volatile long lastSentNanos = System.nanoTime();
   private volatile boolean isComplete;
+
+  /// When the server began to shut down, or null if it has not.
+  private volatile @Nullable Long stoppingSinceNanos;
+
+  /// Whether the last byte sent ended a line. Confined to the thread that is sending.
+  private boolean isAtLineEnd = true;
 
   /// Events that were polled but are too large for the event loop to send. Confined to the thread
   /// that is sending.
@@ -157,7 +166,7 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
   /// @return whether no events are left
   private boolean sendAvailable() {
     for (int poll = 0; poll < POLLS_MAX; poll++) {
-      if (output.isDisconnected() || output.hasMoreUnsentThan(WINDOW_BYTES)) {
+      if (isStopping() || output.isDisconnected() || output.hasMoreUnsentThan(WINDOW_BYTES)) {
         return false;
       }
       byte[] lines = events.tryNext(this);
@@ -173,6 +182,7 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
       if (directWriter != null && lines.length > 0 && output.isFlushed()) {
         output.write(directWriter, lines);
         lastSentNanos = System.nanoTime();
+        isAtLineEnd = lines[lines.length - 1] == '\n';
       } else {
         send(lines, 0, lines.length);
       }
@@ -207,6 +217,10 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
   private boolean sendAll() {
     while (true) {
       output.awaitWritten(WINDOW_BYTES); // Events use no memory here until they are polled.
+      if (isStopping() && isAtLineEnd) {
+        finish();
+        return false;
+      }
       byte[] lines = pendingLines == null ? events.next(this) : pendingLines;
       pendingLines = null;
       if (lines != null) {
@@ -216,10 +230,7 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
         if (lines == null) {
           output.abort(); // The client must be able to see that the stream is incomplete.
         } else {
-          isComplete =
-              true; // Set first, because the next request may arrive right after the write.
-          output.write(LastHttpContent.EMPTY_LAST_CONTENT, 0);
-          output.awaitWritten(0);
+          finish();
         }
         return false;
       }
@@ -233,6 +244,12 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
     }
   }
 
+  private void finish() {
+    isComplete = true; // Set first, because the next request may arrive right after the write.
+    output.write(LastHttpContent.EMPTY_LAST_CONTENT, 0);
+    output.awaitWritten(0);
+  }
+
   private void send(byte[] lines) {
     for (int offset = 0; offset < lines.length; offset += WINDOW_BYTES) {
       int length = Math.min(WINDOW_BYTES, lines.length - offset);
@@ -243,6 +260,7 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
 
   private void send(byte[] lines, int from, int length) {
     output.write(new DefaultHttpContent(Unpooled.wrappedBuffer(lines, from, length)), length);
+    isAtLineEnd = length == 0 ? isAtLineEnd : lines[from + length - 1] == '\n';
     lastSentNanos = System.nanoTime();
   }
 
@@ -266,7 +284,10 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
 
   @Override
   public void tick() {
-    if (!isAuthorized.getAsBoolean()) {
+    Long stoppingSince = stoppingSinceNanos;
+    boolean isOverdue =
+        stoppingSince != null && System.nanoTime() - stoppingSince >= STOP_TIMEOUT.toNanos();
+    if (isOverdue || !isAuthorized.getAsBoolean()) {
       abort();
     } else if (isHeartbeatDue()) {
       run();
@@ -285,15 +306,26 @@ final class EventSender implements ActiveExchange, EventStream.Sender {
     run();
   }
 
-  /// Aborts the stream, because it has no end to wait for. Clients reconnect after a broken
-  /// connection.
+  /// Ends the stream in the way after which Corrosion's clients resume: those for HTTP/1.1 after a
+  /// complete body, and those for HTTP/2 after a reset. The latter are first told to leave the
+  /// connection, or they would resume on it at once.
   @Override
   public void closeAfterResponse() {
-    abort();
+    if (output.isHttp2()) {
+      output.goAway();
+      abort();
+    } else {
+      stoppingSinceNanos = System.nanoTime();
+      run();
+    }
+  }
+
+  private boolean isStopping() {
+    return stoppingSinceNanos != null;
   }
 
   @Override
   public boolean keepsConnection() {
-    return mayKeepConnection && isComplete && !output.isDisconnected();
+    return mayKeepConnection && isComplete && !isStopping() && !output.isDisconnected();
   }
 }

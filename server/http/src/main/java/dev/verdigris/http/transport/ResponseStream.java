@@ -4,6 +4,9 @@ import dev.verdigris.http.message.ClientDisconnectedException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundInvoker;
+import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -76,6 +79,15 @@ final class ResponseStream {
   void abort() {
     onClientDisconnected();
     var _ = channel.close();
+  }
+
+  boolean isHttp2() {
+    return channel instanceof Http2StreamChannel;
+  }
+
+  /// Tells an HTTP/2 client to send no further requests on this connection. Active ones continue.
+  void goAway() {
+    var _ = channel.parent().writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
   }
 
   /// Returns whether more than `outstandingMax` bytes are unsent, or any while the backlog is full.
