@@ -26,6 +26,7 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
 import dev.verdigris.crr.references.References;
+import dev.verdigris.crr.tables.BookkeepingViews;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.GcMarks;
@@ -198,6 +199,7 @@ public final class Engine implements AutoCloseable {
     }
     var engine = new Engine(connection);
     engine.epochs.create();
+    BookkeepingViews.update(connection);
     engine.log.addContextColumn();
     engine.discardLog.create();
     HorizonUpgrade.run(engine.sql, engine.sites);

@@ -45,7 +45,7 @@ class StoresTest {
     try (Connection corrosion = Connection.open(file, OpenMode.READ_WRITE_CREATE)) {
       corrosion.exec("CREATE TABLE crsql_site_id(site_id BLOB, ordinal INTEGER PRIMARY KEY)");
     }
-    assertRejected(file, "is a Corrosion database", "verdigris import");
+    assertRejected(file, "is a Corrosion database", "verdigris import --in-place --from " + file);
   }
 
   @Test

@@ -83,6 +83,9 @@ class ReleasedDataTest {
                   agent,
                   "SELECT name || ':' || typeof(port) || ':' || port FROM app" + " ORDER BY name"))
           .isEqualTo(apps);
+      assertThat(rows(agent, "SELECT count(*) >= 0 FROM crsql_tracked_peers"))
+          .as("a view that the release did not have")
+          .isEqualTo("1");
       assertThat(rows(agent, "SELECT id || name FROM guest")).isEqualTo("1Ida");
       assertThat(rows(agent, "SELECT a || b FROM pair ORDER BY b")).isEqualTo("Key1 other2");
 

@@ -45,29 +45,6 @@ public final class Layout {
           rtt_min_nanos INTEGER) WITHOUT ROWID;
       """;
 
-  /// Compatibility views for scripts and programs that query Corrosion's internal tables.
-  private static final String CREATE_VIEWS =
-      """
-      CREATE VIEW crsql_db_versions(site_id, db_version) AS SELECT * FROM (
-          SELECT site_id, max(
-              ifnull((SELECT head FROM __vg_book WHERE site = ordinal), 0),
-              ifnull((SELECT max(version) FROM __vg_log WHERE site = 0 AND ordinal = 0), 0)
-          ) AS version FROM __vg_site) WHERE version > 0;
-      CREATE VIEW __corro_bookkeeping_gaps(actor_id, start, "end") AS
-          SELECT site_id, first, last FROM __vg_gap JOIN __vg_site ON ordinal = site;
-      CREATE VIEW __corro_seq_bookkeeping(site_id, db_version, start_seq, end_seq, last_seq,
-          ts) AS SELECT site_id, version, first_seq, last_seq, last_of_version,
-              CAST(ts AS TEXT) FROM __vg_buffer b JOIN __vg_site ON ordinal = site
-          WHERE NOT EXISTS (SELECT 1 FROM __vg_parked p
-              WHERE p.site = b.site AND p.version = b.version);
-      CREATE VIEW __corro_members(actor_id, address, foca_state, rtt_min, updated_at) AS
-          SELECT actor, vg_address(ip, port), json_object('id', json_object(
-                  'id', vg_uuid(actor), 'addr', vg_address(ip, port), 'ts', birth,
-                  'cluster_id', cluster & 0xffff), 'incarnation', incarnation,
-              'state', substr(liveness, 1, 1) || lower(substr(liveness, 2))),
-              rtt_min_nanos / 1000000, NULL FROM __vg_member;
-      """;
-
   private Layout() {}
 
   public static boolean isPresent(Connection connection) {
@@ -101,16 +78,25 @@ public final class Layout {
   /// @throws IncompatibleDatabaseException if the database contains cr-sqlite metadata
   public static void rejectCorrosionDatabase(Connection connection) {
     if (isCorrosionDatabase(connection)) {
+      String file =
+          connection
+              .query("SELECT file FROM pragma_database_list WHERE name = 'main'")
+              .one(row -> row.requireText(0));
       throw new IncompatibleDatabaseException(
-          "the file is a Corrosion database; convert it with `verdigris import --from FILE --to"
-              + " NEW_FILE`");
+          "the file is a Corrosion database; convert it, keeping the original, with `verdigris"
+              + " import --in-place --from "
+              + shellWord(file)
+              + "`");
     }
+  }
+
+  private static String shellWord(String text) {
+    return text.matches("[\\w/.-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /// Creates the internal tables and views, within the current transaction.
   public static void create(Connection connection, ActorId owner) {
     connection.exec(CREATE);
-    connection.exec(CREATE_VIEWS);
     insertOwner(connection, owner);
     DatabaseFormat.create(connection);
     ChangesView.create(connection, List.of());

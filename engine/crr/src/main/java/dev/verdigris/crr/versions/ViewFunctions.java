@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.IntToLongFunction;
 
 /// The SQL functions that decode packed data for the views in
-/// [dev.verdigris.crr.tables.ChangesView] and [dev.verdigris.crr.tables.Layout], and that
+/// [dev.verdigris.crr.tables.ChangesView] and [dev.verdigris.crr.tables.BookkeepingViews], and that
 /// [normalize][KeyNormalization] keys.
 ///
 /// A cell is passed as (column, column count, initial column count, cl, site, version, cells).

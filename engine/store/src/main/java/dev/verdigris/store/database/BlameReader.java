@@ -169,7 +169,8 @@ final class BlameReader {
   }
 
   private @Nullable String address(ActorId actor) {
-    return sql.query("SELECT address FROM __corro_members WHERE actor_id = ?1", actor.toBytes())
+    return sql.query(
+            "SELECT vg_address(ip, port) FROM __vg_member WHERE actor = ?1", actor.toBytes())
         .text();
   }
 }

@@ -253,8 +253,11 @@ class StoreTest {
             NodeAddress.of(new byte[] {127, 0, 0, 1}, 4001),
             new Timestamp(7),
             new ClusterId(3));
+    var replaced =
+        new Identity(new ActorId(0, 0), identity.address(), new Timestamp(6), identity.cluster());
     store.saveMembers(
         List.of(
+            new PersistedMember(new MemberUpdate(replaced, 1, Liveness.DOWN), Duration.ZERO),
             new PersistedMember(
                 new MemberUpdate(identity, 1, Liveness.SUSPECT), Duration.ofMillis(4))));
 
@@ -263,13 +266,16 @@ class StoreTest {
                 store,
                 "SELECT group_concat(hex(substr(site_id, 16)) || db_version) "
                     + "FROM crsql_db_versions"))
-        .isEqualTo("011,025");
+        .as("version 5 is partial, and 3 and 4 are missing")
+        .isEqualTo("011,022");
+    assertThat(query(store, "SELECT hex(substr(site_id, 16)) || version FROM crsql_tracked_peers"))
+        .isEqualTo("022");
     assertThat(
             query(
                 store,
                 "SELECT group_concat(start || '-' || end) "
                     + "FROM __corro_bookkeeping_gaps WHERE hex(actor_id) LIKE '%02'"))
-        .isEqualTo("1-1,3-4");
+        .isEqualTo("1-1,3-4,5-5");
     assertThat(
             query(
                 store,
