@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class AgentArguments {
   private static final String COMMAND = "agent";
 
-  /// Arguments that take no value. `--corrosion-compat` is accepted but has no effect on a node.
+  /// Arguments that take no value.
   private static final Set<String> FLAGS =
       Set.of(COMMAND, "--corrosion-compat", "--dev", "--gateway", "--until-eof");
 
@@ -60,7 +60,11 @@ final class AgentArguments {
               path(options.get("--db-path")),
               path(options.get("--admin-path")));
       return new NodeLauncher(
-          target, dev, options.containsKey("--until-eof"), options.get("--log-level"));
+          target,
+          dev,
+          options.containsKey("--until-eof"),
+          options.get("--log-level"),
+          options.containsKey("--corrosion-compat"));
     } catch (IllegalArgumentException _) {
       return null;
     }

@@ -84,7 +84,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
       scope = ScopeType.INHERIT,
       description =
           "Format informational messages like Corrosion: on standard output, with a corrosion"
-              + " prefix.")
+              + " prefix. With agent, convert a Corrosion database at db.path.")
   private boolean corrosionCompat;
 
   Main() {}

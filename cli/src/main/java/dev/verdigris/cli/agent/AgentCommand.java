@@ -48,6 +48,6 @@ public final class AgentCommand extends CliCommand implements Callable<@Nullable
     if (dev && target.hasConfigOption()) {
       throw usageError("--dev cannot be combined with --config");
     }
-    return new NodeLauncher(target, dev, untilEof, logLevel);
+    return new NodeLauncher(target, dev, untilEof, logLevel, options().isCorrosionCompat());
   }
 }

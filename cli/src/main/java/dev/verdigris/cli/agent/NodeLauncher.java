@@ -2,6 +2,7 @@ package dev.verdigris.cli.agent;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.db.CorrosionConversion;
 import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.cli.service.ServiceManager;
 import dev.verdigris.cli.support.AddressText;
@@ -26,8 +27,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param target the global options
 /// @param logLevel the log filter, or null to use the configured one
+/// @param replacesCorrosion whether a Corrosion database is converted instead of rejected
 public record NodeLauncher(
-    Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
+    Target target,
+    boolean dev,
+    boolean untilEof,
+    @Nullable String logLevel,
+    boolean replacesCorrosion) {
+  public NodeLauncher(Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
+    this(target, dev, untilEof, logLevel, false);
+  }
+
   /// Loads the node's configuration and applies the command-line overrides.
   public Config config() throws IOException {
     List<ConfigSource.Option> overrides =
@@ -58,6 +68,10 @@ public record NodeLauncher(
       Agent agent;
       try {
         config = config();
+        if (replacesCorrosion) {
+          Logging.set(config.log().json(), config.log().colors(), config.log().filter());
+          CorrosionConversion.runIfNeeded(config.db().path(), manager::notifyStarting);
+        }
         agent = dev ? startAtFreePort(config, manager) : start(config, manager);
       } catch (AgentException | IOException | RuntimeException failure) {
         // The next start will probably fail too. A client that is refused can try another server.

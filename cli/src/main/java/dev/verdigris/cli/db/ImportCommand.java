@@ -7,32 +7,29 @@ import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportException;
 import dev.verdigris.importer.ImportReport;
+import dev.verdigris.importer.InPlaceImport;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.node.storage.DatabaseFiles;
+import dev.verdigris.node.storage.DatabaseLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /// Creates a node's database from a Corrosion database.
-@Command(
-    name = "import",
-    description = "Create a database from a Corrosion 1.x database or backup.")
+@Command(name = "import", description = "Create a database from a Corrosion database or backup.")
 public final class ImportCommand extends CliCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "FILE",
       required = true,
-      description = "Corrosion database or backup. It is not modified.")
+      description = "Corrosion database or backup. It is not modified, except with --in-place.")
   private Path from = Path.of("");
 
   @Option(
@@ -49,15 +46,23 @@ public final class ImportCommand extends CliCommand implements Callable<Integer>
           "Actor ID of the new database (default: that of the source, or a new ID for a backup).")
   private @Nullable UUID actor;
 
+  @Option(
+      names = "--in-place",
+      description =
+          "Replace the source with the new database, and keep the original as FILE.corrosion.")
+  private boolean inPlace;
+
   ImportCommand() {}
 
   @Override
   public Integer call() throws IOException {
     DatabaseFile.requireReadable(from, "--from");
+    if (inPlace) {
+      return importInPlace();
+    }
     Path database = to != null ? to : target().database();
 
     long startNanos = System.nanoTime();
-    Instant now = Instant.now();
     ImportReport report;
     try (var progress = new StageProgress(err())) {
       report =
@@ -67,14 +72,28 @@ public final class ImportCommand extends CliCommand implements Callable<Integer>
                   database,
                   actor == null ? null : actorId(actor),
                   actorId(UUID.randomUUID()),
-                  Timestamp.ofUnixNanos(
-                      TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())),
+                  CorrosionConversion.now()),
               progress::update);
     } catch (ImportException e) {
       throw new CommandFailedException(String.valueOf(e.getMessage()));
     }
     DatabaseFiles.giveToNodeUser(database, database);
     print(report, database, (System.nanoTime() - startNanos) / 1e9);
+    return ExitCode.OK;
+  }
+
+  private int importInPlace() throws IOException {
+    if (to != null || actor != null) {
+      throw usageError("--in-place cannot be combined with --to or --actor-id");
+    }
+    long startNanos = System.nanoTime();
+    InPlaceImport.Result result;
+    try (var progress = new StageProgress(err());
+        DatabaseLock _ = DatabaseLock.acquireForReplacement(from)) {
+      result = CorrosionConversion.convert(from, progress::update);
+    }
+    print(result.report(), from, (System.nanoTime() - startNanos) / 1e9);
+    printLine("The original is " + result.original());
     return ExitCode.OK;
   }
 

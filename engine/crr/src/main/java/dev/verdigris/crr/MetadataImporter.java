@@ -4,6 +4,8 @@ import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.MemberTable;
+import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.versions.VersionLog;
@@ -16,6 +18,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.versionvector.VersionVectorDelta;
@@ -27,10 +30,10 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 
 /// Fills a new database with clocks, version logs and a version vector from another source. It runs
-/// within one transaction of the caller, which writes the rows.
+/// within the transactions of the caller, which writes the rows.
 ///
 /// The order is: the tables, then each row's clock and log entries, then the logs, then the version
-/// vector. Log entries are staged in a temporary table, so memory use does not grow with the number
+/// vector. Log entries are staged in an attached database, so memory use does not grow with the number
 /// of rows.
 public final class MetadataImporter implements AutoCloseable {
   private final Engine engine;
@@ -38,28 +41,46 @@ public final class MetadataImporter implements AutoCloseable {
   private final Sites sites;
   private final VersionLog log;
   private final VersionVectorTables versionVectorTables;
+  private final String insertStaged;
+  private final String selectStaged;
 
-  private MetadataImporter(Engine engine) {
+  private MetadataImporter(Engine engine, String stagingSchema) {
     this.engine = engine;
     this.sql = engine.sql();
     this.sites = new Sites(sql);
     this.log = new VersionLog(sql);
     this.versionVectorTables = new VersionVectorTables(sql, sites);
+    String staged = Names.quoted(stagingSchema) + ".vg_listed";
+    this.insertStaged = "INSERT INTO " + staged + " VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
+    this.selectStaged =
+        "SELECT site, version, seq, tbl, key, max(ts) OVER version, max(seq) OVER version FROM "
+            + staged
+            + " WINDOW version AS (PARTITION BY site, version)"
+            + " ORDER BY site, version, seq, tbl, key";
     sql.connection()
         .exec(
-            "CREATE TEMP TABLE vg_listed(site INTEGER, version INTEGER, "
-                + "seq INTEGER, tbl INTEGER, key BLOB, ts INTEGER)");
+            "CREATE TABLE IF NOT EXISTS "
+                + staged
+                + "(site INTEGER, version INTEGER, seq INTEGER, tbl INTEGER, key BLOB, ts"
+                + " INTEGER)");
   }
 
-  /// Initializes an empty database and starts the import.
-  public static MetadataImporter begin(Connection empty, ActorId actor) {
-    ViewFunctions.register(empty);
-    return new MetadataImporter(Engine.open(empty, actor));
+  /// Starts an import into an empty database, or continues one.
+  ///
+  /// @param stagingSchema the attached database in which log entries are staged
+  public static MetadataImporter begin(Connection target, ActorId actor, String stagingSchema) {
+    ViewFunctions.register(target);
+    return new MetadataImporter(Engine.open(target, actor), stagingSchema);
   }
 
-  /// Starts replicating an existing empty table. Call [#writeLogs] after the last table.
-  public Rows replicate(String table) {
-    engine.alterations().replicate(table);
+  /// Starts replicating existing empty tables.
+  public void replicate(List<String> tables) {
+    tables.forEach(engine.alterations()::replicate);
+    engine.alterations().finish();
+  }
+
+  /// Returns the importer of a replicated table. Call [#writeLogs] after the last table.
+  public Rows rows(String table) {
     return new Rows(Objects.requireNonNull(engine.tables().find(table)));
   }
 
@@ -92,7 +113,7 @@ public final class MetadataImporter implements AutoCloseable {
 
     /// Stages an entry for the row in the version's log.
     public void addLogEntry(PackedKey key, Stamp version, Seq seq, Timestamp timestamp) {
-      sql.get("INSERT INTO temp.vg_listed VALUES (?1, ?2, ?3, ?4, ?5, ?6)")
+      sql.get(insertStaged)
           .bindLong(1, sites.ordinal(version.site()))
           .bindLong(2, version.version().value())
           .bindLong(3, seq.value())
@@ -108,13 +129,7 @@ public final class MetadataImporter implements AutoCloseable {
   /// @param progress receives the number of versions written so far
   /// @return the total number of versions
   public long writeLogs(LongConsumer progress) {
-    engine.alterations().finish();
-    Statement rows =
-        sql.get(
-            "SELECT site, version, seq, tbl, key, max(ts) OVER version, "
-                + "max(seq) OVER version FROM temp.vg_listed "
-                + "WINDOW version AS (PARTITION BY site, version) "
-                + "ORDER BY site, version, seq, tbl, key");
+    Statement rows = sql.get(selectStaged);
     long versions = 0;
     boolean more = rows.step();
     while (more) {
@@ -128,7 +143,6 @@ public final class MetadataImporter implements AutoCloseable {
       progress.accept(++versions);
     }
     rows.reset();
-    sql.connection().exec("DROP TABLE temp.vg_listed");
     return versions;
   }
 
@@ -182,6 +196,12 @@ public final class MetadataImporter implements AutoCloseable {
             gaps.ranges(),
             Collections.emptyNavigableMap(),
             Collections.emptySortedSet()));
+  }
+
+  public void saveMembership(int clusterId, List<PersistedMember> members) {
+    var table = new MemberTable(sql);
+    table.setClusterId(clusterId);
+    table.replace(members);
   }
 
   @Override

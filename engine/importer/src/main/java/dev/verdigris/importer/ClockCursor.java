@@ -14,17 +14,20 @@ final class ClockCursor implements AutoCloseable {
   private final Statement rows;
   private final ImportTally tally;
   private final boolean isInKeyIdOrder;
+  private final boolean isLegacy;
   private boolean isOnRow;
-  private long columnsDropped;
 
   /// Opens the cursor.
   ///
   /// @param rowOrder see [SourceTable#rowOrder]
-  ClockCursor(Source source, SourceTable table, String rowOrder, ImportTally tally) {
+  ClockCursor(
+      Source source, SourceTable table, String rowOrder, long firstKeyId, ImportTally tally) {
     this.rows =
         source
             .connection()
-            .prepare(table.selectClocks(source.hasColumn(table.clock(), "ts"), rowOrder));
+            .prepare(table.selectClocks(source.hasColumn(table.clock(), "ts"), rowOrder))
+            .bindLong(1, firstKeyId);
+    this.isLegacy = source.isLegacy();
     this.tally = tally;
     this.isInKeyIdOrder = rowOrder.isEmpty();
     this.isOnRow = rows.step();
@@ -49,10 +52,13 @@ final class ClockCursor implements AutoCloseable {
 
   private void add(SourceClock clock, Map<String, Integer> columnIds) {
     String name = rows.requireText(1);
-    Stamp stamp = tally.versionVector().stamp(rows.columnLong(4), rows.columnLong(3));
+    Stamp stamp =
+        isLegacy
+            ? tally.importVersion()
+            : tally.versionVector().stamp(rows.columnLong(4), rows.columnLong(3));
     long columnVersion = rows.columnLong(2);
-    long seq = rows.columnLong(5);
-    Timestamp timestamp = TableImport.timestamp(rows.columnText(6));
+    long seq = isLegacy ? tally.nextImportSeq() : rows.columnLong(5);
+    Timestamp timestamp = isLegacy ? tally.now() : TableImport.timestamp(rows.columnText(6));
     if (stamp == null) {
       tally.countClockWithoutVersion();
     }
@@ -62,7 +68,7 @@ final class ClockCursor implements AutoCloseable {
     }
     Integer column = columnIds.get(name);
     if (column == null) {
-      columnsDropped++;
+      tally.countClockOfDroppedColumn();
     } else if (columnVersion < 1) {
       tally.countColumnVersionZero();
     } else if (stamp != null) {
@@ -75,11 +81,6 @@ final class ClockCursor implements AutoCloseable {
       tally.countClockWithoutKey();
       isOnRow = rows.step();
     }
-  }
-
-  /// Returns the number of clocks that belong to dropped columns.
-  long columnsDropped() {
-    return columnsDropped;
   }
 
   @Override

@@ -14,8 +14,8 @@ import java.util.List;
 /// @param missing the number of versions in gaps, which will be requested from peers
 /// @param partials the number of partially received versions, whose rest will be requested from
 ///     peers
-/// @param reattributedRows the number of rows without a usable clock, which are attributed to one
-///     new local version
+/// @param reattributedRows the number of rows without a usable clock, which are attributed to
+///     new local versions
 /// @param notes what was not imported, and why
 public record ImportReport(
     ActorId actor,

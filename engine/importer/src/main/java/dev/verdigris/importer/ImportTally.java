@@ -2,12 +2,13 @@ package dev.verdigris.importer;
 
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Collects the counters and notes of an import, and allocates sequence numbers in the import
-/// version: the local version that receives writes with no other author.
+/// versions: the local versions that receive writes with no other author.
 final class ImportTally {
   /// The maximum number of per-row notes.
   private static final int NOTES_MAX = 100;
@@ -17,30 +18,52 @@ final class ImportTally {
 
   private static final int SHOWN_CHARS_MAX = 200;
 
+  /// The size at which an import version is closed, because a peer merges each in one transaction.
+  private static final long IMPORT_VERSION_SEQS = 10_000;
+
+  private static final String ROWS = "rows";
+  private static final String NEXT_SEQ = "next import seq";
+  private static final String CLOSED_VERSIONS = "closed import versions";
+
+  /// What is counted for a note, which is the count followed by the description.
+  private enum Note {
+    OMITTED("more similar notes were omitted"),
+    DROPPED_COLUMN("clocks belong to dropped columns and were skipped"),
+    WITHOUT_KEY("clocks were skipped because cr-sqlite does not list their keys"),
+    WITHOUT_VERSION(
+        "clocks refer to a version that was not applied; the values are kept, and any later write"
+            + " replaces them"),
+    COLUMN_VERSION_ZERO(
+        "values from before a row was deleted and reinserted (column version 0) are kept without a"
+            + " clock"),
+    REATTRIBUTED("rows had no usable clock and are now attributed to this node"),
+    UNNORMALIZED_KEY(
+        "keys have uppercase letters or trailing spaces; their original text is sent to peers as a"
+            + " change by this node");
+
+    private final String description;
+
+    Note(String description) {
+      this.description = description;
+    }
+  }
+
   private final SourceVersionVector versionVector;
-  private final ActorId owner;
+  private final ImportCheckpoint counters;
   private final Timestamp now;
   private final ImportProgress progress;
   private final List<String> notes;
   private final List<String> tooLarge = new ArrayList<>();
-  private long notesDropped;
   private long tooLargeCount;
-  private long rows;
-  private long reattributedRows;
-  private long importSeqCount;
-  private long unnormalizedKeys;
-  private long withoutKey;
-  private long withoutVersion;
-  private long withColumnVersionZero;
 
   ImportTally(
       SourceVersionVector versionVector,
-      ActorId owner,
+      ImportCheckpoint counters,
       Timestamp now,
       ImportProgress progress,
       List<String> notes) {
     this.versionVector = versionVector;
-    this.owner = owner;
+    this.counters = counters;
     this.now = now;
     this.progress = progress;
     this.notes = notes;
@@ -54,38 +77,45 @@ final class ImportTally {
     return now;
   }
 
-  /// Returns the stamp of the import version.
+  /// Returns the stamp of the current import version.
   Stamp importVersion() {
-    return new Stamp(owner, versionVector.head(owner).next());
+    ActorId owner = counters.owner();
+    long previous = versionVector.head(owner).value() + counters.get(CLOSED_VERSIONS);
+    return new Stamp(owner, new DbVersion(previous + 1));
   }
 
   /// Allocates the next sequence number in the import version.
   long nextImportSeq() {
-    return importSeqCount++;
+    return counters.increment(NEXT_SEQ) - 1;
   }
 
-  /// Returns whether the import version contains any write.
-  boolean hasImportVersion() {
-    return importSeqCount > 0;
+  /// Returns the number of import versions that contain a write.
+  long importVersionCount() {
+    return counters.get(CLOSED_VERSIONS) + (counters.get(NEXT_SEQ) > 0 ? 1 : 0);
   }
 
   /// Counts a row that is attributed to the import version.
   void countReattributedRow() {
-    reattributedRows++;
+    counters.increment(Note.REATTRIBUTED.name());
   }
 
   long reattributedRows() {
-    return reattributedRows;
+    return counters.get(Note.REATTRIBUTED.name());
   }
 
   /// Counts a key whose text differs from its normalized form.
   void countUnnormalizedKey() {
-    unnormalizedKeys++;
+    counters.increment(Note.UNNORMALIZED_KEY.name());
   }
 
   void countRow() {
-    if (++rows % ImportProgress.STEP == 0) {
-      progress.report("rows", rows);
+    if (counters.get(NEXT_SEQ) >= IMPORT_VERSION_SEQS) {
+      counters.increment(CLOSED_VERSIONS);
+      counters.set(NEXT_SEQ, 0);
+    }
+    long rows = counters.increment(ROWS);
+    if (rows % ImportProgress.STEP == 0) {
+      progress.report(ROWS, rows);
     }
   }
 
@@ -93,20 +123,24 @@ final class ImportTally {
     if (notes.size() < NOTES_MAX) {
       notes.add(note);
     } else {
-      notesDropped++;
+      counters.increment(Note.OMITTED.name());
     }
   }
 
   void countClockWithoutKey() {
-    withoutKey++;
+    counters.increment(Note.WITHOUT_KEY.name());
+  }
+
+  void countClockOfDroppedColumn() {
+    counters.increment(Note.DROPPED_COLUMN.name());
   }
 
   void countClockWithoutVersion() {
-    withoutVersion++;
+    counters.increment(Note.WITHOUT_VERSION.name());
   }
 
   void countColumnVersionZero() {
-    withColumnVersionZero++;
+    counters.increment(Note.COLUMN_VERSION_ZERO.name());
   }
 
   void addTooLarge(String table, String key) {
@@ -132,28 +166,11 @@ final class ImportTally {
 
   /// Adds notes for the counters.
   void summarize() {
-    if (notesDropped > 0) {
-      notes.add(notesDropped + " more similar notes were omitted");
-    }
-    addCountNote(withoutKey, "clocks were skipped because cr-sqlite does not list their keys");
-    addCountNote(
-        withoutVersion,
-        "clocks refer to a version that was not applied; the values are kept, and any later write"
-            + " replaces them");
-    addCountNote(
-        withColumnVersionZero,
-        "values from before a row was deleted and reinserted (column version 0) are kept without a"
-            + " clock");
-    addCountNote(reattributedRows, "rows had no usable clock and are now attributed to this node");
-    addCountNote(
-        unnormalizedKeys,
-        "keys have uppercase letters or trailing spaces; their original text is sent to peers as a"
-            + " change by this node");
-  }
-
-  private void addCountNote(long count, String description) {
-    if (count > 0) {
-      notes.add(count + " " + description);
+    for (Note note : Note.values()) {
+      long count = counters.get(note.name());
+      if (count > 0) {
+        notes.add(count + " " + note.description);
+      }
     }
   }
 

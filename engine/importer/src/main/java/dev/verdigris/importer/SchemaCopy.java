@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Recreates the source's tables, indexes, views and triggers, except the internal ones of
@@ -19,8 +18,6 @@ final class SchemaCopy {
   private final Source source;
   private final Connection target;
   private final List<String> notes;
-  private final Set<String> created = new TreeSet<>();
-  private final Set<String> collated = new TreeSet<>();
 
   SchemaCopy(Source source, Connection target, List<String> notes) {
     this.source = source;
@@ -37,7 +34,7 @@ final class SchemaCopy {
         continue;
       }
       SourceTable table = SourceTable.of(source, name);
-      if (!source.hasTable(table.keyTable())) {
+      if (!source.isLegacy() && !source.hasTable(table.keyTable())) {
         throw new ImportException(
             "the table "
                 + Source.quoted(name)
@@ -53,15 +50,19 @@ final class SchemaCopy {
   void createReplicated(SourceTable table) {
     TableRules.create(target, sqlOf(table.name()));
     TableRules.check(target, table.name());
-    if (!table.rowOrder(TableRules.keyCollations(target, table.name())).isEmpty()) {
-      collated.add(table.name());
-    }
-    created.add(table.name());
   }
 
-  /// Returns the replicated tables created so far whose keys have a collation.
-  Set<String> collated() {
-    return collated;
+  /// Returns those of the created tables whose keys have a collation.
+  Set<String> collated(List<SourceTable> tables) {
+    return tables.stream()
+        .filter(table -> !table.rowOrder(TableRules.keyCollations(target, table.name())).isEmpty())
+        .map(SourceTable::name)
+        .collect(Collectors.toSet());
+  }
+
+  private boolean isCreated(String table) {
+    String query = "SELECT 1 FROM main.sqlite_schema WHERE type = 'table' AND name = ?1";
+    return target.query(query, table).exist();
   }
 
   private String sqlOf(String table) {
@@ -83,7 +84,7 @@ final class SchemaCopy {
                     + "'main' WHERE s.type = 'table' AND s.sql IS NOT NULL ORDER BY s.name")) {
       while (rows.step()) {
         String name = rows.requireText(0);
-        if (created.contains(name) || isInternal(name)) {
+        if (isCreated(name) || isInternal(name)) {
           continue;
         }
         if (!"table".equals(rows.columnText(2)) || Names.isInternal(name)) {
@@ -92,7 +93,6 @@ final class SchemaCopy {
         }
         target.exec(rows.requireText(1));
         copyRows(SourceTable.of(source, name));
-        created.add(name);
         copied++;
       }
     }
@@ -143,7 +143,9 @@ final class SchemaCopy {
 
   private void create(String type, String name, String table, String sql) {
     boolean isUserObject =
-        type.equals("view") ? !isInternal(name) : created.contains(table) && !isInternal(name);
+        type.equals("view")
+            ? !isInternal(name)
+            : isCreated(table) && !isInternal(table) && !isInternal(name);
     if (!isUserObject) {
       return;
     }

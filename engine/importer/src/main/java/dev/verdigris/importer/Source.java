@@ -11,43 +11,43 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the metadata of a Corrosion database. Tables that early 1.x versions lacked may be
-/// missing.
+/// Reads the metadata of a Corrosion database. Tables that early versions lacked may be missing.
 final class Source {
   static final String CLOCK_SUFFIX = "__crsql_clock";
   static final String KEYS_SUFFIX = "__crsql_pks";
 
-  /// The layout of cr-sqlite 0.17, to which Corrosion 1.x can migrate any of its files.
-  private static final long CRSQLITE_VERSION_MIN = 170_000;
+  /// cr-sqlite 0.17, which Corrosion 1.x uses.
+  private static final long CRSQLITE_0_17 = 170_000;
 
   private static final long OWN_ORDINAL = 0;
 
   private final Connection connection;
+  private final boolean isLegacy;
 
+  /// @throws ImportException if it is not a Corrosion database
   Source(Connection connection) {
     this.connection = connection;
+    if (!hasTable("crsql_site_id")) {
+      throw new ImportException(
+          "the file is not a Corrosion database: it has no table crsql_site_id");
+    }
+    String version = masterValue("crsqlite_version");
+    this.isLegacy = version != null && Long.parseLong(version) < CRSQLITE_0_17;
   }
 
   Connection connection() {
     return connection;
   }
 
-  /// Verifies the source's format.
-  ///
-  /// @throws ImportException if it is not a Corrosion database or is too old
-  void requireSupported() {
-    if (!hasTable("crsql_site_id")) {
-      throw new ImportException(
-          "the file is not a Corrosion database: it has no table crsql_site_id");
-    }
-    String version = masterValue("crsqlite_version");
-    if (version != null && Long.parseLong(version) < CRSQLITE_VERSION_MIN) {
-      throw new ImportException(
-          "the database was written with cr-sqlite "
-              + version
-              + ", which numbers versions differently; open it once with the latest Corrosion 1.x,"
-              + " then import it");
-    }
+  /// Returns whether the file is from Corrosion 0.x. Its clocks have valid column versions and
+  /// causal lengths, but their version numbers mean nothing on other nodes.
+  boolean isLegacy() {
+    return isLegacy;
+  }
+
+  /// Returns whether the table's clocks have the layout of cr-sqlite 0.16 and later.
+  boolean hasUsableClocks(SourceTable table) {
+    return hasTable(table.keyTable()) && hasColumn(table.clock(), "key");
   }
 
   @Nullable String masterValue(String key) {

@@ -1,20 +1,23 @@
 package dev.verdigris.importer;
 
+import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
+import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The source database, opened for reading. The file and its sidecar files are never modified.
-///
-/// A cleanly closed database is read in place. If it has a write-ahead log or a rollback journal,
-/// SQLite must recover it first, so a copy is opened instead.
+/// The source database, opened for reading.
 final class SourceFile implements AutoCloseable {
   private static final List<String> SIDECAR_SUFFIXES = List.of("-wal", "-journal");
+
+  /// Long enough for a short read by another program, or for a Corrosion that is just exiting.
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(2);
 
   private final Path file;
   private final List<FileTime> initialTimes;
@@ -29,13 +32,12 @@ final class SourceFile implements AutoCloseable {
     this.copies = copies;
   }
 
-  /// Opens the source.
+  /// Opens the source without modifying it or its sidecar files. A cleanly closed database is read
+  /// in place. If it has a write-ahead log or a rollback journal, SQLite must recover it first, so a
+  /// copy is opened instead.
   ///
   /// @param scratch the path for a copy, if one is needed. Its sidecar files use the same prefix
   static SourceFile open(Path file, Path scratch) throws IOException {
-    if (!Files.isRegularFile(file)) {
-      throw new ImportException("database file not found: " + file);
-    }
     var sidecarSuffixes = new ArrayList<String>();
     for (String suffix : SIDECAR_SUFFIXES) {
       Path other = sidecar(file, suffix);
@@ -55,6 +57,49 @@ final class SourceFile implements AutoCloseable {
       delete(copies);
       throw e;
     }
+  }
+
+  /// Locks the source against all other connections, and moves its write-ahead log into the file.
+  ///
+  /// A connection to a database in WAL mode holds a shared lock for as long as it is open, so even
+  /// an idle Corrosion is detected.
+  static SourceFile openExclusively(Path file) throws IOException {
+    Connection connection = Connection.open(file, OpenMode.READ_WRITE);
+    try {
+      connection.busyTimeout(LOCK_TIMEOUT);
+      connection.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT");
+      connection.exec("PRAGMA synchronous = FULL");
+      if (!connection.checkpoint(Checkpoint.Mode.TRUNCATE).complete()) {
+        throw inUse(file);
+      }
+      return new SourceFile(file, times(file), connection, List.of());
+    } catch (Throwable e) {
+      connection.close();
+      if (e instanceof SqliteException failure && failure.isBusy()) {
+        throw inUse(file);
+      }
+      throw e;
+    }
+  }
+
+  private static ImportException inUse(Path file) {
+    return new ImportException(
+        "cannot convert "
+            + file
+            + " while another process has it open; stop Corrosion and any program that reads the"
+            + " file");
+  }
+
+  /// Returns a text that changes when the source does.
+  String fingerprint() throws IOException {
+    var text = new StringBuilder();
+    for (Path part : List.of(file, sidecar(file, "-wal"), sidecar(file, "-journal"))) {
+      if (Files.exists(part) && Files.size(part) > 0) {
+        text.append(Files.size(part)).append('@').append(Files.getLastModifiedTime(part));
+      }
+      text.append(';');
+    }
+    return text.toString();
   }
 
   private static void copy(Path file, Path scratch, List<String> sidecarSuffixes, List<Path> copies)

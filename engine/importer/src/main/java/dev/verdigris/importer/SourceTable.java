@@ -63,6 +63,7 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
   }
 
   /// Selects the key ID, the key as cr-sqlite recorded it, whether the row exists, and the row.
+  /// The parameter is the first key ID.
   ///
   /// @param rowOrder the result of [#rowOrder], or an empty string to order by key ID
   String selectKeysAndRows(String rowOrder) {
@@ -80,18 +81,23 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
         + keys.stream()
             .map(key -> "t." + Source.quoted(key) + " = p." + Source.quoted(key))
             .collect(Collectors.joining(" AND "))
-        + " ORDER BY "
+        + " WHERE p.__crsql_key >= ?1 ORDER BY "
         + rowOrder
         + "p.__crsql_key";
   }
 
-  /// Selects the rows for which cr-sqlite has no key, or has it with a different type.
-  String selectRowsWithoutKey() {
+  String selectRows() {
     return "SELECT "
         + list(all(), column -> "t." + Source.quoted(column))
         + " FROM "
         + Source.quoted(name)
-        + " t WHERE NOT EXISTS (SELECT 1 FROM "
+        + " t";
+  }
+
+  /// Selects the rows for which cr-sqlite has no key, or has it with a different type.
+  String selectRowsWithoutKey() {
+    return selectRows()
+        + " WHERE NOT EXISTS (SELECT 1 FROM "
         + Source.quoted(keyTable())
         + " p WHERE "
         + keys.stream()
@@ -101,7 +107,7 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
   }
 
   /// Selects the clocks in the same order as the keys. With a row order, clocks without a key are
-  /// omitted.
+  /// omitted. The parameter is the first key ID.
   String selectClocks(boolean hasTimestamps, String rowOrder) {
     return "SELECT key, col_name, col_version, db_version, site_id, seq, "
         + (hasTimestamps ? "ts" : "'0'")
@@ -110,7 +116,7 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
         + (rowOrder.isEmpty()
             ? ""
             : " JOIN " + Source.quoted(keyTable()) + " p ON p.__crsql_key = key")
-        + " ORDER BY "
+        + " WHERE key >= ?1 ORDER BY "
         + rowOrder
         + "key, col_name";
   }

@@ -46,6 +46,12 @@ final class SourceVersionVector {
       List<String> notes) {
     var versionVector = new SourceVersionVector(source, sites, owner);
     sites.values().forEach(versionVector::stateOf);
+    if (source.isLegacy()) {
+      notes.add(
+          "the database is from Corrosion 0.x, so all rows and deletions become changes of this"
+              + " node, and are sent to its peers once");
+      return versionVector;
+    }
     versionVector.readHeads(notes);
     versionVector.readClockVersions(clockTables);
     versionVector.readGaps();

@@ -39,27 +39,30 @@ final class TableImport implements AutoCloseable {
   private final MetadataImporter.Rows target;
   private final ImportTally tally;
   private final String rowOrder;
-  private final ClockCursor clocks;
+  private final ImportCheckpoint checkpoint;
   private final Statement insertRow;
   private final Statement insertKey;
   private final Statement selectExists;
   private final Map<String, Integer> columnIds = new HashMap<>();
   private final List<SourceRow> spellings = new ArrayList<>();
-  private long rows;
-  private long tombstones;
+  private final String rowsCounter;
+  private final String tombstonesCounter;
 
   TableImport(
       SourceTable table,
       Source source,
       Connection newDatabase,
       MetadataImporter.Rows target,
-      ImportTally tally) {
+      ImportTally tally,
+      ImportCheckpoint checkpoint) {
     this.table = table;
     this.source = source;
     this.target = target;
     this.tally = tally;
     this.rowOrder = table.rowOrder(TableRules.keyCollations(newDatabase, table.name()));
-    this.clocks = new ClockCursor(source, table, rowOrder, tally);
+    this.checkpoint = checkpoint;
+    this.rowsCounter = "rows of " + table.name();
+    this.tombstonesCounter = "tombstones of " + table.name();
     this.insertRow =
         newDatabase.prepare(insert(table, table.keys().size() + table.columns().size()));
     this.insertKey = newDatabase.prepare(insert(table, table.keys().size()));
@@ -86,29 +89,47 @@ final class TableImport implements AutoCloseable {
         + ")";
   }
 
-  ImportReport.Table run() {
-    try (Statement keys = source.connection().prepare(table.selectKeysAndRows(rowOrder))) {
+  /// Imports the rows that no earlier attempt has committed.
+  void run() {
+    boolean hasClocks = source.hasUsableClocks(table);
+    if (hasClocks) {
+      importKeys();
+    }
+    source
+        .connection()
+        .query(hasClocks ? table.selectRowsWithoutKey() : table.selectRows())
+        .forEach(this::importRowWithoutKey);
+    tally.requireAllFit();
+  }
+
+  ImportReport.Table report() {
+    return new ImportReport.Table(
+        table.name(), checkpoint.get(rowsCounter), checkpoint.get(tombstonesCounter));
+  }
+
+  /// Commits between two rows only if the scan is in the order of key IDs, which are positive.
+  private void importKeys() {
+    String nextKeyCounter = "next key of " + table.name();
+    long firstKeyId = checkpoint.get(nextKeyCounter);
+    try (Statement keys = source.connection().prepare(table.selectKeysAndRows(rowOrder));
+        var clocks = new ClockCursor(source, table, rowOrder, firstKeyId, tally)) {
+      keys.bindLong(1, firstKeyId);
       while (keys.step()) {
-        SourceRow sourceRow = read(keys);
+        if (rowOrder.isEmpty() && checkpoint.isCommitDue()) {
+          tally.requireAllFit();
+          checkpoint.set(nextKeyCounter, keys.columnLong(0));
+          checkpoint.commit();
+        }
+        SourceRow sourceRow = read(keys, clocks);
         if (sourceRow != null && rowOrder.isEmpty()) {
           importRow(sourceRow);
         } else if (sourceRow != null) {
           addSpelling(sourceRow);
         }
       }
+      flushSpellings();
+      clocks.finish();
     }
-    flushSpellings();
-    clocks.finish();
-    if (clocks.columnsDropped() > 0) {
-      tally.addNote(
-          "table "
-              + Source.quoted(table.name())
-              + ": "
-              + clocks.columnsDropped()
-              + " clocks belong to dropped columns and were skipped");
-    }
-    source.connection().query(table.selectRowsWithoutKey()).forEach(this::importRowWithoutKey);
-    return new ImportReport.Table(table.name(), rows, tombstones);
   }
 
   /// The data that cr-sqlite has for one key.
@@ -121,7 +142,7 @@ final class TableImport implements AutoCloseable {
   /// Reads one result row of [SourceTable#selectKeysAndRows].
   ///
   /// @return null if there is nothing to import
-  private @Nullable SourceRow read(Statement row) {
+  private @Nullable SourceRow read(Statement row, ClockCursor clocks) {
     int keyCount = table.keys().size();
     SourceClock clock = clocks.clockFor(row.columnLong(0), columnIds);
     boolean exists = row.columnLong(1 + keyCount) != 0;
@@ -247,7 +268,7 @@ final class TableImport implements AutoCloseable {
     if (sourceRow.exists()) {
       insert(sourceRow);
     } else if (!alive) {
-      tombstones++;
+      checkpoint.increment(tombstonesCounter);
       tally.countRow();
     } else if (!insertWithDefaults(sourceRow.key())) {
       return;
@@ -273,7 +294,9 @@ final class TableImport implements AutoCloseable {
   }
 
   private boolean checkSize(SourceRow sourceRow, PackedKey packedKey) {
-    if (isTooLarge(sourceRow.key(), sourceRow.values(), packedKey)) {
+    long bytes = size(sourceRow.key()) + size(sourceRow.values());
+    checkpoint.countWork(bytes);
+    if (packedKey.bytes().length > WireFormat.KEY_BYTES_MAX || bytes > WireFormat.VALUE_BYTES_MAX) {
       tally.addTooLarge(table.name(), formatKey(sourceRow.key()));
       return false;
     }
@@ -284,7 +307,7 @@ final class TableImport implements AutoCloseable {
     SqlValues.bind(insertRow, 1, sourceRow.key());
     SqlValues.bind(insertRow, 1 + sourceRow.key().size(), sourceRow.values());
     insertRow.run();
-    rows++;
+    checkpoint.increment(rowsCounter);
     tally.countRow();
   }
 
@@ -308,7 +331,7 @@ final class TableImport implements AutoCloseable {
     try {
       SqlValues.bind(insertKey, 1, key);
       insertKey.run();
-      rows++;
+      checkpoint.increment(rowsCounter);
       tally.countRow();
       tally.addNote(
           "table "
@@ -349,11 +372,6 @@ final class TableImport implements AutoCloseable {
     target.addLogEntry(packedKey, stamp, new Seq(tally.nextImportSeq()), tally.now());
   }
 
-  private static boolean isTooLarge(List<SqlValue> key, List<SqlValue> values, PackedKey packed) {
-    return packed.bytes().length > WireFormat.KEY_BYTES_MAX
-        || size(key) + size(values) > WireFormat.VALUE_BYTES_MAX;
-  }
-
   private static long size(List<SqlValue> values) {
     long size = 0;
     for (SqlValue value : values) {
@@ -377,7 +395,6 @@ final class TableImport implements AutoCloseable {
 
   @Override
   public void close() {
-    clocks.close();
     insertRow.close();
     insertKey.close();
     selectExists.close();

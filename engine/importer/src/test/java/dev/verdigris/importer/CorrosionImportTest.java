@@ -404,11 +404,6 @@ class CorrosionImportTest {
     assertRejected("file is not a database");
     Files.delete(from());
     try (var file = twoRows(from(), ONE, TWO)) {
-      file.exec("UPDATE crsql_master SET value = 160300");
-    }
-    assertRejected("open it once with the latest Corrosion 1.x");
-    Files.delete(from());
-    try (var file = twoRows(from(), ONE, TWO)) {
       file.exec("UPDATE t SET a = zeroblob(9000000) WHERE id = 2");
     }
     assertRejected("1 rows are too large to be sent to peers", "\"t\" (2)");
