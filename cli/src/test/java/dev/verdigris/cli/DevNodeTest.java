@@ -184,7 +184,7 @@ class DevNodeTest {
     var members = new Cli();
     assertThat(members.execute("cluster", "members", "--admin-path", socket)).isZero();
     assertThat(members.out()).as("a single node has no peers").isEmpty();
-    assertThat(members.err()).startsWith("verdigris: no other node is up");
+    assertThat(members.err()).as("hints need a terminal").isEmpty();
   }
 
   @Test

@@ -122,7 +122,7 @@ public final class ServiceCommand extends CommandGroup {
     if (json) {
       printLine(PrettyJson.of(instances));
     } else if (instances.isEmpty()) {
-      printNotice("verdigris: no service instances found");
+      printHint("verdigris: no service instances found");
     } else {
       printTable(
           List.of("service", "id", "node", "address", "tags", "status", "reason"),

@@ -51,7 +51,7 @@ public final class AccessCommand extends CommandGroup {
       throws IOException {
     PasswordHash hash = readPasswordHash(user == null ? null : existingPasswordHash(user));
     printLine(hash.text());
-    printNotice(
+    printHint(
         "Add this hash to the user's `passwords` in [[access.users]], then run `verdigris"
             + " reload`.");
   }
@@ -117,7 +117,7 @@ public final class AccessCommand extends CommandGroup {
   void token() {
     String token = newToken();
     printLine(token + "\n" + TokenHash.of(token).text());
-    printNotice(
+    printHint(
         "The first line is the token; it is shown only once. Add the second line to the user's"
             + " `tokens` in [[access.users]], then run `verdigris reload`.");
   }

@@ -2,6 +2,7 @@ package dev.verdigris.cli.support;
 
 import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.JsonFields;
+import dev.verdigris.cli.output.Terminal;
 import dev.verdigris.cli.sql.Format;
 import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.client.AdminClient;
@@ -60,6 +61,14 @@ public abstract class CliCommand {
     err().flush();
   }
 
+  /// Prints advice to standard error if that is a terminal. A program that merges both streams
+  /// would fail to parse it.
+  protected final void printHint(String line) {
+    if (Terminal.isStandardError()) {
+      printNotice(line);
+    }
+  }
+
   /// Prints JSON objects as a table.
   protected final void printTable(
       List<String> columns,
@@ -104,10 +113,10 @@ public abstract class CliCommand {
 
   /// Like [#send], for a request that returns a list.
   ///
-  /// @param emptyMessage the explanation to print to standard error if the list is empty
+  /// @param emptyMessage the hint to print if the list is empty
   protected final void sendAndPrintList(AdminRequest request, String emptyMessage) {
     if (!send(request)) {
-      printNotice("verdigris: " + emptyMessage);
+      printHint("verdigris: " + emptyMessage);
     }
   }
 
