@@ -10,6 +10,7 @@ import dev.verdigris.cli.support.Target;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.logs.SafeText;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.node.storage.BackupRejectedException;
@@ -85,7 +86,7 @@ final class ErrorReporter {
           TopologyException _,
           NodeFailedException _,
           BackupRejectedException _ ->
-          printError(err, String.valueOf(failure.getMessage()));
+          printError(err, FailureReason.of(failure));
       case IOException ioFailure -> printError(err, FileProblem.describeWithPath(ioFailure));
       case InterruptedException _ -> printError(err, "interrupted");
       default -> {

@@ -1,5 +1,6 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.net.FailureReason;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class StandardOutput extends OutputStream {
     try {
       out.write(bytes, offset, length);
     } catch (IOException failure) {
-      String message = String.valueOf(failure.getMessage());
+      String message = FailureReason.of(failure);
       if (!message.equals("Broken pipe")) {
         problem = message;
       }

@@ -4,6 +4,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.discovery.xds.XdsConfig;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
@@ -115,7 +116,7 @@ public final class CertificateChecks {
   private void reportUnusable(String section, Exception problem) {
     findings.add(
         Finding.fault(
-            section + ": " + problem.getMessage(),
+            section + ": " + FailureReason.of(problem),
             "fix the reported problem, or generate new certificates with `verdigris tls`; a running"
                 + " node reloads them automatically"));
   }

@@ -2,6 +2,7 @@ package dev.verdigris.cli.doctor;
 
 import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.store.DiskSpace;
@@ -178,7 +179,7 @@ public final class HostChecks {
               "the network interface for "
                   + bound.getHostAddress()
                   + " cannot be inspected: "
-                  + failure.getMessage(),
+                  + FailureReason.of(failure),
               "inspect it with `ip link`"));
     }
   }

@@ -5,6 +5,7 @@ import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.verdigris.cli.load.InputRecord.Blank;
+import dev.verdigris.net.FailureReason;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -284,7 +285,7 @@ final class CsvRecords implements RecordReader {
     if (cause instanceof LoadException located) {
       return located;
     }
-    String detail = String.valueOf(cause.getMessage());
+    String detail = FailureReason.of(cause);
     String problem =
         detail.contains("after closing quote")
             ? "text follows a closing quote"

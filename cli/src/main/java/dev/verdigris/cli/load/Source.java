@@ -1,6 +1,7 @@
 package dev.verdigris.cli.load;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.files.FileProblem;
 import java.io.Closeable;
 import java.io.IOException;
@@ -73,7 +74,7 @@ final class Source implements Closeable {
           "cannot copy the input to "
               + System.getProperty("java.io.tmpdir")
               + " for --create: "
-              + failure.getMessage()
+              + FailureReason.of(failure)
               + "; save it as a file, or create the table first");
     }
   }

@@ -4,6 +4,7 @@ import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.Target;
 import dev.verdigris.console.ConsoleConfig;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Revocations;
@@ -67,7 +68,8 @@ public final class ConsoleCommand extends CliCommand implements Callable<Integer
     try {
       connect(tls, node).close();
     } catch (IOException failure) {
-      throw new CommandFailedException("cannot connect to " + node + ": " + failure.getMessage());
+      throw new CommandFailedException(
+          "cannot connect to " + node + ": " + FailureReason.of(failure));
     }
     var permits = new Semaphore(CONNECTIONS_MAX);
     try (ServerSocket listener = listen()) {
@@ -96,7 +98,7 @@ public final class ConsoleCommand extends CliCommand implements Callable<Integer
           "cannot listen on port "
               + port
               + ": "
-              + failure.getMessage()
+              + FailureReason.of(failure)
               + "; choose another with --port");
     }
   }
@@ -143,7 +145,7 @@ public final class ConsoleCommand extends CliCommand implements Callable<Integer
       Thread.startVirtualThread(() -> copy(browser, server));
       copy(server, browser);
     } catch (IOException failure) {
-      printNotice("cannot connect to " + node + ": " + failure.getMessage());
+      printNotice("cannot connect to " + node + ": " + FailureReason.of(failure));
     }
   }
 

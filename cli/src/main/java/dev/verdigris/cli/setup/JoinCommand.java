@@ -5,6 +5,7 @@ import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.config.Config;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
@@ -233,10 +234,10 @@ public final class JoinCommand implements Callable<Integer> {
         }
         if (Duration.ofNanos(System.nanoTime() - start).plusMillis(delay).compareTo(limit) > 0) {
           throw new CommandFailedException(
-              "could not join within " + timeout + ": " + failure.getMessage());
+              "could not join within " + timeout + ": " + FailureReason.of(failure));
         }
         if (!Objects.equals(failure.getMessage(), reported)) {
-          reported = failure.getMessage();
+          reported = FailureReason.of(failure);
           setup.report("Retrying: " + reported);
         }
         Thread.sleep(ThreadLocalRandom.current().nextLong(delay / 2, delay));
@@ -298,7 +299,7 @@ public final class JoinCommand implements Callable<Integer> {
     try {
       return Enrollment.membership(setup.pki()) == Membership.REVOKED;
     } catch (IOException | PkiException | TlsException unreadable) {
-      throw new CommandFailedException(String.valueOf(unreadable.getMessage()));
+      throw new CommandFailedException(FailureReason.of(unreadable));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.verdigris.client.AdminClient;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigSource;
+import dev.verdigris.net.FailureReason;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -117,7 +118,7 @@ public final class DevNode {
           "cannot serve HTTP at "
               + AddressText.of(address)
               + ": "
-              + problem.getMessage()
+              + FailureReason.of(problem)
               + "; choose a different address with --api-addr IP:PORT");
     }
   }

@@ -97,7 +97,9 @@ final class InboundConnections {
     } catch (MalformedFrameException malformed) {
       stream.reject(malformed);
     } catch (IOException lost) {
-      context.log().warn("stream from a peer failed from=" + from + " reason=" + lost.getMessage());
+      context
+          .log()
+          .warn("stream from a peer failed from=" + from + " reason=" + FailureReason.of(lost));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // shutting down; the thread ends here
     } catch (RuntimeException | Error bug) {

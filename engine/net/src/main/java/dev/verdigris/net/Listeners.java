@@ -83,7 +83,13 @@ final class Listeners {
     try (var probe = new DatagramSocket(address)) {
       return new InetSocketAddress(address.getAddress(), probe.getLocalPort());
     } catch (SocketException inUse) {
-      throw new IOException("cannot bind UDP " + address + ": " + inUse.getMessage(), inUse);
+      throw new IOException(
+          "cannot bind UDP "
+              + address
+              + ": "
+              + FailureReason.of(inUse)
+              + "; check gossip.bind_addr",
+          inUse);
     }
   }
 
@@ -132,7 +138,7 @@ final class Listeners {
           Level.DEBUG,
           "cannot listen for peers yet address={0} reason={1}",
           each.getHostAddress(),
-          notYet.getMessage());
+          FailureReason.of(notYet));
     }
   }
 
@@ -142,7 +148,9 @@ final class Listeners {
       all = host.addresses();
     } catch (SocketException unknown) {
       LOG.log(
-          Level.WARNING, "cannot list the addresses of this host reason={0}", unknown.getMessage());
+          Level.WARNING,
+          "cannot list the addresses of this host reason={0}",
+          FailureReason.of(unknown));
       return Set.copyOf(open.keySet());
     }
     if (all.size() <= SOCKETS_MAX) {

@@ -288,7 +288,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   private static Unreachable explain(Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof SSLException) {
-        return new Unreachable(Reason.BAD_CERTIFICATE, String.valueOf(each.getMessage()));
+        return new Unreachable(Reason.BAD_CERTIFICATE, FailureReason.of(each));
       }
     }
     return new Unreachable(Reason.LOCAL, cause.toString());

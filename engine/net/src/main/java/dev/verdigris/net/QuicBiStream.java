@@ -254,7 +254,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    fail("the stream to " + remote + " failed: " + cause.getMessage());
+    fail("the stream to " + remote + " failed: " + FailureReason.of(cause));
     ctx.close();
   }
 

@@ -55,7 +55,12 @@ final class Sockets {
     var bound = bootstrap.bind(address).await();
     if (!bound.isSuccess()) {
       throw new IOException(
-          "cannot bind UDP " + address + ": " + bound.cause().getMessage(), bound.cause());
+          "cannot bind UDP "
+              + address
+              + ": "
+              + FailureReason.of(bound.cause())
+              + "; check gossip.bind_addr and, if it is set, gossip.client_addr",
+          bound.cause());
     }
     return bound.channel();
   }

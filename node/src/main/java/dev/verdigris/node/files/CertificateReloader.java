@@ -1,5 +1,6 @@
 package dev.verdigris.node.files;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.Scheduler;
 import java.io.IOException;
@@ -83,7 +84,7 @@ public final class CertificateReloader implements AutoCloseable {
           Level.WARNING,
           "cannot reload the certificates of {0}, keeping the previous ones reason={1}",
           section,
-          problem.getMessage());
+          FailureReason.of(problem));
     }
   }
 

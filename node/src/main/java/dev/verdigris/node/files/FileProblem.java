@@ -1,5 +1,6 @@
 package dev.verdigris.node.files;
 
+import dev.verdigris.net.FailureReason;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,7 +16,7 @@ public final class FileProblem {
   public static String describeWithPath(IOException failure) {
     return failure instanceof FileSystemException fileFailure && fileFailure.getFile() != null
         ? fileFailure.getFile() + " " + describe(failure)
-        : String.valueOf(failure.getMessage());
+        : FailureReason.of(failure);
   }
 
   public static String describe(IOException failure) {
@@ -26,7 +27,7 @@ public final class FileProblem {
       case NotDirectoryException _ -> "is not a directory";
       case FileSystemException other when other.getReason() != null ->
           "cannot be used: " + other.getReason();
-      default -> "cannot be used: " + failure.getMessage();
+      default -> "cannot be used: " + FailureReason.of(failure);
     };
   }
 }

@@ -3,6 +3,7 @@ package dev.verdigris.node.peers;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.BiStream;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.MalformedFrameException;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.loop.Inbox;
@@ -345,7 +346,7 @@ public final class SyncSessions implements AutoCloseable {
         LOG.log(
             System.Logger.Level.WARNING,
             "snapshot download failed reason={0}",
-            String.valueOf(failure.getMessage()));
+            FailureReason.of(failure));
         throw failure;
       }
     }

@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +19,9 @@ final class Termination {
     if (failure.compareAndSet(null, cause)) {
       if (cause instanceof NodeException) {
         LOG.log(
-            Level.ERROR, "stopping the node after a fatal error reason={0}", cause.getMessage());
+            Level.ERROR,
+            "stopping the node after a fatal error reason={0}",
+            FailureReason.of(cause));
       } else {
         LOG.log(Level.ERROR, "stopping the node after an unexpected error", cause);
       }

@@ -1,5 +1,6 @@
 package dev.verdigris.node.status;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ReaderActivity;
@@ -100,7 +101,7 @@ public final class IntegrityMonitor implements AutoCloseable {
           Level.WARNING,
           "cannot record that the database is corrupt file={0} reason={1}",
           marker,
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
     }
     wakeUp.release();
   }
@@ -186,7 +187,7 @@ public final class IntegrityMonitor implements AutoCloseable {
           Level.WARNING,
           "cannot delete a file file={0} reason={1}",
           marker,
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
     }
     problems.clear(ProblemCode.CORRUPT_DATABASE);
     LOG.log(Level.WARNING, "the database file has passed an integrity check and is intact");

@@ -1,5 +1,6 @@
 package dev.verdigris.node.transport;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
@@ -74,7 +75,7 @@ public final class Certificates implements AutoCloseable {
     } catch (IOException | TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "cannot load the changed gossip certificates; keeping the previous ones: "
-              + problem.getMessage(),
+              + FailureReason.of(problem),
           problem);
     }
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.node.transport;
 
+import dev.verdigris.net.FailureReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -146,7 +147,7 @@ final class DnsQuery {
                 + " could not be resolved by "
                 + (server == null ? "the system resolver" : server)
                 + ": "
-                + cause.getMessage());
+                + FailureReason.of(cause));
     unknown.initCause(cause);
     return unknown;
   }

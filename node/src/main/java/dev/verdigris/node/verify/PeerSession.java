@@ -2,6 +2,7 @@ package dev.verdigris.node.verify;
 
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.net.BiStream;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.verify.VerifyRequest;
@@ -84,7 +85,7 @@ final class PeerSession implements AutoCloseable {
           failure instanceof IOException
               ? VerifyResponse.Cause.UNREACHABLE
               : VerifyResponse.Cause.ERROR,
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.verdigris.admin;
 
 import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.unix.SocketPath;
 import java.io.EOFException;
@@ -253,7 +254,7 @@ public final class AdminSocket implements AutoCloseable {
       Thread.currentThread().interrupt();
       sendError(client, "the node is stopping");
     } catch (Exception failure) {
-      sendError(client, String.valueOf(failure.getMessage()));
+      sendError(client, FailureReason.of(failure));
     }
     return true;
   }

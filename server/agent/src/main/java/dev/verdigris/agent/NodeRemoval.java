@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.component.Component;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.swim.MemberView;
 import java.io.IOException;
@@ -67,7 +68,7 @@ record NodeRemoval(ComponentSet components) {
           throw new IllegalStateException(
               name
                   + " is not completely removed; repeat the command later: "
-                  + failure.getMessage(),
+                  + FailureReason.of(failure),
               failure);
         }
       }

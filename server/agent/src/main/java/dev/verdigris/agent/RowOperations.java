@@ -8,6 +8,7 @@ import dev.verdigris.backup.Recover;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.storage.BackupProgress;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.store.RowBlame;
@@ -134,7 +135,7 @@ record RowOperations(Store store, Path database, Supplier<Map<ActorId, String>> 
       }
     } catch (ExecutionException failure) {
       Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-      throw new IllegalStateException(cause.getMessage() + ". No row was changed", cause);
+      throw new IllegalStateException(FailureReason.of(cause) + ". No row was changed", cause);
     } finally {
       recovery.stop();
     }

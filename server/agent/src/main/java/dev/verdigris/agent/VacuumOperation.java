@@ -2,6 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.admin.VacuumProgress;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.store.Vacuum;
 import java.io.IOException;
 import java.util.Locale;
@@ -34,7 +35,7 @@ final class VacuumOperation {
     } catch (ExecutionException failure) {
       Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
       throw new IllegalStateException(
-          "vacuum failed and the database is unchanged: " + cause.getMessage(), cause);
+          "vacuum failed and the database is unchanged: " + FailureReason.of(cause), cause);
     } finally {
       vacuum.stop();
     }

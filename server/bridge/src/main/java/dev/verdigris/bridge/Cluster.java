@@ -11,6 +11,7 @@ import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.component.SslContexts;
 import dev.verdigris.discovery.bridge.Row;
 import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,7 +110,8 @@ final class Cluster {
         return body.readAllBytes();
       }
     } catch (IOException failure) {
-      throw new IOException("cannot use the node at " + api + ": " + failure.getMessage(), failure);
+      throw new IOException(
+          "cannot use the node at " + api + ": " + FailureReason.of(failure), failure);
     }
   }
 

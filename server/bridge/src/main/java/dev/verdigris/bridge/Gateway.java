@@ -9,6 +9,7 @@ import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.discovery.bridge.Reconciler;
 import dev.verdigris.discovery.bridge.Row;
 import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.runtime.NodeContext;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -85,7 +86,7 @@ final class Gateway implements Runnable {
           }
         } catch (IOException | RuntimeException failure) {
           if (!Thread.currentThread().isInterrupted()) {
-            withdraw("waiting", String.valueOf(failure.getMessage()));
+            withdraw("waiting", FailureReason.of(failure));
           }
           Thread.sleep(POLL_MILLIS);
         }

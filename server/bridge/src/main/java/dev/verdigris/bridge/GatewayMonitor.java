@@ -3,6 +3,7 @@ package dev.verdigris.bridge;
 import dev.verdigris.access.Role;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.sqlite.Statement;
@@ -62,7 +63,7 @@ final class GatewayMonitor {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException failure) { // Storage faults are reported as problems of their own.
-      LOG.log(Level.DEBUG, "cannot check the gateways reason={0}", failure.getMessage());
+      LOG.log(Level.DEBUG, "cannot check the gateways reason={0}", FailureReason.of(failure));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.consul;
 
 import dev.verdigris.client.Statement;
 import dev.verdigris.consul.TableReconciler.Changes;
+import dev.verdigris.net.FailureReason;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -163,7 +164,7 @@ public final class ConsulSync implements AutoCloseable {
       }
       return agentChecks.isPatched() ? CachedAgentList.PATCHED_AGE_MAX : pollInterval;
     } catch (IOException failure) {
-      String reason = String.valueOf(failure.getMessage());
+      String reason = FailureReason.of(failure);
       if (!reason.equals(problem)) {
         LOG.log(Level.WARNING, "Consul sync failed, will retry reason={0}", reason);
       }

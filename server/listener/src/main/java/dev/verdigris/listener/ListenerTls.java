@@ -1,6 +1,7 @@
 package dev.verdigris.listener;
 
 import dev.verdigris.component.SslContexts;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -68,7 +69,7 @@ public final class ListenerTls implements AutoCloseable {
           "the certificate of "
               + section
               + " cannot be used, so the previous one remains in effect: "
-              + problem.getMessage(),
+              + FailureReason.of(problem),
           problem);
     }
   }

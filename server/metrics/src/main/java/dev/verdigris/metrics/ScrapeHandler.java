@@ -1,5 +1,6 @@
 package dev.verdigris.metrics;
 
+import dev.verdigris.net.FailureReason;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -94,7 +95,7 @@ final class ScrapeHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    LOG.log(Level.DEBUG, "metrics connection closed reason={0}", cause.getMessage());
+    LOG.log(Level.DEBUG, "metrics connection closed reason={0}", FailureReason.of(cause));
     var _ = ctx.close();
   }
 }

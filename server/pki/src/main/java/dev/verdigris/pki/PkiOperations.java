@@ -2,6 +2,7 @@ package dev.verdigris.pki;
 
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.component.Component;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.pki.SigningKeys.Issuer;
@@ -109,7 +110,7 @@ record PkiOperations(ManagedNode node, NodePki pki) {
         | ReloadFailedException failure) {
       String remedy = ". If all signers are lost, first run `ca add-signer --ca-key FILE`";
       throw new IOException(
-          "cannot revoke its certificate: " + failure.getMessage() + remedy, failure);
+          "cannot revoke its certificate: " + FailureReason.of(failure) + remedy, failure);
     }
   }
 

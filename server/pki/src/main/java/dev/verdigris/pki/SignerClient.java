@@ -1,5 +1,6 @@
 package dev.verdigris.pki;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.pki.PkiException.Kind;
 import java.io.BufferedOutputStream;
@@ -111,7 +112,7 @@ record SignerClient(
           "no response from the signer at "
               + signer
               + " ("
-              + failure.getMessage()
+              + FailureReason.of(failure)
               + "); check that it is running and that TCP traffic to that port is allowed",
           failure);
     }

@@ -1,5 +1,6 @@
 package dev.verdigris.pki;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.SingleCertKeyManager;
 import dev.verdigris.net.tls.Credentials;
 import java.io.ByteArrayInputStream;
@@ -155,7 +156,7 @@ final class SignerProtocol {
     boolean isDeferred =
         rejection instanceof PkiException known && known.kind() == PkiException.Kind.DEFERRED;
     out.writeByte(isDeferred ? DEFERRED : REJECTED);
-    out.writeUTF(String.valueOf(rejection.getMessage()));
+    out.writeUTF(FailureReason.of(rejection));
     out.flush();
   }
 

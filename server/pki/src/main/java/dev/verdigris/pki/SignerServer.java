@@ -2,6 +2,7 @@ package dev.verdigris.pki;
 
 import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Types;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.sqlite.SqliteException;
@@ -63,7 +64,10 @@ final class SignerServer implements AutoCloseable {
     } catch (IOException failure) {
       listener.close();
       throw new IOException(
-          "cannot listen on pki.bind_addr " + Types.quoted(address) + ": " + failure.getMessage(),
+          "cannot listen on pki.bind_addr "
+              + Types.quoted(address)
+              + ": "
+              + FailureReason.of(failure),
           failure);
     }
     threads.execute(this::acceptConnections);

@@ -1,6 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Login;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.postgres.backend.BackendHandle;
 import dev.verdigris.postgres.backend.BackendRegistry;
 import dev.verdigris.postgres.error.ClientDisconnectedException;
@@ -109,7 +110,8 @@ final class Listener implements AutoCloseable {
       server.bind(config.bindAddr(), BACKLOG);
     } catch (IOException e) {
       server.close();
-      throw e;
+      throw new IOException(
+          "cannot listen on " + config.bindAddr() + ": " + FailureReason.of(e), e);
     }
     var listener = new Listener(config, services, backends, server);
     Thread.ofVirtual().name("postgres-accept").start(listener::accept);

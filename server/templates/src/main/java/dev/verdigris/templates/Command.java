@@ -1,5 +1,6 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.net.FailureReason;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class Command {
     try {
       process = builder.start();
     } catch (IOException failure) {
-      return new CommandEnd.NotStarted(String.valueOf(failure.getMessage()));
+      return new CommandEnd.NotStarted(FailureReason.of(failure));
     }
     if (process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       return new CommandEnd.Exited(process.exitValue());

@@ -1,5 +1,6 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.script.ScriptException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -17,7 +18,7 @@ public final class TemplateException extends Exception {
   }
 
   TemplateException(Path file, RuntimeException failure) {
-    super(file + ": " + failure.getMessage(), failure);
+    super(file + ": " + FailureReason.of(failure), failure);
   }
 
   TemplateException(Path file, IOException failure) {
@@ -27,7 +28,7 @@ public final class TemplateException extends Exception {
           case AccessDeniedException denied -> "permission denied: " + denied.getFile();
           case CharacterCodingException _ -> file + " is not UTF-8";
           case FileSystemException fileFailure -> String.valueOf(fileFailure.getMessage());
-          default -> file + ": " + failure.getMessage();
+          default -> file + ": " + FailureReason.of(failure);
         },
         failure);
   }

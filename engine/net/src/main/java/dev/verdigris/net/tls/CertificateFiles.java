@@ -1,5 +1,6 @@
 package dev.verdigris.net.tls;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException.Code;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -317,7 +318,7 @@ public final class CertificateFiles {
     return switch (failure) {
       case NoSuchFileException _ -> "no such file or directory";
       case AccessDeniedException _ -> "permission denied";
-      default -> String.valueOf(failure.getMessage());
+      default -> FailureReason.of(failure);
     };
   }
 

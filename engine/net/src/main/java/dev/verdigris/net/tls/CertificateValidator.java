@@ -1,5 +1,6 @@
 package dev.verdigris.net.tls;
 
+import dev.verdigris.net.FailureReason;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -68,9 +69,9 @@ public final class CertificateValidator {
     Throwable reason = rootCause(rejection);
     return switch (reason) {
       case CertificateExpiredException _ ->
-          "it has expired (" + reason.getMessage() + "); this node's clock reads " + now;
+          "it has expired (" + FailureReason.of(reason) + "); this node's clock reads " + now;
       case CertificateNotYetValidException _ ->
-          "it is not valid yet (" + reason.getMessage() + "); this node's clock reads " + now;
+          "it is not valid yet (" + FailureReason.of(reason) + "); this node's clock reads " + now;
       default -> describe(reason);
     };
   }
@@ -84,7 +85,7 @@ public final class CertificateValidator {
     return unknown
         ? "it is not signed by a CA in gossip.tls.ca_file, or its file lacks an intermediate"
             + " certificate"
-        : String.valueOf(reason.getMessage());
+        : FailureReason.of(reason);
   }
 
   /// Returns the reasons, other than validity dates, why peers with the same CAs would reject this

@@ -3,6 +3,7 @@ package dev.verdigris.consul.component;
 import dev.verdigris.component.Component;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulSync;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
@@ -35,7 +36,8 @@ final class ConsulComponent implements Component<ConsulConfig> {
       replaceSync(config);
     } catch (IOException | TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
-          "cannot apply [consul], the previous settings remain in effect: " + problem.getMessage(),
+          "cannot apply [consul], the previous settings remain in effect: "
+              + FailureReason.of(problem),
           problem);
     }
   }

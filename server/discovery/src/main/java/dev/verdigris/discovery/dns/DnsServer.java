@@ -5,6 +5,7 @@ import dev.verdigris.component.sockets.AddressSet;
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.listener.ListeningChannels;
 import dev.verdigris.net.EventLoops;
+import dev.verdigris.net.FailureReason;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -160,7 +161,8 @@ final class DnsServer implements AutoCloseable {
       InetSocketAddress address, String protocol, Throwable cause) {
     return new IOException(
         "cannot listen for DNS on %s:%d (%s): %s; set discovery.dns_addr to a free address"
-            .formatted(address.getHostString(), address.getPort(), protocol, cause.getMessage()),
+            .formatted(
+                address.getHostString(), address.getPort(), protocol, FailureReason.of(cause)),
         cause);
   }
 

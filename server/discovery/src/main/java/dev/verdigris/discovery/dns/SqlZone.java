@@ -8,6 +8,7 @@ import dev.verdigris.live.EventStream;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.ParameterExpander;
 import dev.verdigris.live.Start;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
 import java.lang.System.Logger.Level;
@@ -128,7 +129,7 @@ final class SqlZone implements Zone, AutoCloseable {
         try {
           subscribe();
         } catch (InvalidException | RuntimeException failure) {
-          fail(String.valueOf(failure.getMessage()));
+          fail(FailureReason.of(failure));
           delay = failure instanceof InvalidException ? INVALID_RETRY_DELAY : RETRY_DELAY;
         }
         Thread.sleep(delay);

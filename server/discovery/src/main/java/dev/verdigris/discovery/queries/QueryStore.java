@@ -9,6 +9,7 @@ import dev.verdigris.discovery.runtime.BugReporter;
 import dev.verdigris.discovery.runtime.Worker;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.live.KeyFeed;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.schema.SchemaText;
@@ -148,7 +149,8 @@ public final class QueryStore implements AutoCloseable {
     } catch (NodeStoppingException stopping) {
       throw stopping;
     } catch (RuntimeException failure) {
-      LOG.log(Level.WARNING, "cannot read the prepared queries reason={0}", failure.getMessage());
+      LOG.log(
+          Level.WARNING, "cannot read the prepared queries reason={0}", FailureReason.of(failure));
       worker.schedule(RETRY_DELAY, wake);
     }
   }

@@ -19,6 +19,7 @@ import dev.verdigris.live.KeyFeed;
 import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
 import dev.verdigris.memory.MemoryUse;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.node.status.ProblemCode;
@@ -185,9 +186,9 @@ final class RegionsComponent implements Component<RegionsConfig> {
     } catch (NodeStoppingException stopping) {
       throw stopping;
     } catch (RuntimeException failure) {
-      raise("the tables for regions cannot be used: " + failure.getMessage());
+      raise("the tables for regions cannot be used: " + FailureReason.of(failure));
       if (watch != null) {
-        suspendExport(String.valueOf(failure.getMessage()));
+        suspendExport(FailureReason.of(failure));
       }
       reset();
       wakeAfter(RETRY_DELAY);

@@ -3,6 +3,7 @@ package dev.verdigris.discovery.xds;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.HealthProblem;
 import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.Revocations;
@@ -78,7 +79,7 @@ final class XdsListener implements AutoCloseable {
       reloader.load(files(next.tls()), () -> restart(next));
     } catch (IOException | TlsException problem) {
       throw new ReloadFailedException(
-          "cannot apply the new xDS settings: " + problem.getMessage(), problem);
+          "cannot apply the new xDS settings: " + FailureReason.of(problem), problem);
     }
   }
 
@@ -107,7 +108,7 @@ final class XdsListener implements AutoCloseable {
       problems = List.of();
     } catch (IOException failure) {
       if (problems.isEmpty()) {
-        problems = List.of(new HealthProblem(Instant.now(), String.valueOf(failure.getMessage())));
+        problems = List.of(new HealthProblem(Instant.now(), FailureReason.of(failure)));
       }
       reloader.watch(new FileWatcher(files(next.tls())), () -> restart(next));
       reloader.retry();

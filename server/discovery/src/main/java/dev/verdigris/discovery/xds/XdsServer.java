@@ -2,6 +2,7 @@ package dev.verdigris.discovery.xds;
 
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.net.EventLoops;
+import dev.verdigris.net.FailureReason;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -104,7 +105,7 @@ final class XdsServer implements AutoCloseable {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       throw new IOException(
           "cannot listen for xDS on %s:%d: %s; set discovery.xds_addr to a free address"
-              .formatted(address.getHostString(), address.getPort(), cause.getMessage()),
+              .formatted(address.getHostString(), address.getPort(), FailureReason.of(cause)),
           failure);
     }
     this.address = new InetSocketAddress(address.getAddress(), server.getPort());

@@ -9,6 +9,7 @@ import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.MergeListener;
@@ -97,7 +98,7 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
       } catch (IOException unavailable) {
         throw new ReloadFailedException(
             "cannot change the Prometheus address, the previous one remains in effect: "
-                + unavailable.getMessage(),
+                + FailureReason.of(unavailable),
             unavailable);
       }
     }

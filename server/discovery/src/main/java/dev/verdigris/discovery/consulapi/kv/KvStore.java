@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.discovery.catalog.Catalog;
 import dev.verdigris.live.KeyFeed;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Deadline;
@@ -273,7 +274,8 @@ public final class KvStore implements AutoCloseable {
           isReady = false;
           if (!hasFailed && !isClosed) {
             LOG.log(
-                Level.WARNING, "cannot read the KV table, retrying error=" + failure.getMessage());
+                Level.WARNING,
+                "cannot read the KV table, retrying error=" + FailureReason.of(failure));
           }
           hasFailed = true;
           var _ = wakeUp.tryAcquire(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
