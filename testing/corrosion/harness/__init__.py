@@ -1,0 +1,1 @@
+"""The hosts, clients and databases of the suite."""

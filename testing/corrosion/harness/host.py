@@ -1,0 +1,145 @@
+"""A daemon that generates Corrosion's configuration, starts it and talks to it."""
+
+import json
+import os
+import socket
+import subprocess
+import threading
+from pathlib import Path
+from typing import Any
+
+from harness.api import Connection, Response
+from harness.database import SCHEMA
+from harness.network import Network, address
+from harness.waiting import TIMEOUT_SECONDS, await_equal
+
+API_PORT = 51002
+_REPOSITORY = Path(__file__).resolve().parents[3]
+LAUNCHER = Path(
+    os.environ.get("VERDIGRIS") or _REPOSITORY / "cli/target/dist/verdigris/bin/verdigris"
+)
+
+_CONFIG = """
+[db]
+path = "{home}/store.db"
+schema_paths = ["{home}/schema.sql"]
+[gossip]
+addr = "{gossip}"
+bootstrap = {bootstrap}
+plaintext = true
+max_mtu = 1232
+[admin]
+path = "{home}/admin.sock"
+[api]
+addr = "127.0.0.1:{api_port}"
+"""
+
+
+def gossip_address(number: int) -> str:
+    return f"[{address(number)}]:51001"
+
+
+class Host:
+    def __init__(
+        self, network: Network, root: Path, number: int, bootstrap: list[int], token: str | None
+    ) -> None:
+        self.number = number
+        self.namespace = network.add_host(number)
+        self.home = root / str(number)
+        self.database = self.home / "store.db"
+        self.config = self.home / "config.toml"
+        self.binary = self.home / "daemon-corrosion"
+        self._token = token
+        self._process: subprocess.Popen[bytes] | None = None
+        self._connection: Connection | None = None
+        self._connecting = threading.Lock()
+        self.home.mkdir()
+        self.binary.symlink_to(LAUNCHER)
+        (self.home / "schema.sql").write_text(SCHEMA)
+        self.config.write_text(
+            _CONFIG.format(
+                home=self.home,
+                gossip=gossip_address(number),
+                bootstrap=json.dumps([gossip_address(each) for each in bootstrap]),
+                api_port=API_PORT,
+            )
+            + (f'authz.bearer-token = "{token}"\n' if token else "")
+        )
+
+    def run(self, *command: str | Path) -> subprocess.CompletedProcess[str]:
+        """Runs a command on this host, with both output streams merged."""
+        return subprocess.run(
+            self.namespace.command(*command),
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=TIMEOUT_SECONDS,
+        )
+
+    def launch(self) -> None:
+        with (self.home / "log").open("a") as log:
+            self._process = subprocess.Popen(
+                self.namespace.command(self.binary, "agent", "-c", self.config),
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
+
+    def start(self) -> None:
+        """Starts the binary, and waits until a query succeeds."""
+
+        def query() -> object:
+            assert self._process and self._process.poll() is None, self.log()
+            return self.rows("SELECT count(*) <= 1 FROM (SELECT 1 FROM containers LIMIT 1)")
+
+        self.launch()
+        await_equal(query, [[1]])
+
+    def log(self) -> str:
+        return (self.home / "log").read_text()
+
+    def stop(self) -> None:
+        assert self._process
+        self._process.terminate()
+        assert self._process.wait(TIMEOUT_SECONDS) == 0, self.log()
+
+    def kill(self) -> None:
+        if self._process:
+            self._process.kill()
+            self._process.wait()
+
+    def request(self, path: str, body: Any = None) -> Response:
+        with self._connecting:
+            if not (self._connection and self._connection.is_open):
+                self._connection = Connection(self.namespace.connect(API_PORT))
+            connection = self._connection
+        return connection.request(path, body, self._token)
+
+    def rows(self, sql: str) -> list[list[Any]]:
+        response = self.request("/v1/queries", {"query": sql, "params": None})
+        events = list(response.values())
+        if response.status == 503:
+            raise ConnectionError(f"the node is stopping: {events}")
+        assert response.status == 200 and "eoq" in events[-1], events[-1]
+        return [event["row"][1] for event in events if "row" in event]
+
+    def post(self, path: str, statements: list[str]) -> None:
+        """Sends statements. Like some clients, it rejects unknown fields in the response."""
+        response = self.request(path, statements)
+        [body] = response.values()
+        assert response.status == 200, body
+        assert set(body) == {"results", "time", "version", "actor_id"}
+        assert all(set(result) == {"rows_affected", "time"} for result in body["results"])
+
+    def members(self) -> list[tuple[int, str]]:
+        """Returns the host number and state of each entry that the admin socket lists."""
+        request = json.dumps({"Cluster": "MembershipStates"}).encode()
+        found = []
+        with socket.socket(socket.AF_UNIX) as admin, admin.makefile("rb") as replies:
+            admin.connect(str(self.home / "admin.sock"))
+            admin.sendall(len(request).to_bytes(4) + request)
+            while (reply := json.loads(replies.read(int.from_bytes(replies.read(4))))) != "Success":
+                if member := reply.get("Json"):
+                    number = member["id"]["addr"].partition("]")[0].rpartition(":")[2]
+                    found.append((int(number), member["state"]))
+        return sorted(found)
