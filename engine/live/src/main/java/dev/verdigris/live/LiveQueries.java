@@ -11,6 +11,7 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StatementOrigin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -57,7 +58,6 @@ public final class LiveQueries implements AutoCloseable {
 
   private final ChangeSource store;
   private final LiveConfig config;
-  private final DirectoryLock directoryLock;
   private final AtomicLong bytesInFiles = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition closing = lock.newCondition();
@@ -122,17 +122,10 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  private LiveQueries(ChangeSource store, LiveConfig config, DirectoryLock directoryLock) {
+  private LiveQueries(ChangeSource store, LiveConfig config) {
     this.store = store;
     this.config = config;
-    this.directoryLock = directoryLock;
     this.session = new Session();
-  }
-
-  /// Deletes the stored results in a directory, because their database no longer exists. No node
-  /// may be using them.
-  public static void deleteResults(Path directory) throws IOException {
-    ResultTables.remove(directory);
   }
 
   /// Moves stored results to another directory, unless that has results of its own. No node may be
@@ -141,11 +134,11 @@ public final class LiveQueries implements AutoCloseable {
     ResultTables.move(from, to);
   }
 
-  /// Locks the configured directory, and opens the live queries that are stored there, if any.
+  /// Opens the live queries stored in the configured directory, or starts with none. No other node
+  /// may be using it.
   public static LiveQueries open(ChangeSource store, LiveConfig config) {
-    DirectoryLock directoryLock;
     try {
-      directoryLock = DirectoryLock.acquire(config.directory());
+      Files.createDirectories(config.directory());
     } catch (IOException failure) {
       throw new UncheckedIOException(
           "cannot store live queries in "
@@ -157,13 +150,7 @@ public final class LiveQueries implements AutoCloseable {
               + ")",
           failure);
     }
-    LiveQueries opened;
-    try {
-      opened = new LiveQueries(store, config, directoryLock);
-    } catch (RuntimeException failure) {
-      directoryLock.close();
-      throw failure;
-    }
+    var opened = new LiveQueries(store, config);
     try {
       opened.session.live.call(_ -> true); // Waits until the stored queries are loaded.
       return opened;
@@ -419,7 +406,7 @@ public final class LiveQueries implements AutoCloseable {
   @Override
   public void close() {
     lock.lock();
-    try (directoryLock) {
+    try {
       closed = true;
       closing.signalAll();
       session.close();

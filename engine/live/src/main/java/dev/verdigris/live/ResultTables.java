@@ -135,7 +135,7 @@ final class ResultTables {
     prepare(directory, syncsChanges);
   }
 
-  static void remove(Path directory) throws IOException {
+  private static void remove(Path directory) throws IOException {
     for (Path file : files(directory)) {
       Files.deleteIfExists(file);
     }

@@ -58,6 +58,7 @@ record ActorStorage(
     resources.add("local change publisher", publisher::close);
     var schema = new SchemaReconciler(store, settings.schema());
     schema.start();
+    resources.add("live query lock", LiveQueryStorage.lock(settings.storage()));
     // Live queries must be open before any row can change.
     LiveQueries liveQueries =
         resources.add("live queries", LiveQueryStorage.open(store, settings.storage()));

@@ -2,9 +2,11 @@ package dev.verdigris.node.storage;
 
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.node.files.DirectoryLock;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.ReplicaConfig;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,7 +19,14 @@ public final class LiveQueryStorage {
 
   private LiveQueryStorage() {}
 
-  /// The database must be locked.
+  /// Locks the directory of the results. A second node would send the first one's rows to its
+  /// subscribers.
+  public static Closeable lock(StorageSettings settings) throws IOException {
+    return DirectoryLock.acquire(
+        settings.liveQueryDirectory(), "live.lock", "db.subscriptions_path");
+  }
+
+  /// The database and the directory must be locked.
   public static LiveQueries open(ChangeSource store, StorageSettings settings) throws IOException {
     Path database = settings.database().toAbsolutePath();
     Path directory = settings.liveQueryDirectory();

@@ -1,6 +1,7 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.Finding;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,4 +21,11 @@ public interface BackupTarget {
   List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException;
 
   void remove(String name) throws IOException;
+
+  /// Reserves the names that start with `prefix` until the result is closed, if the location has locks.
+  ///
+  /// @throws IOException if another node has reserved them
+  default Closeable lock(String prefix) throws IOException {
+    return () -> {};
+  }
 }

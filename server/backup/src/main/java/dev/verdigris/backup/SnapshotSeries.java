@@ -1,6 +1,7 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.Finding;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -13,7 +14,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Manages the timestamped snapshots of one database and retains the most recent ones.
-public final class SnapshotSeries {
+///
+/// From its first use until it is closed, it keeps other nodes from using the same names. They would
+/// delete each other's snapshots. Only one thread may use it at a time.
+public final class SnapshotSeries implements Closeable {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -22,6 +26,7 @@ public final class SnapshotSeries {
   private final int keep;
   private final String prefix;
   private final Pattern namePattern;
+  private Closeable lock = () -> {};
 
   /// @param keep the number of snapshots to retain, at least 1
   public SnapshotSeries(Path database, BackupTarget target, int keep) {
@@ -37,6 +42,7 @@ public final class SnapshotSeries {
 
   /// Returns the creation time of the latest snapshot, or null if there is none.
   public @Nullable Instant latest() throws IOException {
+    renewLock();
     List<String> names = names();
     return names.isEmpty()
         ? null
@@ -47,6 +53,7 @@ public final class SnapshotSeries {
 
   /// @throws dev.verdigris.node.storage.BackupRejectedException if the backup is not possible
   public CreatedSnapshot add(Instant now, BooleanSupplier stop) throws IOException {
+    renewLock();
     String name = prefix + TIME.format(now) + ".db";
     return new CreatedSnapshot(name, target.add(database, name, stop));
   }
@@ -67,6 +74,17 @@ public final class SnapshotSeries {
       target.remove(name);
     }
     return old.size();
+  }
+
+  @Override
+  public void close() throws IOException {
+    lock.close();
+  }
+
+  /// The directory may have been replaced or mounted since it was last locked.
+  private void renewLock() throws IOException {
+    lock.close();
+    lock = target.lock(prefix);
   }
 
   /// Returns the snapshot names, newest first.

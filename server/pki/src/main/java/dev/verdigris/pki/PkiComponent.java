@@ -8,8 +8,11 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.node.files.DirectoryLock;
 import dev.verdigris.store.database.Store;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ final class PkiComponent implements Component<PkiConfig> {
   private final LongAdder rejections = new LongAdder();
   private volatile PkiConfig config;
   private volatile @Nullable ManagedNode managed;
+  private volatile @Nullable Closeable lock;
 
   PkiComponent(ComponentContext context, PkiConfig initial) {
     this.context = context;
@@ -45,6 +49,8 @@ final class PkiComponent implements Component<PkiConfig> {
       return;
     }
     requireUsedByGossip(files);
+    // Two nodes would have one identity, and overwrite each other's renewals and ledger entries.
+    Closeable acquired = DirectoryLock.acquire(files.directory(), ".lock", "pki.directory");
     try {
       adoptClusterId(files);
       reload(context.latestConfig(PkiConfig.class));
@@ -53,8 +59,13 @@ final class PkiComponent implements Component<PkiConfig> {
               context.node(), files, () -> config, rejections, context::requestShutdown);
       node.start();
       managed = node;
+      lock = acquired;
     } catch (PkiException failure) {
       throw new IOException(failure.getMessage(), failure);
+    } finally {
+      if (lock == null) {
+        acquired.close();
+      }
     }
   }
 
@@ -118,7 +129,11 @@ final class PkiComponent implements Component<PkiConfig> {
 
   @Override
   public void stop() {
-    Optional.ofNullable(managed).ifPresent(ManagedNode::close);
+    try (Closeable _ = lock) {
+      Optional.ofNullable(managed).ifPresent(ManagedNode::close);
+    } catch (IOException failure) {
+      throw new UncheckedIOException("cannot unlock pki.directory", failure);
+    }
   }
 
   @Override

@@ -108,13 +108,15 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   private void run() {
-    try {
+    try (series) {
       Duration pause = initialDelay();
       while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
         pause = runBackup();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    } catch (IOException problem) {
+      LOG.log(Level.WARNING, "cannot unlock backup.folder reason={0}", reason(problem));
     }
   }
 

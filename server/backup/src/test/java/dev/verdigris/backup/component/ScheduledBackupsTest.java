@@ -29,10 +29,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,7 @@ class ScheduledBackupsTest {
   private static final Duration DAY = Duration.ofDays(1);
 
   @TempDir private Path directory;
+  private final List<SnapshotSeries> running = new ArrayList<>();
   private Path backupDirectory = Path.of("");
   private Instant now = Instant.parse("2026-05-01T12:00:00Z");
 
@@ -54,18 +57,24 @@ class ScheduledBackupsTest {
         .close();
   }
 
+  @AfterEach
+  void stopNodes() throws IOException {
+    for (SnapshotSeries series : running) {
+      series.close();
+    }
+  }
+
   /// Returns the schedule of a node that starts at the current time.
   private ScheduledBackups backups() {
-    return new ScheduledBackups(
+    running.add(
         new SnapshotSeries(
-            directory.resolve("state.db"), new SnapshotDirectory(backupDirectory), 2),
-        DAY,
-        () -> now);
+            directory.resolve("state.db"), new SnapshotDirectory(backupDirectory), 2));
+    return new ScheduledBackups(running.getLast(), DAY, () -> now);
   }
 
   private List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(backupDirectory)) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
+      return files.map(file -> file.getFileName().toString()).filter(name -> !name.equals(".state-lock")).sorted().toList();
     }
   }
 
@@ -92,8 +101,10 @@ class ScheduledBackupsTest {
         .containsEntry("failed", 0L)
         .containsEntry("latest", "state-20260503T120000Z.db");
     now = now.minus(Duration.ofHours(5));
+    stopNodes();
     assertThat(backups().initialDelay()).as("after a restart").isEqualTo(Duration.ofHours(5));
     now = now.minus(Duration.ofDays(100)); // the clock is set back
+    stopNodes();
     ScheduledBackups later = backups();
     assertThat(later.initialDelay()).isZero();
     later.runBackup();
@@ -102,6 +113,22 @@ class ScheduledBackupsTest {
     assertThat(names())
         .containsExactly(
             "other-20200101T000000Z.db", "state-20260124T070000Z.db", "state-20260125T070000Z.db");
+  }
+
+  @Test
+  void secondNodeWithTheSameFolderFailsUntilTheFirstStops() throws IOException {
+    backups().runBackup();
+    now = now.plusSeconds(1);
+    ScheduledBackups second = backups();
+
+    assertThat(second.initialDelay()).as("the backups are not its own").isZero();
+    second.runBackup();
+
+    assertThat(String.valueOf(second.stats().get("failed_reason")))
+        .contains("another node is using", "backup.folder");
+    assertThat(names()).containsExactly("state-20260501T120000Z.db");
+    running.getFirst().close();
+    assertThat(second.runBackup()).isEqualTo(DAY);
   }
 
   @Test
