@@ -1,5 +1,6 @@
 package dev.verdigris.node;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.node.VerdigrisException.Code;
@@ -162,7 +163,7 @@ public final class NodeBuilder {
       gate.startNode(settings());
     } catch (NodeException failure) {
       throw new VerdigrisException(
-          Code.UNAVAILABLE, "the node cannot start: " + failure.getMessage(), failure);
+          Code.UNAVAILABLE, "the node cannot start: " + FailureReason.of(failure), failure);
     } catch (InterruptedException interrupt) {
       throw Failures.interrupted(interrupt);
     }

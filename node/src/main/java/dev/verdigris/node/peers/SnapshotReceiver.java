@@ -1,6 +1,7 @@
 package dev.verdigris.node.peers;
 
 import dev.verdigris.model.MalformedMessageException;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.DatabaseLock;
@@ -193,7 +194,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       schema.applyTo(replica);
       return Optional.empty();
     } catch (SqliteException | IllegalStateException | SchemaException problem) {
-      return Optional.of(String.valueOf(problem.getMessage()));
+      return Optional.of(FailureReason.of(problem));
     }
   }
 
@@ -227,7 +228,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       LOG.log(
           Level.WARNING,
           "cannot install the snapshot; continuing with the existing database reason={0}",
-          String.valueOf(problem.getMessage()));
+          FailureReason.of(problem));
       return false;
     }
   }
@@ -240,7 +241,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       LOG.log(
           Level.WARNING,
           "cannot delete an unused snapshot from the database directory reason={0}",
-          String.valueOf(problem.getMessage()));
+          FailureReason.of(problem));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.verdigris.node.peers;
 
 import dev.verdigris.net.BiStream;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.storage.BackupRejectedException;
 import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.node.transport.FrameCompressor;
@@ -78,7 +79,7 @@ public final class SnapshotSender implements AutoCloseable {
         LOG.log(
             Level.WARNING,
             "cannot create a snapshot; the peer will sync incrementally instead reason={0}",
-            String.valueOf(problem.getMessage()));
+            FailureReason.of(problem));
       } finally {
         transferPermit.release();
       }

@@ -1,6 +1,7 @@
 package dev.verdigris.node.runtime;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.status.ProblemRegistry;
@@ -100,7 +101,7 @@ record ActorResetHandler(
           "the node must restart as a new actor but could not record this in its lock file; write"
               + " any text to DATABASE-lock before starting it again (see"
               + " docs/operations/recovery.md) reason={0}",
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.net.tls.TlsException;
@@ -238,13 +239,13 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         | TlsException
         | StoreException
         | IllegalArgumentException problem) {
-      throw new NodeException(String.valueOf(problem.getMessage()), problem);
+      throw new NodeException(FailureReason.of(problem), problem);
     } catch (SqliteException problem) { // from the database of the live queries
       throw new NodeException(
           "cannot write to the live query directory "
               + settings.storage().liveQueryDirectory()
               + ": "
-              + problem.getMessage(),
+              + FailureReason.of(problem),
           problem);
     } finally {
       if (!started) {

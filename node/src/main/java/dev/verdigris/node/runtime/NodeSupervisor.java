@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeException;
 import dev.verdigris.node.settings.NodeSettings;
 import dev.verdigris.sqlite.SqliteException;
@@ -68,7 +69,7 @@ public final class NodeSupervisor implements AutoCloseable {
         current.termination().await();
       } while (failure() == null && restartAsNewActor());
     } catch (NodeException problem) {
-      fail(new NodeException("cannot restart as a new actor: " + problem.getMessage(), problem));
+      fail(new NodeException("cannot restart as a new actor: " + FailureReason.of(problem), problem));
     } catch (Throwable bug) { // nothing else would report it: this is the root of the thread
       fail(bug);
     }

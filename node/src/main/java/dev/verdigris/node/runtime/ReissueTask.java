@@ -4,6 +4,7 @@ import dev.verdigris.fork.Reissuer;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.VersionRange;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
@@ -27,7 +28,7 @@ record ReissueTask(Effect.Reissue effect, Replication store, Inbox inbox) implem
       LOG.log(
           Level.WARNING,
           "cannot reissue the transactions of a forked actor; will retry reason={0}",
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
       inbox.submit(new Input.Reissued(false, null));
     }
   }

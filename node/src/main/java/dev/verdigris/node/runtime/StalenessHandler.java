@@ -3,6 +3,7 @@ package dev.verdigris.node.runtime;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.status.ProblemCode;
@@ -93,7 +94,7 @@ final class StalenessHandler {
       LOG.log(
           Level.WARNING,
           "cannot compare keys with a peer; will retry reason={0}",
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
     } finally {
       inbox.submit(new Input.KeysCompared(succeeded));
     }

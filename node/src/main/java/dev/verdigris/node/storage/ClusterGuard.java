@@ -1,5 +1,6 @@
 package dev.verdigris.node.storage;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.database.ClusterIdentity;
@@ -61,7 +62,7 @@ public final class ClusterGuard {
             Level.WARNING,
             "cannot record the trusted CAs in the database; the next start or certificate change"
                 + " will retry reason={0}",
-            String.valueOf(failure.getMessage()));
+            FailureReason.of(failure));
       }
     }
   }

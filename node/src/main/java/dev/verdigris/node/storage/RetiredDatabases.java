@@ -2,6 +2,7 @@ package dev.verdigris.node.storage;
 
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Need;
@@ -77,7 +78,7 @@ public final class RetiredDatabases {
           Level.ERROR,
           "cannot merge the database that an earlier release has set aside; the next start will"
               + " retry reason={0}",
-          String.valueOf(failure.getMessage()));
+          FailureReason.of(failure));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.verdigris.node.verify;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.transport.LargeRowLimits;
@@ -94,7 +95,7 @@ final class LocalReplica {
       return response;
     } catch (StoreException | SqliteException | InvariantViolationError failure) {
       return new VerifyResponse.Failed(
-          VerifyResponse.Cause.ERROR, String.valueOf(failure.getMessage()));
+          VerifyResponse.Cause.ERROR, FailureReason.of(failure));
     }
   }
 

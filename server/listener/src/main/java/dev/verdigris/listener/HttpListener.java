@@ -3,6 +3,7 @@ package dev.verdigris.listener;
 import dev.verdigris.component.sockets.AddressSet;
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.net.EventLoops;
+import dev.verdigris.net.FailureReason;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -91,7 +92,7 @@ public final class HttpListener implements AutoCloseable {
             return open(address, tls);
           } catch (IOException failure) {
             throw new IOException(
-                errorMessage.apply(address, String.valueOf(failure.getMessage())), failure);
+                errorMessage.apply(address, FailureReason.of(failure)), failure);
           }
         };
     try {

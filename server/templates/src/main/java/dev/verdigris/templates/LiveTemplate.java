@@ -1,5 +1,6 @@
 package dev.verdigris.templates;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.files.FileWatcher;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +111,7 @@ public final class LiveTemplate implements AutoCloseable {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedException(); // the failure was caused by the interrupt
       }
-      listener.failed(template, String.valueOf(failure.getMessage()), debouncer.recordFailure(now));
+      listener.failed(template, FailureReason.of(failure), debouncer.recordFailure(now));
     } catch (RuntimeException bug) {
       // A bug must not affect other templates or the node that this template may run in.
       listener.failed(

@@ -1,6 +1,7 @@
 package dev.verdigris.component.sockets;
 
 import dev.verdigris.component.Component;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
@@ -140,7 +141,7 @@ public final class AddressSet implements AutoCloseable {
         LOG.log(Level.INFO, "listening listener={0} address={1}", listener, slot.configured);
       }
     } catch (IOException failure) {
-      report(slot, String.valueOf(failure.getMessage()));
+      report(slot, FailureReason.of(failure));
     }
   }
 

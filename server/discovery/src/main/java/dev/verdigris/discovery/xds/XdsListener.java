@@ -72,7 +72,7 @@ final class XdsListener implements AutoCloseable {
       var problem = new IOException(XdsSection.exposureMessage(address));
       throw new ReloadFailedException(
           "the previous xDS settings remain in effect until a restart, because "
-              + problem.getMessage(),
+              + FailureReason.of(problem),
           problem);
     }
     try {

@@ -4,6 +4,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Tls;
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.Revocations;
@@ -90,7 +91,7 @@ final class PostgresListeners implements AutoCloseable {
     } catch (TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "the certificates of api.pg cannot be used, so the previous settings remain in effect: "
-              + problem.getMessage(),
+              + FailureReason.of(problem),
           problem);
     }
   }
