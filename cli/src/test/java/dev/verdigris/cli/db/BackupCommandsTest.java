@@ -76,7 +76,7 @@ class BackupCommandsTest {
   @Test
   void backsUpRunningNodeAndRestoresStoppedNode() throws Exception {
     String backup = directory.resolve("backup.db").toString();
-    Path results = directory.resolve("data/state.db-subscriptions/live.db");
+    Path results = directory.resolve("data/subscriptions/state.db/live.db");
     String actor;
     try (Agent agent = start()) {
       actor = agent.actor().toUuidString();

@@ -36,7 +36,7 @@ public record StorageSettings(
   }
 
   public static Path defaultLiveQueryDirectory(Path database) {
-    return database.toAbsolutePath().resolveSibling(database.getFileName() + "-subscriptions");
+    return database.toAbsolutePath().resolveSibling("subscriptions/" + database.getFileName());
   }
 
   /// Limits a default cache size to its share of the memory plan, so that it is small on a small host.

@@ -14,9 +14,6 @@ import java.nio.file.Path;
 
 /// Opens the live queries according to the node's settings.
 public final class LiveQueryStorage {
-  /// The default directory up to version 0.4.0, which all databases in one directory shared.
-  private static final String SHARED_DIRECTORY = "subscriptions";
-
   private LiveQueryStorage() {}
 
   /// Locks the directory of the results. A second node would send the first one's rows to its
@@ -30,11 +27,10 @@ public final class LiveQueryStorage {
   public static LiveQueries open(ChangeSource store, StorageSettings settings) throws IOException {
     Path database = settings.database().toAbsolutePath();
     Path directory = settings.liveQueryDirectory();
-    Path shared = database.resolveSibling(SHARED_DIRECTORY);
     if (directory.equals(StorageSettings.defaultLiveQueryDirectory(database))
-        && Files.isDirectory(shared)
         && isOnlyDatabaseInDirectory(database)) {
-      LiveQueries.moveResults(shared, directory);
+      // Up to version 0.4.0, all databases in one directory shared the parent.
+      LiveQueries.moveResults(directory.resolveSibling(""), directory);
     }
     return LiveQueries.open(
         store,

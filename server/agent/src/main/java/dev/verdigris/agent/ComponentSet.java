@@ -181,7 +181,7 @@ final class ComponentSet implements ComponentContext {
   @Override
   public Path spillDirectory() {
     Path database = node.settings().storage().database();
-    return database.toAbsolutePath().resolveSibling(database.getFileName() + "-spill");
+    return database.toAbsolutePath().resolveSibling("spill/" + database.getFileName());
   }
 
   @Override

@@ -26,10 +26,10 @@ class AgentTest {
 
   @Test
   void startupErrorIncludesTheUnwritablePath(@TempDir Path directory) throws Exception {
-    Files.createDirectories(directory.resolve("state.db-subscriptions/live.db"));
+    Files.createDirectories(directory.resolve("subscriptions/state.db/live.db"));
     assertThatThrownBy(() -> start(directory, "admin.uds_path = '" + directory + "/admin.sock'"))
         .isInstanceOf(AgentException.class)
-        .hasMessageContainingAll("cannot write", directory + "/state.db-subscriptions");
+        .hasMessageContainingAll("cannot write", directory + "/subscriptions/state.db");
   }
 
   @Test

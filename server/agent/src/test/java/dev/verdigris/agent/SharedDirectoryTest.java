@@ -32,11 +32,12 @@ class SharedDirectoryTest {
   @Test
   void everyFileIsNamedAfterItsDatabase() throws Exception {
     try (Agent a = start("a", "");
-        Stream<Path> files = Files.list(directory)) {
+        Stream<Path> files = Files.walk(directory)) {
       subscribe(a);
-      assertThat(files.map(file -> file.getFileName().toString()))
-          .contains("a.db-subscriptions", "a.db-spill")
-          .allMatch(name -> name.startsWith("a.db"));
+      assertThat(files.filter(Files::isRegularFile).map(file -> directory.relativize(file).toString()))
+          .contains("subscriptions/a.db/live.db")
+          .allMatch(name -> name.contains("a.db"));
+      assertThat(directory.resolve("spill/a.db")).isDirectory();
     }
   }
 
