@@ -14,8 +14,7 @@ import java.util.function.LongSupplier;
 ///     last [#CHANGES_MIN] are retained longer
 /// @param historyBytesMax the disk space for the retained changes of all queries. At the limit, the
 ///     oldest changes of the largest histories are deleted, regardless of age and [#CHANGES_MIN]
-/// @param syncsChanges whether a change is synced to disk before it is sent, so that subscriptions
-///     survive a power failure
+/// @param syncsChanges whether all queries are [durable][LiveQueries#makeDurable]
 /// @param nanoClock a monotonic clock
 public record LiveConfig(
     Path directory,

@@ -127,10 +127,14 @@ final class LiveEngine implements AutoCloseable {
     for (ResultWriter.StoredQuery stored : results.load()) {
       var query = new LiveQuery(stored, registry.bufferedBytes());
       query.setIdleSince(now());
+      if (results.syncsChanges()) {
+        query.markDurable();
+      }
       registry.add(query);
       history.count(query, stored.historyBytes());
       start(query);
     }
+    updateSyncing();
   }
 
   private static Snapshot snapshot(ChangeSource store) {
@@ -191,13 +195,27 @@ final class LiveEngine implements AutoCloseable {
     results.commit();
   }
 
+  /// Starts syncing changes to disk, because a query has become [durable][LiveQuery#isDurable].
+  void startSyncing() {
+    if (!results.syncsChanges()) {
+      results.setSyncsChanges(true);
+    }
+  }
+
+  /// All queries share one file, so all are synced while any is durable.
+  private void updateSyncing() {
+    results.setSyncsChanges(
+        config.syncsChanges() || registry.all().stream().anyMatch(LiveQuery::isDurable));
+  }
+
   /// Starts a checkpoint of the results when it is due. Waits for one that has fallen behind, so
   /// that the WAL restarts before the next step.
   private void limitWal() {
     if (results.beginCheckpoint()) {
+      boolean syncsChanges = results.syncsChanges();
       checkpointer.submit(
           worker -> {
-            worker.checkpoint();
+            worker.checkpoint(syncsChanges);
             live.submit(engine -> engine.results.restartWal());
           });
     }
@@ -699,6 +717,7 @@ final class LiveEngine implements AutoCloseable {
       }
     }
     templates.all().forEach(QueryTemplate::resetCost);
+    updateSyncing();
     if (feed != null && tables.isEmpty() && registry.size() == 0) {
       feed.stop(); // Writers no longer need to record written keys.
       feed = null;

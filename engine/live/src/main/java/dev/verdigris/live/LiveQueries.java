@@ -73,7 +73,7 @@ public final class LiveQueries implements AutoCloseable {
     private volatile boolean failed;
 
     private Session() {
-      ResultTables.prepare(config.directory(), config.syncsChanges());
+      ResultTables.prepare(config.directory());
       live = new LiveThread(this::engine, config.nanoClock(), this::onFailure);
       var memory = new RunMemory(MemoryPlan.PROCESS.limitBytes(MemoryUse.LIVE_RESULTS));
       runners =
@@ -91,6 +91,11 @@ public final class LiveQueries implements AutoCloseable {
 
     private LiveEngine engine() {
       return new LiveEngine(store, config, live, registry, runners);
+    }
+
+    /// Waits until the stored queries are in the registry.
+    private void awaitLoaded() {
+      live.call(_ -> true);
     }
 
     private void onFailure(Throwable cause) {
@@ -152,7 +157,7 @@ public final class LiveQueries implements AutoCloseable {
     }
     var opened = new LiveQueries(store, config);
     try {
-      opened.session.live.call(_ -> true); // Waits until the stored queries are loaded.
+      opened.session.awaitLoaded();
       return opened;
     } catch (BlockingReply.StoppedException failure) {
       opened.close();
@@ -171,8 +176,15 @@ public final class LiveQueries implements AutoCloseable {
         remainingNanos = closing.awaitNanos(remainingNanos);
       }
       if (!closed) {
-        session = new Session();
+        var reopened = new Session();
+        try {
+          reopened.awaitLoaded();
+        } finally {
+          session = reopened;
+        }
       }
+    } catch (BlockingReply.StoppedException _) {
+      // The new session has failed too, and has scheduled the next attempt.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -317,6 +329,29 @@ public final class LiveQueries implements AutoCloseable {
     return current.registry.addSubscriber(query, stream)
         ? new Subscription(query.id(), query.hash(), stream, query::columns)
         : null;
+  }
+
+  /// @throws SubscriptionRejectedException if live queries have stopped, so that a stored query may
+  ///     appear to be missing
+  public void requireAvailable() {
+    Session current = session;
+    if (current.failed || current.live.isEnded()) {
+      throw unavailable();
+    }
+  }
+
+  /// Makes a query survive a power failure, for a subscriber that cannot start over. Does nothing if
+  /// there is no such query.
+  ///
+  /// Once a client has received a change that the disk then loses, no later change can correct its
+  /// result. While a durable query exists, changes are therefore synced before they are published.
+  public void makeDurable(UUID id) {
+    Session current = session;
+    LiveQuery query = current.registry.find(id);
+    if (query != null && !query.isDurable()) {
+      query.markDurable();
+      current.live.submit(LiveEngine::startSyncing);
+    }
   }
 
   /// Subscribes to the updates of a replicated table.

@@ -39,6 +39,7 @@ final class LiveQuery {
   private volatile long pauseNanos;
   private volatile double cost;
   private volatile boolean hasUnpublishedMoves;
+  private volatile boolean isDurable;
 
   private List<SqlValue> routingValues = List.of();
   private long lastRow;
@@ -101,6 +102,15 @@ final class LiveQuery {
   /// Returns whether a stored row has ever moved without a change being published.
   boolean hasUnpublishedMoves() {
     return hasUnpublishedMoves;
+  }
+
+  /// Returns whether the query must survive a power failure.
+  boolean isDurable() {
+    return isDurable;
+  }
+
+  void markDurable() {
+    isDurable = true;
   }
 
   /// Returns the client that created the query.

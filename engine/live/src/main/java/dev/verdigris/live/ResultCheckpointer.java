@@ -37,8 +37,10 @@ final class ResultCheckpointer implements WorkerPool.Resources {
     connection = ResultTables.writer(directory);
   }
 
-  void checkpoint() {
+  /// @param syncsChanges see [ResultWriter#syncsChanges]
+  void checkpoint(boolean syncsChanges) {
     try {
+      ResultTables.setSynchronous(connection, syncsChanges);
       connection.checkpoint(Checkpoint.Mode.PASSIVE);
       // If the error persists, the live thread will encounter and handle it.
     } catch (SqliteException failure) {

@@ -78,7 +78,7 @@ final class ResultTables {
     return BOOT == CLOSED;
   }
 
-  /// Returns whether the file was [prepared][#prepare] to sync every change.
+  /// Returns whether the file is marked as one to which every change is synced.
   static boolean syncsChanges(Connection connection) {
     return queryLong(connection, "PRAGMA application_id") == SYNCED;
   }
@@ -95,9 +95,7 @@ final class ResultTables {
 
   /// Ensures that a readable database exists. One that may be corrupt is discarded with its
   /// subscriptions, and its clients must subscribe again from the start.
-  ///
-  /// @param syncsChanges see [LiveConfig#syncsChanges]
-  static void prepare(Path directory, boolean syncsChanges) {
+  static void prepare(Path directory) {
     try (Connection connection = writer(directory)) {
       long state = queryLong(connection, "PRAGMA application_id");
       if (state == CLOSED
@@ -105,7 +103,7 @@ final class ResultTables {
           || state == BOOT
           || state == OPEN && ChangeJournal.isIntact(directory)) {
         ChangeJournal.prepare(directory);
-        mark(connection, syncsChanges ? SYNCED : OPEN);
+        mark(connection, state == SYNCED ? SYNCED : OPEN);
         connection.exec(
             "SELECT (SELECT count(*) FROM query), "
                 + "(SELECT max(query) FROM row), (SELECT max(query) FROM change)");
@@ -132,7 +130,7 @@ final class ResultTables {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete the stored live query results", e);
     }
-    prepare(directory, syncsChanges);
+    prepare(directory);
   }
 
   private static void remove(Path directory) throws IOException {
@@ -170,20 +168,43 @@ final class ResultTables {
     }
   }
 
-  /// Records the state. On return, it and all earlier writes are durable in the main database file.
-  private static void mark(Connection connection, int state) {
-    connection.exec("PRAGMA synchronous = FULL");
+  /// Starts or stops syncing the commits of a writer, and marks the file accordingly. No other
+  /// connection may be running a checkpoint.
+  ///
+  /// A file that is marked as synced must have no unsynced page. The switch therefore passes through
+  /// a state in which the whole file is on disk, but would be discarded after a power failure.
+  ///
+  /// @return false if readers have prevented the switch. The writer then syncs its commits
+  static boolean trySetSynced(Connection writer, boolean isSynced) {
+    if (!mark(writer, OPEN)) {
+      return false;
+    }
+    if (isSynced) {
+      writer.exec("PRAGMA application_id = " + SYNCED);
+    }
+    setSynchronous(writer, isSynced);
+    return true;
+  }
+
+  static void setSynchronous(Connection connection, boolean syncsChanges) {
+    connection.exec(
+        "PRAGMA synchronous = " + (syncsChanges ? "FULL" : syncsWrites() ? "NORMAL" : "OFF"));
+  }
+
+  /// Records the state.
+  ///
+  /// @return whether it and all earlier writes are durable in the main database file
+  private static boolean mark(Connection connection, int state) {
+    setSynchronous(connection, true);
     connection.exec("PRAGMA application_id = " + state);
-    connection.checkpoint(Checkpoint.Mode.TRUNCATE);
+    return connection.checkpoint(Checkpoint.Mode.TRUNCATE).complete();
   }
 
   static Connection writer(Path directory) {
     Connection connection = Connection.open(file(directory), OpenMode.READ_WRITE_CREATE);
     try {
       connection.busyTimeout(BUSY_TIMEOUT);
-      connection.exec(
-          "PRAGMA synchronous = "
-              + (syncsChanges(connection) ? "FULL" : syncsWrites() ? "NORMAL" : "OFF"));
+      setSynchronous(connection, syncsChanges(connection));
       connection.exec("PRAGMA journal_mode = WAL"); // For a new file, [#mark] makes this durable.
       connection.exec("PRAGMA wal_autocheckpoint = 0"); // See [ResultCheckpointer].
       connection.exec("PRAGMA journal_size_limit = " + ResultCheckpointer.WAL_FILE_BYTES);

@@ -45,9 +45,6 @@ final class ResultWriter implements AutoCloseable {
   private final PreparedStatements sql;
   private final ChangeJournal journal;
 
-  /// Whether changes bypass the journal, which does not survive a power failure.
-  private final boolean syncsChanges;
-
   private final List<BufferedRow> bufferedRows = new ArrayList<>();
   private final List<BufferedChange> bufferedChanges = new ArrayList<>();
 
@@ -56,6 +53,11 @@ final class ResultWriter implements AutoCloseable {
 
   /// The queries that have changes in the open transaction.
   private final List<LiveQuery> uncommitted = new ArrayList<>();
+
+  private boolean syncsChanges;
+
+  /// Whether the last [#setSyncsChanges] is incomplete.
+  private boolean isSwitching;
 
   private boolean hasUnjournaledChanges;
   private boolean inTransaction;
@@ -339,6 +341,25 @@ final class ResultWriter implements AutoCloseable {
       }
     }
     bufferedChanges.clear();
+  }
+
+  /// Returns whether commits are synced to disk. Changes then bypass the journal, which does not
+  /// survive a power failure.
+  boolean syncsChanges() {
+    return syncsChanges;
+  }
+
+  /// Starts or stops syncing, and commits pending writes if it does. A checkpoint or a reader can
+  /// prevent the switch, so the caller must repeat this periodically.
+  void setSyncsChanges(boolean isWanted) {
+    if (isCheckpointing || (isWanted == syncsChanges && !isSwitching)) {
+      return;
+    }
+    commit();
+    connection.busyTimeout(ResultCheckpointer.READER_WAIT);
+    isSwitching = !ResultTables.trySetSynced(connection, isWanted);
+    connection.busyTimeout(ResultTables.BUSY_TIMEOUT);
+    syncsChanges = isWanted || isSwitching;
   }
 
   /// Returns whether all appended changes would survive a process crash without a commit.

@@ -3,6 +3,8 @@ package dev.verdigris.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.database.Store;
+import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,6 +119,52 @@ class LiveLifecycleTest {
     LiveNode recovered = open(copy);
     assertThat(recovered.live().subscribeExisting(id, new Start.Rows())).isNull();
     assertThat(recovered.subscribe(ALL).lines()).hasSize(5);
+  }
+
+  @Test
+  void durableQuerySurvivesHostCrashAndContinuesItsChangeIds() throws IOException {
+    UUID id = subscribeAndWriteTwoChanges();
+    var subscriber = node.subscribeExisting(id, new Start.After(2));
+    node.live().makeDurable(id);
+    node.write("INSERT INTO tests VALUES (4, 'd')");
+    assertThat(subscriber.lines()).hasSize(1);
+    Path copy = copyAsIfKilled();
+    Files.delete(ChangeJournal.file(copy.resolve("live-1"))); // It is never synced.
+    try (Store store = TestStores.open(copy.resolve("1.db"), 1, List.of(LiveNode.SCHEMA))) {
+      TestStores.write(store, "DELETE FROM tests WHERE id = 4"); // as if that write was lost
+    }
+
+    LiveNode recovered = open(copy);
+
+    assertThat(recovered.subscribeExisting(id, new Start.After(3)).lines())
+        .containsExactly("{\"change\":[\"delete\",4,[4,\"d\"],4]}");
+    assertThat(syncsChanges(recovered)).isTrue();
+  }
+
+  @Test
+  void syncingStartsOnceReadersAllowItAndEndsWithTheLastDurableQuery() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
+    try (Connection reader = ResultTables.reader(node.results())) {
+      reader.exec("BEGIN; SELECT * FROM query");
+      node.live().makeDurable(subscriber.subscription().id());
+      node.live().awaitPublished();
+      assertThat(syncsChanges(node)).as("while pages may be unsynced").isFalse();
+    }
+    node.advanceClock(Duration.ofSeconds(1));
+    node.live().awaitPublished();
+    assertThat(syncsChanges(node)).isTrue();
+
+    subscriber.close();
+    node.advanceClock(LiveConfig.IDLE_TIMEOUT_DEFAULT);
+    node.live().awaitPublished();
+    assertThat(syncsChanges(node)).isFalse();
+  }
+
+  private static boolean syncsChanges(LiveNode node) {
+    try (Connection results = ResultTables.reader(node.results())) {
+      return ResultTables.syncsChanges(results);
+    }
   }
 
   @Test

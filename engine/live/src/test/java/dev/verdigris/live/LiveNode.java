@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A store with live queries, for tests. Its clock advances only through [#advanceClock].
 final class LiveNode implements AutoCloseable {
-  private static final String SCHEMA =
+  static final String SCHEMA =
       """
       CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT);
       CREATE TABLE parent(id INTEGER PRIMARY KEY NOT NULL, name TEXT);

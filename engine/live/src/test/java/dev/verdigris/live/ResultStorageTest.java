@@ -112,7 +112,7 @@ class ResultStorageTest {
 
   @Test
   void findsBufferedRowsWithEqualKeys() {
-    ResultTables.prepare(directory, false);
+    ResultTables.prepare(directory);
     try (var results = new ResultWriter(directory)) {
       byte[] a = {'1'};
       byte[] b = {'2'};
@@ -128,7 +128,7 @@ class ResultStorageTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void oversizedWalDelaysWriterAndIsTruncated() throws IOException {
-    ResultTables.prepare(directory, false);
+    ResultTables.prepare(directory);
     try (var results = new ResultWriter(directory)) {
       var cells = new byte[1 << 20];
       for (int row = 1; row <= 40; row++) {
@@ -147,7 +147,7 @@ class ResultStorageTest {
 
   /// Leaves the files of a crashed process: one query, whose journal has changes with these IDs.
   private void crashWithJournal(long committedChanges, long... journaledIds) {
-    ResultTables.prepare(directory, false);
+    ResultTables.prepare(directory);
     UUID id = UUID.randomUUID();
     try (var results = new ResultWriter(directory)) {
       results.complete(results.create(id, ALL, new byte[] {'\n'}));
@@ -164,7 +164,7 @@ class ResultStorageTest {
   }
 
   private List<ResultWriter.StoredQuery> recover() {
-    ResultTables.prepare(directory, false);
+    ResultTables.prepare(directory);
     try (var results = new ResultWriter(directory)) {
       return results.load();
     }

@@ -147,6 +147,7 @@ final class SubscriptionHandler {
           }
           Subscription subscription = query == null ? null : live.subscribeExisting(id, start);
           if (subscription == null) {
+            live.requireAvailable(); // Clients take a 404 as final.
             throw HttpStatusException.json(
                 ErrorCode.NOT_FOUND, "could not find subscription with id " + id);
           }
@@ -245,6 +246,10 @@ final class SubscriptionHandler {
     boolean isStreaming = false;
     try {
       Subscription subscription = opener.get();
+      // A heartbeat marks Verdigris's clients and browsers. Unlike Corrosion's, they start over.
+      if (heartbeat.isZero()) {
+        live.makeDurable(subscription.id());
+      }
       if (!ReplicationWaits.after(exchange.head()).isEmpty()) {
         permit.close();
         awaitCurrent(subscription, deadline);

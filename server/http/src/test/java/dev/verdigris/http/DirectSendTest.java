@@ -21,7 +21,8 @@ class DirectSendTest {
         var client =
             StreamClient.post(
                 node,
-                SubscriptionHandler.PATH,
+                SubscriptionHandler.PATH
+                    + "?heartbeat=60", // Otherwise each event waits for the disk.
                 "\"SELECT id, hex(zeroblob(" + TEXT_CHARS / 2 + ")) FROM tests\"")) {
       assertThat(client.next(2).getLast()).startsWith("{\"eoq\"");
       for (int id = 1; id <= EVENTS; id++) {

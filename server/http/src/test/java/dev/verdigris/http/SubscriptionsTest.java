@@ -2,9 +2,12 @@ package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests `/v1/subscriptions`. Case numbers are explained in [TransactionsTest].
@@ -25,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SubscriptionsTest {
   private static final String ALL = "\"SELECT * FROM tests\"";
   private static final String COLUMNS = "{\"columns\":[\"id\",\"text\"]}";
+
+  /// The `application_id` of stored results that survive a power failure.
+  private static final int SYNCED_FILE = 4;
 
   private HttpNode node;
 
@@ -45,6 +52,32 @@ class SubscriptionsTest {
 
   private StreamClient subscribe(String query, String body) {
     return StreamClient.post(node, SubscriptionHandler.PATH + query, body);
+  }
+
+  @Test
+  void resumeWhileLiveQueriesAreStoppedGets503InsteadOf404() {
+    try (StreamClient client = subscribe("", ALL)) {
+      String target = "/v1/subscriptions/" + client.header("corro-query-id") + "?from=0";
+      node.live.close();
+
+      assertThat(node.send(HttpRequest.newBuilder(node.uri(target))).statusCode()).isEqualTo(503);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "?heartbeat=60, false"})
+  void changesAreSyncedOnlyForClientsWithoutHeartbeat(String options, boolean isSynced) {
+    Path file = node.directory.resolve("subscriptions/live.db");
+    try (StreamClient client = subscribe(options, ALL);
+        Connection results = Connection.open(file, OpenMode.READ_ONLY)) {
+      client.next(3);
+      HttpNode.await()
+          .until(
+              () -> {
+                node.live.awaitPublished();
+                return isSynced == (results.query("PRAGMA application_id").number() == SYNCED_FILE);
+              });
+    }
   }
 
   private static String row(int row, int id, String text) {
