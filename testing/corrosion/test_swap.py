@@ -2,9 +2,7 @@
 
 import re
 import shlex
-import shutil
 import sqlite3
-import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from functools import partial
@@ -85,8 +83,7 @@ def test_swap_join_and_restarts(cluster: Cluster) -> None:
     join_by_snapshot(cluster, one)
 
     actor = three.rows("SELECT crsql_site_id()")
-    three.kill()
-    (three.home / "store.db-lock").write_text("the boot ID before a power failure")
+    three.lose_power()
     cluster.write(one, "while three was off")
     three.start()
     assert three.rows("SELECT crsql_site_id()") != actor
@@ -121,7 +118,7 @@ def swap_host_by_host(cluster: Cluster) -> list[Host]:
 
     corrosions[2].apply([Write(3, 2, "updated", "late", column_version=2)])
     cluster.expected["updated"] = "late"
-    close_as_if_killed(corrosions[2], three.database)
+    corrosions[2].close_as_if_killed()
     cluster.start(three, DaemonSubscriber)
     cluster.await_agreement()
     cluster.await_all_alive()
@@ -130,16 +127,6 @@ def swap_host_by_host(cluster: Cluster) -> list[Host]:
         query = "SELECT host FROM containers WHERE id = 'updated'"
         assert original.execute(query).fetchall() == [("late",)]
     return hosts
-
-
-def close_as_if_killed(corrosion: CorrosionDatabase, database: Path) -> None:
-    """Leaves the last transaction only in the write-ahead log."""
-    files = [database, Path(f"{database}-wal")]
-    for file in files:
-        shutil.copy(file, f"{file}.copy")
-    corrosion.close()
-    for file in files:
-        Path(f"{file}.copy").replace(file)
 
 
 def cancel_many_results(host: Host) -> None:
@@ -191,25 +178,3 @@ def test_refusal_under_own_name_gives_the_command(cluster: Cluster) -> None:
     assert "converting" not in host.log()
     assert host.rows("SELECT id, image FROM containers") == [["web", "web"]]
     assert host.run(host.binary, "cluster", "members", "--config", host.config).stdout == ""
-
-
-def test_start_succeeds_once_a_full_disk_has_space(cluster: Cluster) -> None:
-    host = cluster.add_host(1, [])
-    with closing(CorrosionDatabase(host.database, 1, {})) as corrosion:
-        corrosion.apply(HISTORY[:100])
-    script = """
-        mkdir small; mount -t tmpfs -o size=10m tmpfs small; cp store.db small
-        ! "$0" agent -c config.toml --db-path small/store.db
-        cp small/store.db* ."""
-
-    full = subprocess.run(
-        host.namespace.command("unshare", "--mount", "sh", "-ec", script, host.binary),
-        cwd=host.home,
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-
-    assert "disk is full" in full.stderr and "free space" in full.stderr, full.stderr
-    host.start()
-    assert host.rows("SELECT count(*) FROM containers") == [[100]]

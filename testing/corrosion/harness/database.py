@@ -1,6 +1,7 @@
 """Writes databases in the format of Corrosion 1.x, without running Corrosion."""
 
 import json
+import shutil
 import sqlite3
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -52,7 +53,7 @@ class CorrosionDatabase:
     def __init__(self, path: Path, actor: int, members: dict[int, str]) -> None:
         self._db = sqlite3.connect(path)
         self._db.executescript("PRAGMA journal_mode = WAL;" + SCHEMA + _METADATA)
-        self._actor = actor
+        self._path, self._actor = path, actor
         with self._db:
             self._db.execute("INSERT INTO crsql_site_id VALUES (?, 0)", [site_id(actor)])
             self._db.executemany(
@@ -90,5 +91,17 @@ class CorrosionDatabase:
                 [key, column, column_version, write.version, ordinal, seq],
             )
 
+    def checkpoint(self) -> None:
+        self._db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+
     def close(self) -> None:
         self._db.close()
+
+    def close_as_if_killed(self) -> None:
+        """Leaves the last transaction only in the write-ahead log."""
+        files = [self._path, Path(f"{self._path}-wal")]
+        for file in files:
+            shutil.copy(file, f"{file}.copy")
+        self.close()
+        for file in files:
+            Path(f"{file}.copy").replace(file)

@@ -5,6 +5,7 @@ import os
 import socket
 import subprocess
 import threading
+import uuid
 from pathlib import Path
 from typing import Any
 
@@ -50,6 +51,7 @@ class Host:
         self.config = self.home / "config.toml"
         self.binary = self.home / "daemon-corrosion"
         self._token = token
+        self._boot_command: list[str | Path] = []
         self._process: subprocess.Popen[bytes] | None = None
         self._connection: Connection | None = None
         self._connecting = threading.Lock()
@@ -79,7 +81,9 @@ class Host:
     def launch(self) -> None:
         with (self.home / "log").open("a") as log:
             self._process = subprocess.Popen(
-                self.namespace.command(self.binary, "agent", "-c", self.config),
+                self.namespace.command(
+                    *self._boot_command, self.binary, "agent", "-c", self.config
+                ),
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -107,6 +111,15 @@ class Host:
         if self._process:
             self._process.kill()
             self._process.wait()
+
+    def lose_power(self) -> None:
+        """Kills the node, and loses a file that it never syncs. It will see a new boot ID."""
+        self.kill()
+        (self.home / "subscriptions/store.db/live.journal").unlink()
+        boot_id = self.home / "boot_id"
+        boot_id.write_text(f"{uuid.uuid4()}\n")
+        script = 'mount --bind "$0" /proc/sys/kernel/random/boot_id; exec "$@"'
+        self._boot_command = ["unshare", "--mount", "sh", "-ec", script, boot_id]
 
     def request(self, path: str, body: Any = None) -> Response:
         with self._connecting:

@@ -76,10 +76,12 @@ public final class CorrosionConversion {
     return Timestamp.ofUnixNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano());
   }
 
+  /// Logs the first count at once, and then at most one report per [#LOG_INTERVAL].
   private static final class ProgressLog implements ImportProgress {
     private final System.Logger log;
     private final Consumer<String> status;
     private long loggedNanos = System.nanoTime();
+    private boolean hasLoggedCount;
 
     ProgressLog(System.Logger log, Consumer<String> status) {
       this.log = log;
@@ -89,7 +91,8 @@ public final class CorrosionConversion {
     @Override
     public void report(String stage, long done) {
       long now = System.nanoTime();
-      if (now - loggedNanos >= LOG_INTERVAL.toNanos()) {
+      if ((done > 0 && !hasLoggedCount) || now - loggedNanos >= LOG_INTERVAL.toNanos()) {
+        hasLoggedCount |= done > 0;
         loggedNanos = now;
         log.log(Level.INFO, "conversion continues stage={0} done={1}", stage, Long.toString(done));
         status.accept("converting the Corrosion database");

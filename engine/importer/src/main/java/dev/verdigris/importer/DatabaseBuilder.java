@@ -74,6 +74,7 @@ final class DatabaseBuilder {
             source, sites, owner, replicated.stream().map(SourceTable::clock).toList(), notes);
     checkpoint.restoreNotes();
     var tally = new ImportTally(versionVector, checkpoint, now, progress, notes);
+    tally.reportKeptRows();
     try (var importer = MetadataImporter.begin(target, owner, ImportCheckpoint.SCHEMA)) {
       target.set(Setting.TRIGGERS, false);
       checkpoint.once("schema", () -> createTables(objects, replicated, importer));

@@ -108,6 +108,13 @@ final class ImportTally {
     counters.increment(Note.UNNORMALIZED_KEY.name());
   }
 
+  /// Reports the work of an earlier attempt, if there was one.
+  void reportKeptRows() {
+    if (counters.get(ROWS) > 0) {
+      progress.report("rows kept from the last attempt", counters.get(ROWS));
+    }
+  }
+
   void countRow() {
     if (counters.get(NEXT_SEQ) >= IMPORT_VERSION_SEQS) {
       counters.increment(CLOSED_VERSIONS);

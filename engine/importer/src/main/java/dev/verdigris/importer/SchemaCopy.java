@@ -152,6 +152,9 @@ final class SchemaCopy {
     try {
       target.exec(sql);
     } catch (SqliteException e) {
+      if (e.isDiskError() || !target.inTransaction()) {
+        throw e;
+      }
       notes.add(
           "the " + type + " " + Source.quoted(name) + " could not be created: " + e.message());
     }

@@ -3,11 +3,15 @@ package dev.verdigris.importer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.crr.reap.Reaper;
+import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.ReplicaConfig;
@@ -138,6 +142,35 @@ class InPlaceImportTest {
     }
 
     assertThat(List.of(query(database(), ROWS), query(other, ROWS))).containsOnly("1new 3old 4old");
+  }
+
+  @Test
+  void hostThatIsSwappedAfterTombstonesWereCollectedKeepsOnlyItsUnsentRows() throws IOException {
+    Path late = directory.resolve("late.db");
+    try (CorrosionFile file = create(database(), ONE, 2, "'old'")) {
+      file.exec("DELETE FROM t WHERE id = 2");
+      file.exec(
+          "UPDATE t__crsql_clock SET col_name = '-1', col_version = 2, db_version = 2, seq = 0"
+              + " WHERE key = 2");
+    }
+    try (CorrosionFile file = create(late, TWO, 3, "'old'")) {
+      file.exec("INSERT INTO crsql_site_id (site_id, ordinal) VALUES (x'%s', 1)".formatted(ONE));
+      file.exec("UPDATE t__crsql_clock SET site_id = 1 WHERE key < 3");
+    }
+    convert(database(), ImportProgress.NONE);
+    convert(late, ImportProgress.NONE);
+
+    try (Replica one = open(database());
+        Replica two = open(late)) {
+      Reaper.Rules all = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
+      assertThat(one.reap(all) + one.reap(all)).isOne();
+      new KeyComparison(
+              new Effect.CompareKeys(one.actor(), GcHorizon.EMPTY), two.localRows(_ -> {}))
+          .run(request -> one.verify(request, _ -> {}));
+      sendOwnVersions(two, one);
+    }
+
+    assertThat(List.of(query(database(), ROWS), query(late, ROWS))).containsOnly("1old 3old");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.verdigris.node.storage;
 
+import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.files.FileProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,7 +71,15 @@ public final class DatabaseLock implements AutoCloseable {
 
   /// Records that a node is using the database until this lock is closed.
   public void markRunning() throws IOException {
-    write(boot());
+    try {
+      write(boot());
+    } catch (IOException failure) {
+      throw new IOException(
+          "cannot write the lock file of the database: "
+              + FailureReason.of(failure)
+              + "; check the disk of db.path and its free space",
+          failure);
+    }
     clearOnClose = true;
   }
 
