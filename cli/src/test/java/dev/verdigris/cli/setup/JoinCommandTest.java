@@ -2,6 +2,7 @@ package dev.verdigris.cli.setup;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
@@ -68,6 +69,21 @@ class JoinCommandTest {
   void initNamesTheCommandThatOpensTheConsole() {
     String[] init = {"init", "--no-start", "--advertise", "127.0.0.1:1", "--api-addr", "0.0.0.0:2"};
     assertThat(execute("a", 0, init).err()).contains("`verdigris console`");
+  }
+
+  @Test
+  @Tag("long")
+  void secondNodeCannotUseTheSamePkiDirectory() throws Exception {
+    setUp("a", "init");
+    start("a");
+    var variables = new HashMap<>(NO_FIXED_PORTS);
+    variables.put("VERDIGRIS__DB__PATH", directory.resolve("other/state.db").toString());
+    variables.put("VERDIGRIS__ADMIN__UDS_PATH", directory.resolve("other.sock").toString());
+    variables.put("VERDIGRIS__GOSSIP__BIND_ADDR", "127.0.0.1:" + freePort());
+    variables.put("VERDIGRIS__API__BIND_ADDR", "127.0.0.1:0");
+
+    assertThatThrownBy(() -> agents.put("b", Agent.start(Config.load(config("a"), variables))))
+        .hasMessageContainingAll("another node is using", "pki.directory");
   }
 
   @Test

@@ -69,7 +69,9 @@ public final class NodeSupervisor implements AutoCloseable {
         current.termination().await();
       } while (failure() == null && restartAsNewActor());
     } catch (NodeException problem) {
-      fail(new NodeException("cannot restart as a new actor: " + FailureReason.of(problem), problem));
+      fail(
+          new NodeException(
+              "cannot restart as a new actor: " + FailureReason.of(problem), problem));
     } catch (Throwable bug) { // nothing else would report it: this is the root of the thread
       fail(bug);
     }

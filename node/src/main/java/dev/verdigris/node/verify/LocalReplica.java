@@ -94,8 +94,7 @@ final class LocalReplica {
       }
       return response;
     } catch (StoreException | SqliteException | InvariantViolationError failure) {
-      return new VerifyResponse.Failed(
-          VerifyResponse.Cause.ERROR, FailureReason.of(failure));
+      return new VerifyResponse.Failed(VerifyResponse.Cause.ERROR, FailureReason.of(failure));
     }
   }
 

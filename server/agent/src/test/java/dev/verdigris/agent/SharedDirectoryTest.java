@@ -34,7 +34,8 @@ class SharedDirectoryTest {
     try (Agent a = start("a", "");
         Stream<Path> files = Files.walk(directory)) {
       subscribe(a);
-      assertThat(files.filter(Files::isRegularFile).map(file -> directory.relativize(file).toString()))
+      assertThat(
+              files.filter(Files::isRegularFile).map(file -> directory.relativize(file).toString()))
           .contains("subscriptions/a.db/live.db")
           .allMatch(name -> name.contains("a.db"));
       assertThat(directory.resolve("spill/a.db")).isDirectory();

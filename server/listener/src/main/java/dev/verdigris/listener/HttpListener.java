@@ -91,8 +91,7 @@ public final class HttpListener implements AutoCloseable {
           try {
             return open(address, tls);
           } catch (IOException failure) {
-            throw new IOException(
-                errorMessage.apply(address, FailureReason.of(failure)), failure);
+            throw new IOException(errorMessage.apply(address, FailureReason.of(failure)), failure);
           }
         };
     try {

@@ -74,7 +74,11 @@ class ScheduledBackupsTest {
 
   private List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(backupDirectory)) {
-      return files.map(file -> file.getFileName().toString()).filter(name -> !name.equals(".state-lock")).sorted().toList();
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> !name.equals(".state-lock"))
+          .sorted()
+          .toList();
     }
   }
 
