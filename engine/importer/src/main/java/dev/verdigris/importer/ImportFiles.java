@@ -29,7 +29,7 @@ record ImportFiles(Path target) implements AutoCloseable {
     return sibling(target, INFIX + "-progress");
   }
 
-  /// Starts anew with empty files, which expose the data to no more users than `source` does.
+  /// Starts again with empty files, which expose the data to no more users than `source` does.
   void reset(Path source) throws IOException {
     close();
     var view = Files.getFileAttributeView(source, PosixFileAttributeView.class);

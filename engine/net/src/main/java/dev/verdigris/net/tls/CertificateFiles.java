@@ -1,6 +1,5 @@
 package dev.verdigris.net.tls;
 
-import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException.Code;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Sequence;
@@ -318,7 +318,7 @@ public final class CertificateFiles {
     return switch (failure) {
       case NoSuchFileException _ -> "no such file or directory";
       case AccessDeniedException _ -> "permission denied";
-      default -> FailureReason.of(failure);
+      default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     };
   }
 

@@ -1,6 +1,5 @@
 package dev.verdigris.net.tls;
 
-import dev.verdigris.net.FailureReason;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -69,9 +69,9 @@ public final class CertificateValidator {
     Throwable reason = rootCause(rejection);
     return switch (reason) {
       case CertificateExpiredException _ ->
-          "it has expired (" + FailureReason.of(reason) + "); this node's clock reads " + now;
+          "it has expired (" + reason.getMessage() + "); this node's clock reads " + now;
       case CertificateNotYetValidException _ ->
-          "it is not valid yet (" + FailureReason.of(reason) + "); this node's clock reads " + now;
+          "it is not valid yet (" + reason.getMessage() + "); this node's clock reads " + now;
       default -> describe(reason);
     };
   }
@@ -85,7 +85,7 @@ public final class CertificateValidator {
     return unknown
         ? "it is not signed by a CA in gossip.tls.ca_file, or its file lacks an intermediate"
             + " certificate"
-        : FailureReason.of(reason);
+        : Objects.requireNonNullElse(reason.getMessage(), reason.toString());
   }
 
   /// Returns the reasons, other than validity dates, why peers with the same CAs would reject this
