@@ -37,7 +37,7 @@ final class AccuracyCommand extends ReportCommand {
       names = "--products",
       paramLabel = "PRODUCT",
       split = ",",
-      description = "The products to run, of ${COMPLETION-CANDIDATES} (default: both).")
+      description = "The products to run, of ${COMPLETION-CANDIDATES} (default: all).")
   private @Nullable Set<Product> products;
 
   @Option(
@@ -51,6 +51,12 @@ final class AccuracyCommand extends ReportCommand {
       paramLabel = "FILE",
       description = "The launcher of the Verdigris to measure (default: this build's).")
   private @Nullable Path verdigris;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "FILE",
+      description = "The launcher of a second Verdigris to measure, such as the previous release.")
+  private @Nullable Path baseline;
 
   @Option(
       names = "--testbeds",
@@ -77,6 +83,7 @@ final class AccuracyCommand extends ReportCommand {
     Integer size = hosts;
     FleetPlan fleet = size == null ? null : validated(() -> new FleetPlan(size));
     require(fleet == null || faults == null, "--hosts cannot be combined with --faults");
+    require(fleet == null || baseline == null, "--hosts cannot be combined with --baseline");
     Set<Product> selected = products == null ? EnumSet.allOf(Product.class) : products;
     if (directory == null) {
       List<String> arguments = new ArrayList<>(spec.commandLine().getParseResult().originalArgs());
@@ -90,6 +97,9 @@ final class AccuracyCommand extends ReportCommand {
     programs.put(
         Product.VERDIGRIS,
         verdigris == null ? Path.of(System.getProperty(JavaCommand.LAUNCHER)) : verdigris);
+    if (baseline != null) {
+      programs.put(Product.BASELINE, baseline);
+    }
     if (consul != null) {
       programs.put(Product.CONSUL, consul);
     }

@@ -14,6 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 
 /// Injects the faults into each product's clusters. All clusters run at the same time, each at its
@@ -28,6 +31,7 @@ public final class AccuracyBench {
   private final Map<Product, Path> programs;
   private final Consumer<String> progress;
   private final Map<Product, String> versions = new EnumMap<>(Product.class);
+  private final ReadWriteLock cpu = new ReentrantReadWriteLock(true);
 
   /// @param programs the executable of each product that runs
   public AccuracyBench(Path directory, Map<Product, Path> programs, Consumer<String> progress) {
@@ -82,11 +86,7 @@ public final class AccuracyBench {
       }
       started.await();
       for (Fault fault : faults.stream().filter(each -> each.appliesTo(product)).toList()) {
-        Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        Score score = fault.measure(testbed);
-        scores.put(fault, score);
-        progress.accept(
-            "%s %s, %s: %s".formatted(start, name, fault.title, AccuracyReport.format(score)));
+        scores.put(fault, measure(fault, testbed, name));
       }
       return new AccuracyReport.Result(product, version, scores, null);
     } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -96,6 +96,21 @@ public final class AccuracyBench {
       if (testbed != null) {
         copyLogs(testbed);
       }
+    }
+  }
+
+  private Score measure(Fault fault, Testbed testbed, String name)
+      throws IOException, InterruptedException {
+    Lock turn = fault.group == Group.STARTS ? cpu.writeLock() : cpu.readLock();
+    turn.lockInterruptibly();
+    try {
+      Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+      Score score = fault.measure(testbed);
+      progress.accept(
+          "%s %s, %s: %s".formatted(start, name, fault.title, AccuracyReport.format(score)));
+      return score;
+    } finally {
+      turn.unlock();
     }
   }
 

@@ -52,7 +52,7 @@ public final class AccuracyReport implements Report {
   private final List<Row> totals = new ArrayList<>();
 
   /// @param plans the faults of each testbed
-  /// @param results one for each product, with Verdigris first
+  /// @param results one for each product, in the order of [Product]
   AccuracyReport(ReportHeader header, List<List<Fault>> plans, List<Result> results) {
     this.header = header;
     this.plans = List.copyOf(plans);
@@ -105,13 +105,15 @@ public final class AccuracyReport implements Report {
             score.dead());
   }
 
-  /// Compares the products. It has no lines unless both completed the run.
+  /// Compares Verdigris with Consul. It has no lines unless both completed the run.
   private List<String> summary() {
-    if (results.size() < 2 || !isComplete()) {
-      return List.of();
-    }
     Result verdigris = results.getFirst();
     Result consul = results.getLast();
+    if (verdigris.product() != Product.VERDIGRIS
+        || consul.product() != Product.CONSUL
+        || !isComplete()) {
+      return List.of();
+    }
     double total = Objects.requireNonNullElse(verdigris.sum(faults), Score.ZERO).wrong();
     double baseline = Objects.requireNonNullElse(consul.sum(faults), Score.ZERO).wrong();
     var lines = new ArrayList<String>();

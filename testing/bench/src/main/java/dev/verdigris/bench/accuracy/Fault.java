@@ -36,7 +36,10 @@ public enum Fault {
   TTL_HANG(Group.TTL, "TTL check: a host hangs for 30 s"),
   SLOW_WRITE(Group.STORAGE, "an instance fails during a slow write"),
   FULL_DISK(Group.STORAGE, "two instances fail while a disk is full"),
-  STALLED_DISK(Group.STORAGE, "two instances fail while a disk is stalled");
+  STALLED_DISK(Group.STORAGE, "two instances fail while a disk is stalled"),
+  ROLLING_RESTART(Group.STARTS, "all five agents restart, one after another"),
+  THROTTLED_RESTART(Group.STARTS, "the agent restarts, and runs 10 % of the time for 30 s"),
+  SIMULTANEOUS_RESTART(Group.STARTS, "all five agents restart at once");
 
   private static final Set<Fault> HOST_DEATHS =
       Set.of(HOST_DEAD, MAJORITY_DEAD, TCP_HOST_DEAD, TTL_HOST_DEAD);
@@ -52,7 +55,7 @@ public enum Fault {
   }
 
   boolean appliesTo(Product product) {
-    return this != SLOW_WRITE || product == Product.VERDIGRIS;
+    return this != SLOW_WRITE || product.isVerdigris();
   }
 
   /// Injects the fault, repairs it and waits for right answers. The score includes that wait,
@@ -72,6 +75,7 @@ public enum Fault {
     } else if (this == ADDRESS_REUSED) {
       testbed.victim().instance.respondWith(Instance.Status.OK);
       testbed.victim().startAgent();
+      testbed.victim().setRunning(true);
       testbed.awaitRightAnswers();
     } else {
       testbed.repairNetwork();
@@ -98,11 +102,11 @@ public enum Fault {
       case INSTANCE -> failInstances(victims, 5);
       case TCP_INSTANCE, TTL_INSTANCE -> failInstances(victims, 15);
       case RESTART, TCP_RESTART, TTL_RESTART -> {
-        victim.stopAgent("TERM");
+        victim.stopAgent(Signal.TERM);
         victim.startAgent();
       }
       case AGENT_DEAD, TCP_AGENT_DEAD, TTL_AGENT_DEAD -> {
-        victim.stopAgent("KILL");
+        victim.stopAgent(Signal.KILL);
         sleep(20);
         victim.startAgent();
       }
@@ -139,12 +143,13 @@ public enum Fault {
         victim.resume();
       }
       case AGENT_DEAD_503 -> {
-        victim.stopAgent("KILL");
+        victim.stopAgent(Signal.KILL);
         respondWith503Later(victim);
         victim.startAgent();
       }
       case ADDRESS_REUSED -> {
-        victim.stopAgent("KILL");
+        victim.setRunning(false);
+        victim.stopAgent(Signal.KILL);
         victim.instance.respondWith(Instance.Status.NOT_FOUND);
         sleep(30);
       }
@@ -179,6 +184,13 @@ public enum Fault {
         failInstances(victims, 15);
         testbed.victimDisk.thaw();
       }
+      case ROLLING_RESTART -> testbed.restartAgentsInTurn();
+      case THROTTLED_RESTART -> {
+        victim.stopAgent(Signal.TERM);
+        victim.startAgent();
+        victim.throttleAgent(Duration.ofSeconds(30));
+      }
+      case SIMULTANEOUS_RESTART -> testbed.restartAgentsAtOnce();
     }
   }
 

@@ -11,7 +11,9 @@ enum Group {
   PARTIAL("partial failures", Check.HTTP),
   TCP("TCP checks", Check.TCP),
   TTL("TTL checks", Check.TTL),
-  STORAGE("storage faults", Check.HTTP);
+  STORAGE("storage faults", Check.HTTP),
+  /// Their scores depend on the free CPU time, so no other testbed has a fault meanwhile.
+  STARTS("starts", Check.HTTP);
 
   final String title;
   final Check check;

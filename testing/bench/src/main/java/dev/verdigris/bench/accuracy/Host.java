@@ -9,21 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// A network namespace with one agent and one instance, or with [several][#defineServices].
 final class Host {
-  private enum AgentState {
-    STOPPED,
-    /// Started or resumed, but has not responded to a DNS query yet.
-    STARTING,
-    RUNNING
-  }
-
   private static final int CONSUL_API_PORT = 8500;
   private static final int STOP_TIMEOUT_SECONDS = 30;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration THROTTLED_PAUSE = Duration.ofMillis(90);
+  private static final Duration THROTTLED_RUN = Duration.ofMillis(10);
   private static final int LOG_LINES_SHOWN = 15;
 
   /// Starts at 1; also the last byte of the address.
@@ -34,7 +28,7 @@ final class Host {
   final Namespace namespace;
   final Instance instance;
 
-  private final AtomicReference<AgentState> state = new AtomicReference<>(AgentState.STOPPED);
+  private volatile boolean isRunning = true;
   private List<String> command = List.of();
   private @Nullable Process agent;
   private volatile Check check = Check.HTTP;
@@ -128,7 +122,6 @@ final class Host {
 
   void startAgent() throws IOException, InterruptedException {
     agent = spawn(command);
-    state.set(AgentState.STARTING);
   }
 
   /// Waits until a started agent serves its API.
@@ -160,7 +153,6 @@ final class Host {
 
   /// Sends SIGKILL to the agent, if one has been started, without waiting for it to exit.
   void killAgent() {
-    state.set(AgentState.STOPPED);
     if (agent != null) {
       agent.destroyForcibly();
     }
@@ -182,42 +174,56 @@ final class Host {
   }
 
   /// Sends `TERM` or `KILL`, and waits for the agent to exit.
-  void stopAgent(String signal) throws IOException, InterruptedException {
-    state.set(AgentState.STOPPED);
-    signal(signal);
+  void stopAgent(Signal signal) throws IOException, InterruptedException {
+    signalAgent(signal);
+    awaitExit();
+  }
+
+  void awaitExit() throws IOException, InterruptedException {
     if (!agent().waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw failed("the agent did not exit within " + STOP_TIMEOUT_SECONDS + " s");
     }
   }
 
-  void pauseAgent() throws IOException, InterruptedException {
-    state.set(AgentState.STOPPED);
-    signal("STOP");
+  void pauseAgent() throws IOException {
+    signalAgent(Signal.STOP);
   }
 
-  void resumeAgent() throws IOException, InterruptedException {
-    signal("CONT");
-    state.set(AgentState.STARTING);
+  void resumeAgent() throws IOException {
+    signalAgent(Signal.CONT);
+  }
+
+  /// Lets the agent run for 10 of every 100 ms, as on a host whose CPU is busy with other work.
+  void throttleAgent(Duration duration) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < duration.toNanos()) {
+      pauseAgent();
+      Thread.sleep(THROTTLED_PAUSE);
+      resumeAgent();
+      Thread.sleep(THROTTLED_RUN);
+    }
   }
 
   /// Stops the agent and the instance. The kernel still accepts connections to both.
-  void hang() throws IOException, InterruptedException {
+  void hang() throws IOException {
+    isRunning = false;
     pauseAgent();
     instance.hang();
   }
 
-  void resume() throws IOException, InterruptedException {
+  void resume() throws IOException {
     instance.resume();
     resumeAgent();
+    isRunning = true;
   }
 
-  /// Returns false from when a fault stops or pauses the agent until it responds again.
-  boolean isExpectedToRespond() {
-    return state.get() == AgentState.RUNNING;
+  /// Returns whether the host's applications run, and so send queries. They do without an agent too.
+  boolean isRunning() {
+    return isRunning;
   }
 
-  void recordResponse() {
-    state.compareAndSet(AgentState.STARTING, AgentState.RUNNING);
+  void setRunning(boolean running) {
+    isRunning = running;
   }
 
   /// Sends a request to the agent's Consul API, with the admin token if the agent has one, and
@@ -239,8 +245,10 @@ final class Host {
     return new IOException(problem + "; log of host " + number + ":\n" + String.join("\n", tail));
   }
 
-  private void signal(String name) throws IOException, InterruptedException {
-    Isolation.execute("kill", "-s", name, String.valueOf(agent().pid()));
+  void signalAgent(Signal signal) throws IOException {
+    if (!signal.sendTo(agent().pid())) {
+      throw failed("cannot send SIG" + signal + " to the agent");
+    }
   }
 
   private Process agent() {

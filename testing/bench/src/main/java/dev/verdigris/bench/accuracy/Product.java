@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 /// A product under test, and how its cluster is set up.
 public enum Product {
   VERDIGRIS("Verdigris", 8787),
+  /// Another build of Verdigris, such as the previous release.
+  BASELINE("Baseline", 8787),
   CONSUL("Consul", 8301);
 
   private static final int CONSUL_SERVERS = 3;
@@ -24,10 +26,14 @@ public enum Product {
     this.gossipPort = gossipPort;
   }
 
+  boolean isVerdigris() {
+    return this != CONSUL;
+  }
+
   /// Starts an agent on each host, at most two at a time.
   void start(String program, List<Host> hosts) throws IOException, InterruptedException {
     switch (this) {
-      case VERDIGRIS -> startVerdigris(program, hosts);
+      case VERDIGRIS, BASELINE -> startVerdigris(program, hosts);
       case CONSUL -> startConsul(program, hosts);
     }
   }
@@ -43,6 +49,9 @@ public enum Product {
   String label(String version) {
     if (this == VERDIGRIS) {
       return title; // a build between two releases prints the number of the earlier one
+    }
+    if (this == BASELINE) {
+      return title + " (" + version + ")";
     }
     String label = version.replaceFirst("(?i)^" + title + " v?", title + " ");
     return label.equals("Consul 1.7.3") ? label + " (2020)" : label;

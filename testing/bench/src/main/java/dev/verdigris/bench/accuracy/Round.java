@@ -9,14 +9,14 @@ record Round(long nanos, List<Query> queries) {
   /// Sets of instances are bit sets.
   static final class Query {
     private final long usable;
-    private final boolean expectsResponse;
+    private final boolean isCounted;
     private volatile long returned;
     private volatile boolean hasResponse;
 
-    /// @param expectsResponse false if a fault has stopped or paused the agent
-    Query(long usable, boolean expectsResponse) {
+    /// @param isCounted false if the whole host is dead or hangs
+    Query(long usable, boolean isCounted) {
       this.usable = usable;
-      this.expectsResponse = expectsResponse;
+      this.isCounted = isCounted;
     }
 
     void respond(long instances) {
@@ -25,7 +25,7 @@ record Round(long nanos, List<Query> queries) {
     }
 
     boolean isCounted() {
-      return hasResponse || expectsResponse;
+      return isCounted;
     }
 
     boolean isRight() {

@@ -41,7 +41,7 @@ final class Sampler {
       int index = connections.size();
       DnsConnection connection = host.namespace.call(() -> new DnsConnection(DNS_PORT));
       connections.add(connection);
-      Thread.ofPlatform().daemon().start(() -> receive(host, index, connection));
+      Thread.ofPlatform().daemon().start(() -> receive(index, connection));
     }
     Thread.ofPlatform().daemon().start(() -> send(hosts, query));
   }
@@ -60,7 +60,7 @@ final class Sampler {
       List<Round.Query> queries =
           hosts.stream()
               .map(
-                  host -> new Round.Query(usableFrom.applyAsLong(host), host.isExpectedToRespond()))
+                  host -> new Round.Query(usableFrom.applyAsLong(host), host.isRunning()))
               .toList();
       rounds.add(new Round(System.nanoTime(), queries));
       for (DnsConnection connection : connections) {
@@ -74,11 +74,10 @@ final class Sampler {
     }
   }
 
-  private void receive(Host host, int index, DnsConnection connection) {
+  private void receive(int index, DnsConnection connection) {
     while (!isStopped) {
       try {
         Round round = rounds.get(connection.receive());
-        host.recordResponse();
         long returned = 0;
         for (int address : connection.addresses()) {
           returned |= 1L << (address & 0xff);

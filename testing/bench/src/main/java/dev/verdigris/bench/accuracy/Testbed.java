@@ -214,12 +214,13 @@ final class Testbed {
   /// Disconnects hosts before it kills their processes, so that no peer receives a reset.
   void kill(List<Host> victims) throws IOException, InterruptedException {
     for (Host host : victims) {
+      host.setRunning(false);
       host.pauseAgent();
     }
     partition(victims);
     for (Host host : victims) {
       host.instance.stop();
-      host.stopAgent("KILL");
+      host.stopAgent(Signal.KILL);
     }
   }
 
@@ -228,12 +229,34 @@ final class Testbed {
     for (Host host : victims) {
       host.instance.start();
       host.startAgent();
+      host.setRunning(true);
+    }
+  }
+
+  /// Restarts each agent when the answers are right again after the previous one.
+  void restartAgentsInTurn() throws IOException, InterruptedException {
+    for (Host host : hosts) {
+      host.stopAgent(Signal.TERM);
+      host.startAgent();
+      awaitRightAnswers();
+    }
+  }
+
+  void restartAgentsAtOnce() throws IOException, InterruptedException {
+    for (Host host : hosts) {
+      host.signalAgent(Signal.TERM);
+    }
+    for (Host host : hosts) {
+      host.awaitExit();
+    }
+    for (Host host : hosts) {
+      host.startAgent();
     }
   }
 
   /// Sets the metadata `probe_remotely` on all instances. Consul has no equivalent.
   void probeRemotely(boolean enabled) throws IOException, InterruptedException {
-    if (product == Product.VERDIGRIS) {
+    if (product.isVerdigris()) {
       for (Host host : hosts) {
         host.defineService(check, enabled);
       }
@@ -268,7 +291,7 @@ final class Testbed {
   /// Fills the victim's disk and, for Verdigris, the free space inside its database and log.
   void fillDisk() throws IOException, InterruptedException {
     victimDisk.fill();
-    if (product == Product.VERDIGRIS) {
+    if (product.isVerdigris()) {
       for (int bytes : List.of(20_000, 1, 1)) {
         putUntilDiskIsFull("x".repeat(bytes));
         victimDisk.fill();
