@@ -20,7 +20,7 @@ from harness.host import API_PORT, CONSUL_PORT, DNS_PORT, GOSSIP_PORT
 from harness.systemd import Service
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
 
-FIRST, SECOND = "127.0.79.1", "127.0.79.2"
+FIRST, SECOND, DEAD = "127.0.79.1", "127.0.79.2", "127.0.79.3"
 INSTANCE = "198.51.100.1"
 # A resolver waits for 5 s, but an overloaded CI machine may take longer than that to start a node.
 ANSWER_SECONDS = 60 if os.getenv("CI") else 5
@@ -142,6 +142,35 @@ def test_node_that_starts_without_peers_answers_the_waiting_lookups(
 
     assert lookup()
     assert status(FIRST, API_PORT, "/v1/health/ready") == 503
+
+
+def test_nodes_that_start_together_answer_although_a_bootstrap_peer_is_down(
+    service: Service, tmp_path: Path
+) -> None:
+    other = tmp_path / "other"
+    other.mkdir()
+    bootstrap = f'gossip.bootstrap = ["{FIRST}:{GOSSIP_PORT}"'
+
+    def configure_both(peers: str) -> None:
+        configure(tmp_path, more=peers)
+        text = (tmp_path / "config.toml").read_text().replace(str(tmp_path), str(other))
+        own, _, rest = text.partition("gossip.bootstrap")
+        own = own.replace(FIRST, SECOND).replace('"a"', '"b"')
+        (other / "config.toml").write_text(f"{own}gossip.bootstrap{rest}")
+
+    with closing(Service(verdigris(other, "agent"), other)) as second:
+        configure_both(bootstrap + "]")
+        for each in service, second:
+            each.start()
+        await_true("the second node", lambda: lookup(SECOND))
+        for each in service, second:
+            each.stop(signal.SIGKILL)
+
+        configure_both(f'{bootstrap}, "{DEAD}:{GOSSIP_PORT}"]')
+        service.launch()
+        second.start()
+        await_true("an answer", lambda: lookup(SECOND))
+        assert status(SECOND, API_PORT, "/v1/health/ready") == 503
 
 
 def test_kept_sockets_follow_the_configuration(service: Service, tmp_path: Path) -> None:

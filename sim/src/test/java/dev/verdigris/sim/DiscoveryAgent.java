@@ -244,11 +244,6 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   }
 
   @Override
-  public boolean isStale() {
-    return process.node().shared().gate().isStale();
-  }
-
-  @Override
   public boolean isReady() {
     return hasStoppedWaiting || isCaughtUp();
   }

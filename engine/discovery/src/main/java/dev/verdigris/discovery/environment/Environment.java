@@ -58,9 +58,6 @@ public interface Environment {
   /// Returns whether this node is caught up, or has stopped waiting for peers.
   boolean isReady();
 
-  /// Returns whether this node must compare its keys with a peer before it can catch up.
-  boolean isStale();
-
   /// Runs `listener` when [#isReady] is true, and again when [#isCaughtUp] is.
   void followCatchUp(Runnable listener);
 

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the catalog once this node has caught up, and then applies each change of the tables to
+/// Fills the catalog once this node has caught up or has tried for long enough, and then applies each change of the tables to
 /// it. The public methods are thread-safe.
 public final class CatalogLoader implements AutoCloseable {
   private static final System.Logger LOG = Environment.logger(CatalogLoader.class);
@@ -42,12 +42,8 @@ public final class CatalogLoader implements AutoCloseable {
   /// The interval at which round-trip times are refreshed and a failed load is retried.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /// How long a starting node that is stale waits before it serves its stored catalog. A short comparison
-  /// of keys ends sooner, and the node then serves the current one.
-  private static final Duration STALE_WAIT_MAX = Duration.ofSeconds(2);
-
-  /// How long a node with a stored catalog waits for a response from any peer. Lookups wait too.
-  private static final Duration PEER_WAIT_MAX = Duration.ofSeconds(2);
+  /// How long a starting node tries to catch up before it serves its stored catalog. Lookups wait too.
+  private static final Duration CATCH_UP_WAIT_MAX = Duration.ofSeconds(2);
 
   /// How long a node that has caught up waits to hear of the catalog's nodes. A new node learns the
   /// members gradually, and would otherwise report the missing ones as failed.
@@ -98,9 +94,8 @@ public final class CatalogLoader implements AutoCloseable {
   private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
-  private boolean hasNoPeer;
+  private boolean hasWaitedToCatchUp;
   private boolean hadStoredCatalog;
-  private long startNanos;
   private long firstLoadNanos;
   private long reloadAtNanos;
 
@@ -122,7 +117,6 @@ public final class CatalogLoader implements AutoCloseable {
           reader = new CatalogReader(node.store().openReader());
           storedDownNodes = reader.read(CatalogRows::downNodes);
           hadStoredCatalog = hasOwnRow(); // Later, the row may be the first of a partial sync.
-          startNanos = node.now().nanos();
         });
     node.followMembership(
         (_, _) -> {},
@@ -133,12 +127,11 @@ public final class CatalogLoader implements AutoCloseable {
         });
     node.followCatchUp(wakeForMembers);
     worker.repeat(POLL_INTERVAL, wakeForMembers);
-    var _ = worker.schedule(PEER_WAIT_MAX, this::stopWaitingIfIsolated);
+    var _ = worker.schedule(CATCH_UP_WAIT_MAX, this::stopWaitingToCatchUp);
   }
 
-  /// Stored members count as alive until a probe fails, so only a round trip shows a peer.
-  private void stopWaitingIfIsolated() {
-    hasNoPeer = node.members().stream().allMatch(member -> member.roundTrips().isEmpty());
+  private void stopWaitingToCatchUp() {
+    hasWaitedToCatchUp = true;
     wakeForMembers.run();
   }
 
@@ -223,7 +216,7 @@ public final class CatalogLoader implements AutoCloseable {
   private void startServingIfInformed() {
     long waitedNanos = node.now().nanos() - firstLoadNanos;
     boolean mayHearOfMembers =
-        waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && (!hasNoPeer || node.isCaughtUp());
+        waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && node.isCaughtUp();
     if (isAnnounced || (mayHearOfMembers && !knowsAllOwners())) {
       return;
     }
@@ -236,16 +229,12 @@ public final class CatalogLoader implements AutoCloseable {
     }
   }
 
-  /// A node that finds no peer, or is stale, may serve what it stored in an earlier run, but not an empty catalog.
+  /// A node that cannot catch up quickly may serve what it stored in an earlier run, but not an empty catalog.
   private boolean hasCurrentData() {
     return firstLoadNanos != 0
         || node.isCaughtUp()
-        || (hadStoredCatalog && (hasNoPeer || isStillStale()))
+        || (hadStoredCatalog && hasWaitedToCatchUp)
         || (node.isReady() && hasOwnRow());
-  }
-
-  private boolean isStillStale() {
-    return node.isStale() && node.now().nanos() - startNanos >= STALE_WAIT_MAX.toNanos();
   }
 
   private boolean hasOwnRow() {

@@ -109,11 +109,6 @@ record NodeEnvironment(NodeContext node, CatalogStore store, Probes probes, BugR
   }
 
   @Override
-  public boolean isStale() {
-    return node.problems().has(ProblemCode.STALE);
-  }
-
-  @Override
   public void followCatchUp(Runnable listener) {
     node.catchUp().whenReady(listener);
     node.catchUp().whenCaughtUp(listener);
