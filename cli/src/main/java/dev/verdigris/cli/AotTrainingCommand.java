@@ -19,30 +19,35 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.Subscription;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.pki.Applicant;
+import dev.verdigris.pki.Endpoint;
+import dev.verdigris.pki.Enrollment;
+import dev.verdigris.pki.PkiException;
+import dev.verdigris.pki.PkiFiles;
+import dev.verdigris.pki.TokenLimits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// The training run that the launcher executes once to record the AOT cache. Classes loaded here
 /// load faster in later runs.
 ///
-/// It renders every help text, starts two nodes on ephemeral ports in a temporary directory, writes
-/// rows to them alternately and changes the status of checks so that the JVM profiles the hot methods,
-/// and runs some commands. A
-/// failure only makes later startups slower. See
-/// `docs/design/startup.md`.
+/// It starts two nodes with the certificates of `init` on free ports in a temporary directory, writes
+/// rows to them, changes the status of checks, and runs some commands. Every node maps every class
+/// that this loads, so it leaves out what is rarely used. A failure only makes later startups
+/// slower. See `docs/design/startup.md`.
 @Command(name = "train-start", hidden = true, description = "Record the AOT cache.")
 final class AotTrainingCommand extends CliCommand implements Runnable {
   /// How long to wait for the rows to replicate.
@@ -67,7 +72,7 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
   @Option(
       names = "--rows",
       paramLabel = "N",
-      defaultValue = "1500",
+      defaultValue = "20",
       description = "Number of rows to write.")
   private int rows;
 
@@ -76,29 +81,30 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
   @Override
   public void run() {
     var discard = new PrintWriter(Writer.nullWriter());
-    var pending = new ArrayDeque<CommandLine>();
-    pending.add(spec().root().commandLine());
-    while (!pending.isEmpty()) {
-      var command = pending.remove();
-      command.usage(discard);
-      command.printVersionHelp(discard);
-      pending.addAll(command.getSubcommands().values());
-    }
+    spec().root().commandLine().usage(discard);
+    spec().root().commandLine().printVersionHelp(discard);
     try {
       runNodes(discard);
-    } catch (IOException | AgentException | ClientException _) {
+    } catch (IOException | AgentException | ClientException | PkiException | TlsException _) {
       // This can happen on a host without a loopback interface. The cache is then less complete.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void runNodes(PrintWriter out) throws IOException, AgentException, InterruptedException {
+  private void runNodes(PrintWriter out)
+      throws IOException, AgentException, PkiException, TlsException, InterruptedException {
     Path directory = Files.createTempDirectory("verdigris-train");
     try {
       prepare(directory);
       List<Ports> ports = Ports.free(2);
-      Config config = config(directory, "1", ports.get(0), "[]");
+      var signer = new Endpoint("127.0.0.1", ports.get(0).api());
+      Enrollment.init(
+          new PkiFiles(directory),
+          new Applicant("n1", signer),
+          new TokenLimits(Duration.ofMinutes(1), 1));
+      String pki = "pki = {directory = \"%s\", signer = \"%s\", bind_addr = \"%2$s\"}";
+      Config config = config(directory, "1", ports.get(0), pki.formatted(directory, signer));
       try (Agent agent = NodeLauncher.start(config, ServiceManager.fromEnvironment(Map.of()));
           Agent second =
               Agent.start(
@@ -106,7 +112,7 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
                       directory,
                       "2",
                       ports.get(1),
-                      "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
+                      "gossip.bootstrap = [\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
           for (List<Ports> pair : List.of(ports, ports.reversed())) {
             var _ =
@@ -142,9 +148,10 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
     sqlite.await();
     AgentArguments.parse("agent", "--dev");
     DevNode.config(directory, Map.of(), List.of());
+    TlsIdentity.ephemeral();
   }
 
-  private static Config config(Path directory, String name, Ports ports, String peers)
+  private static Config config(Path directory, String name, Ports ports, String more)
       throws IOException {
     Path schema =
         Files.writeString(
@@ -156,14 +163,19 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
         db.schema_paths = ["%3$s"]
         api.bind_addr = "127.0.0.1:0"
         gossip.bind_addr = "127.0.0.1:0"
-        gossip.plaintext = true
-        gossip.bootstrap = %4$s
+        gossip.tls.cert_file = "%1$s/node.pem"
+        gossip.tls.key_file = "%1$s/node.pem"
+        gossip.tls.ca_file = "%1$s/ca.pem"
+        gossip.tls.crl_file = "%1$s/revoked.pem"
+        gossip.tls.client.cert_file = "%1$s/node.pem"
+        gossip.tls.client.key_file = "%1$s/node.pem"
+        %4$s
         admin.uds_path = "%1$s/%2$s"
         discovery.node_name = "n%2$s"
         discovery.consul_api_addr = "127.0.0.1:%5$d"
         discovery.dns_addr = "127.0.0.1:%6$d"
         """
-            .formatted(directory, name, schema, peers, ports.consulApi(), ports.dns()),
+            .formatted(directory, name, schema, more, ports.consulApi(), ports.dns()),
         "training",
         Map.of());
   }

@@ -137,7 +137,7 @@ final class Commands {
   static final Map<String, Class<?>> ALL = inOrder();
 
   /// Commands that need the complete command tree.
-  private static final Set<String> NEED_FULL_TREE = Set.of("help", "completion", "train-start");
+  private static final Set<String> NEED_FULL_TREE = Set.of("help", "completion");
 
   private Commands() {}
 

@@ -14,7 +14,7 @@ public final class JavaCommand {
   public static final String LAUNCHER = "verdigris.launcher";
 
   /// Several nodes share a possibly small machine for only a few minutes, so the C2 compiler would
-  /// use more CPU than it saves (docs/adr/0031).
+  /// use more CPU than it saves (docs/design/startup.md).
   private static final List<String> OPTIONS =
       List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 

@@ -83,10 +83,12 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
         REJECTED + "to=" + peer,
         () -> {
           try {
-            if (names.addresses().contains(host) || names.dnsNames().isEmpty()) {
-              delegate.checkServerTrusted(chain, type, engine);
-            } else { // a DNS query blocks, so OutboundConnection checks the names before it sends
+            if (names.addresses().contains(host) || !names.dnsNames().isEmpty()) {
+              // A DNS query blocks, so OutboundConnection checks DNS names before it sends. With the
+              // engine, the JDK would compare the address again, and first parse all public CAs.
               delegate.checkServerTrusted(chain, type);
+            } else {
+              delegate.checkServerTrusted(chain, type, engine); // rejects the address
             }
           } catch (CertificateException rejection) {
             onRejectedServer.accept(new InetSocketAddress(host, session.getPeerPort()));

@@ -45,6 +45,11 @@ final class ManagedNode implements AutoCloseable {
   private static final Duration STATUS_INTERVAL_ISOLATED = Duration.ofSeconds(5);
 
   private static final Duration STATUS_INTERVAL = Duration.ofMinutes(5);
+
+  /// How long a starting node tries to catch up before it asks a signer. Peers that accept it have the
+  /// same information, and the request costs more CPU time than any other step of the start.
+  private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(3);
+
   private static final String REVOKED =
       "this node was revoked and accepts no writes" + Signer.REJOIN;
 
@@ -56,6 +61,7 @@ final class ManagedNode implements AutoCloseable {
   private final Runnable shutdown;
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final LongAdder failedRenewals = new LongAdder();
+  private final long startNanos = System.nanoTime();
   private final Object renewalLock = new Object();
   private final List<Scheduler.Task> tasks = new ArrayList<>();
   private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal task
@@ -267,7 +273,12 @@ final class ManagedNode implements AutoCloseable {
     if (!isDue && !mayBePartitioned && running.equals(lastRunning)) {
       return;
     }
-    boolean isFirst = lastStatusNanos == null; // the members are still those of the previous run
+    boolean isFirst = lastStatusNanos == null;
+    // Until a starting node has caught up, its members are those of the previous run.
+    boolean isUninformed = isFirst && !node.catchUp().isCaughtUp();
+    if (isUninformed && System.nanoTime() - startNanos < CATCH_UP_WAIT.toNanos()) {
+      return;
+    }
     lastStatusNanos = System.nanoTime();
     lastRunning = running;
     try {
@@ -282,7 +293,7 @@ final class ManagedNode implements AutoCloseable {
       mayBePartitioned =
           running.size() == 1
               || (!down.isEmpty() && (signer != null || down.size() == signers.size()));
-      if (isFirst || mayBePartitioned || (isDue && !down.isEmpty())) {
+      if (isUninformed || mayBePartitioned || (isDue && !down.isEmpty())) {
         compareClusterId(
             send(new SignerProtocol.Request.Status(), mayBePartitioned ? down : List.of()));
       }

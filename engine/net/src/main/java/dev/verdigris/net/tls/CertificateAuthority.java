@@ -42,7 +42,6 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
-import org.bouncycastle.asn1.x9.ECNamedCurveTable;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
@@ -72,7 +71,8 @@ public final class CertificateAuthority {
   /// The common name of a self-signed CA, unless another is specified.
   public static final String ROOT_NAME = "Verdigris Root CA";
 
-  private static final String CURVE = "secp384r1";
+  private static final int CURVE_BITS = 384;
+  private static final String CURVE = "secp" + CURVE_BITS + "r1";
 
   /// The curve of server and client certificates. It is the only one that Envoy accepts by default.
   private static final String LEAF_CURVE = "secp256r1";
@@ -111,18 +111,16 @@ public final class CertificateAuthority {
 
   /// Returns a private key together with its public key, or empty if it is not on the CAs' curve.
   public static Optional<KeyPair> keysOf(PrivateKey key) {
-    if (!(key instanceof ECPrivateKey own)) {
+    if (!(key instanceof ECPrivateKey own) || own.getParams().getOrder().bitLength() != CURVE_BITS) {
       return Optional.empty();
     }
-    var point = ECNamedCurveTable.getByName(CURVE).getG().multiply(own.getS()).normalize();
-    var spec =
-        new ECPublicKeySpec(
-            new ECPoint(point.getXCoord().toBigInteger(), point.getYCoord().toBigInteger()),
-            own.getParams());
+    ECPoint point = EllipticCurves.publicPointOf(own).orElse(null);
+    if (point == null) {
+      return Optional.empty();
+    }
     try {
-      PublicKey derived = KeyFactory.getInstance("EC").generatePublic(spec);
-      return Optional.of(new KeyPair(derived, key))
-          .filter(_ -> Credentials.keysMatch(key, derived));
+      var spec = new ECPublicKeySpec(point, own.getParams());
+      return Optional.of(new KeyPair(KeyFactory.getInstance("EC").generatePublic(spec), key));
     } catch (GeneralSecurityException _) {
       return Optional.empty();
     }

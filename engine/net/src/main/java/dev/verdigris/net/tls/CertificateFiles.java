@@ -33,6 +33,7 @@ import java.util.Set;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
@@ -157,6 +158,8 @@ public final class CertificateFiles {
     }
     try {
       return new JcaPEMKeyConverter()
+          // The default name is unknown to the JDK, which would load all providers to search for it.
+          .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
           .getPrivateKey(
               switch (key) {
                 case PrivateKeyInfo plain -> plain;

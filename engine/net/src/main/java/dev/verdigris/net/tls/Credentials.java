@@ -1,5 +1,8 @@
 package dev.verdigris.net.tls;
 
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.ECPrivateKey;
+import java.util.Optional;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -65,10 +68,13 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
     return chain.getFirst();
   }
 
-  /// Compares the keys by signing and verifying a sample, which works for every algorithm.
+  /// Returns whether the keys are a pair, by signing and verifying a sample or by deriving the public key.
   public static boolean keysMatch(PrivateKey key, PublicKey publicKey) {
     if (!key.getAlgorithm().equals(publicKey.getAlgorithm())) {
       return false;
+    }
+    if (key instanceof ECPrivateKey secret && publicKey instanceof ECPublicKey point) {
+      return EllipticCurves.publicPointOf(secret).equals(Optional.of(point.getW()));
     }
     byte[] sample = "do these belong together".getBytes(StandardCharsets.UTF_8);
     try {
@@ -85,11 +91,8 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain) {
   }
 
   private static String signatureAlgorithm(PrivateKey key) {
-    return switch (key.getAlgorithm()) {
-      case "EC" -> "SHA384withECDSA";
-      case "RSA" -> "SHA384withRSA";
-      default -> key.getAlgorithm(); // an EdDSA key's algorithm is also its signature algorithm
-    };
+    // An EdDSA key's algorithm is also its signature algorithm.
+    return key.getAlgorithm().equals("RSA") ? "SHA384withRSA" : key.getAlgorithm();
   }
 
   /// Includes only the certificate's subject, so that a key never reaches a log.

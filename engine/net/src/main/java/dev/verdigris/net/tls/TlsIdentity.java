@@ -52,11 +52,18 @@ public record TlsIdentity(
           "gossip.tls.client needs gossip.tls.ca_file to check the peers' certificates");
     }
     var revocations = Revocations.load(files.revocations());
+    Credentials server = Credentials.load(files.server());
+    List<X509Certificate> authorities =
+        authority == null ? List.of() : revocations.authorities(authority);
+    KeyFiles client = files.client();
+    if (client == null) {
+      return new TlsIdentity(server, authorities, revocations, null);
+    }
     return new TlsIdentity(
-        Credentials.load(files.server()),
-        authority == null ? List.of() : revocations.authorities(authority),
+        server,
+        authorities,
         revocations,
-        files.client() == null ? null : Credentials.load(files.client()));
+        client.equals(files.server()) ? server : Credentials.load(client));
   }
 
   /// Returns an identity with an ephemeral key pair, for `gossip.plaintext = true`.
