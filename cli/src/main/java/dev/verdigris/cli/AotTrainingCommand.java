@@ -112,7 +112,9 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
                       directory,
                       "2",
                       ports.get(1),
-                      "gossip.bootstrap = [\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
+                      "gossip.bootstrap = [\"127.0.0.1:"
+                          + agent.gossipAddress().getPort()
+                          + "\"]"))) {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
           for (List<Ports> pair : List.of(ports, ports.reversed())) {
             var _ =

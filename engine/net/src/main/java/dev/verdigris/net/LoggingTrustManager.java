@@ -84,7 +84,8 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
         () -> {
           try {
             if (names.addresses().contains(host) || !names.dnsNames().isEmpty()) {
-              // A DNS query blocks, so OutboundConnection checks DNS names before it sends. With the
+              // A DNS query blocks, so OutboundConnection checks DNS names before it sends. With
+              // the
               // engine, the JDK would compare the address again, and first parse all public CAs.
               delegate.checkServerTrusted(chain, type);
             } else {

@@ -61,7 +61,8 @@ public final class SslContexts {
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException {
-    // The store never leaves memory. PKCS #12 would derive a key for each entry, in 10,000 iterations.
+    // The store never leaves memory. PKCS #12 would derive a key for each entry, in 10,000
+    // iterations.
     KeyStore store = KeyStore.getInstance("JKS");
     try {
       store.load(null, null);

@@ -7,6 +7,7 @@ import dev.verdigris.http.HttpLimits.Requests;
 import dev.verdigris.http.HttpLimits.Results;
 import dev.verdigris.http.HttpLimits.Streams;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
@@ -142,8 +143,9 @@ class LimitsTest {
         var client = new RawClient(node.address())) {
       client.send(query);
       assertThat(readFullResponse(client)).startsWith("HTTP/1.1 200 OK");
+      InetSocketAddress address = node.address();
       Thread closing = Thread.ofVirtual().start(node.server::close);
-      HttpNode.await().until(() -> rejectsNewConnections(node));
+      HttpNode.await().until(() -> rejectsNewConnections(address));
       client.send(query);
       assertThat(readFullResponse(client))
           .startsWith("HTTP/1.1 200 OK")
@@ -161,8 +163,8 @@ class LimitsTest {
         : response + client.readUntil("\r\n0\r\n\r\n");
   }
 
-  private static boolean rejectsNewConnections(HttpNode node) {
-    try (var another = new RawClient(node.address())) {
+  private static boolean rejectsNewConnections(InetSocketAddress address) {
+    try (var another = new RawClient(address)) {
       return another.isAtEnd();
     } catch (IOException _) {
       return true;

@@ -215,8 +215,7 @@ public final class CatalogLoader implements AutoCloseable {
 
   private void startServingIfInformed() {
     long waitedNanos = node.now().nanos() - firstLoadNanos;
-    boolean mayHearOfMembers =
-        waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && node.isCaughtUp();
+    boolean mayHearOfMembers = waitedNanos <= MEMBERS_WAIT_MAX.toNanos() && node.isCaughtUp();
     if (isAnnounced || (mayHearOfMembers && !knowsAllOwners())) {
       return;
     }

@@ -111,7 +111,8 @@ public final class CertificateAuthority {
 
   /// Returns a private key together with its public key, or empty if it is not on the CAs' curve.
   public static Optional<KeyPair> keysOf(PrivateKey key) {
-    if (!(key instanceof ECPrivateKey own) || own.getParams().getOrder().bitLength() != CURVE_BITS) {
+    if (!(key instanceof ECPrivateKey own)
+        || own.getParams().getOrder().bitLength() != CURVE_BITS) {
       return Optional.empty();
     }
     ECPoint point = EllipticCurves.publicPointOf(own).orElse(null);

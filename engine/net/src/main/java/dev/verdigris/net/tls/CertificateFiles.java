@@ -158,7 +158,8 @@ public final class CertificateFiles {
     }
     try {
       return new JcaPEMKeyConverter()
-          // The default name is unknown to the JDK, which would load all providers to search for it.
+          // The default name is unknown to the JDK, which would load all providers to search for
+          // it.
           .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
           .getPrivateKey(
               switch (key) {

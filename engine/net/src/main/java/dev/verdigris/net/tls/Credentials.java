@@ -1,8 +1,5 @@
 package dev.verdigris.net.tls;
 
-import java.security.interfaces.ECPublicKey;
-import java.security.interfaces.ECPrivateKey;
-import java.util.Optional;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -10,8 +7,11 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// A private key and its certificate chain, leaf certificate first.
 ///

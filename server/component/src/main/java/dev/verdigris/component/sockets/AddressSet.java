@@ -1,6 +1,5 @@
 package dev.verdigris.component.sockets;
 
-import dev.verdigris.component.Component;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.node.status.NodeProblem;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The addresses of one listener. An address that this host does not have, such as that of a container
 /// bridge during boot, is a problem of the node until it appears and is bound. Thread-safe.
 public final class AddressSet implements AutoCloseable {
-  private static final System.Logger LOG = Component.logger(AddressSet.class);
+  private static final System.Logger LOG = System.getLogger("dev.verdigris.agent.AddressSet");
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 

@@ -59,8 +59,7 @@ final class Sampler {
     for (int id = 0; id < ROUNDS_MAX && !isStopped; id++) {
       List<Round.Query> queries =
           hosts.stream()
-              .map(
-                  host -> new Round.Query(usableFrom.applyAsLong(host), host.isRunning()))
+              .map(host -> new Round.Query(usableFrom.applyAsLong(host), host.isRunning()))
               .toList();
       rounds.add(new Round(System.nanoTime(), queries));
       for (DnsConnection connection : connections) {
