@@ -160,7 +160,7 @@ until has_peers; do sleep 60; done
 
 
 def previous_package() -> Path:
-    build = [PROJECT / "testing/upgrade/build-release", PREVIOUS_RELEASE]
+    build = (PROJECT / "testing/upgrade/build-release", PREVIOUS_RELEASE)
     launcher = Path(subprocess.check_output(build, text=True).strip())
     checkout = launcher.parents[5]
     packages = checkout / "target/packages"
