@@ -57,7 +57,7 @@ final class RunningAgent {
       exitCode.set(ExitCode.SOFTWARE);
     }
     Logging.flush();
-    Runtime.getRuntime().halt(exitCode.get());
+    Signals.exitImmediately(exitCode.get());
   }
 
   /// Exits the process when `input` reaches end of file.

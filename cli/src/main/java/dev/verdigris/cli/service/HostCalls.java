@@ -105,6 +105,10 @@ final class HostCalls {
     int _ = call("signal", signal, 0);
   }
 
+  static void exit(int status) {
+    int _ = call("_exit", status);
+  }
+
   /// Returns another descriptor for the same file, or [#NONE].
   static int duplicate(int descriptor) {
     return call("dup", descriptor);

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.service;
 
-/// Controls how signals affect a process that is shutting down.
+/// Controls how a process that is shutting down ends.
 public final class Signals {
   /// These signal numbers are the same on all Unix systems.
   private static final int SIGINT = 2;
@@ -14,5 +14,11 @@ public final class Signals {
   public static void forceExitOnNextSignal() {
     HostCalls.restoreDefault(SIGINT);
     HostCalls.restoreDefault(SIGTERM);
+  }
+
+  /// Ends the process. [Runtime#halt] would first wait 300 ms for the JDK's thread that polls sockets,
+  /// during which the next node cannot start.
+  public static void exitImmediately(int status) {
+    HostCalls.exit(status);
   }
 }

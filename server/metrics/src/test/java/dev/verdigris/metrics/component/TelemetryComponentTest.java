@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
+import dev.verdigris.component.sockets.SocketBinder;
+import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.Telemetry;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -163,6 +165,7 @@ class TelemetryComponentTest {
         (_, method, _) ->
             switch (method.getName()) {
               case "node" -> node.current();
+              case "sockets" -> new SocketBinder(SocketStore.NONE);
               case "version" -> "1";
               case "latestConfig" -> latest;
               case "componentMetrics" ->

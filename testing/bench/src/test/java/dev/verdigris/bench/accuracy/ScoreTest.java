@@ -29,14 +29,14 @@ class ScoreTest {
   }
 
   @Test
-  void silenceOfARunningAgentOmitsEveryUsableInstance() {
+  void silenceOnARunningHostOmitsEveryUsableInstance() {
     var round = new Round(0, List.of(new Round.Query(0b111, true), answered(0b111, 0b111, true)));
     assertThat(Score.of(List.of(round), SECOND)).isEqualTo(new Score(1.5, 0));
   }
 
   @Test
-  void stoppedAgentCountsOnlyIfItResponds() {
-    var round = new Round(0, List.of(new Round.Query(0b111, false), answered(0b111, 0b110, false)));
+  void hostThatDoesNotRunIsLeftOut() {
+    var round = new Round(0, List.of(new Round.Query(0b111, false), answered(0b111, 0b110, true)));
     assertThat(Score.of(List.of(round), SECOND)).isEqualTo(new Score(1, 0));
     assertThat(new Round.Query(0, false).isRight()).isFalse();
   }
