@@ -43,6 +43,9 @@ public enum ProblemCode {
   /// A listener waits for an address that this host does not have.
   ADDRESS_UNAVAILABLE(false),
 
+  /// The mirror cannot read its Consul agent, or this node cannot publish instances in Consul.
+  CONSUL_FAILING(false),
+
   /// The query of a DNS zone fails, so the zone is not served.
   DNS_ZONE_FAILING(false),
 

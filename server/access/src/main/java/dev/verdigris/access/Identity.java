@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// @param policy null if the role and the grants also decide about service discovery
 public record Identity(
     String name, Role role, boolean mayRegister, @Nullable Grants grants, @Nullable Policy policy) {
-  /// The tables whose rows belong to the node in their first key column.
-  public static final List<String> NODE_TABLES =
+  private static final List<String> NODE_TABLES =
       List.of(
           "discovery_nodes", "discovery_services", "discovery_checks", "discovery_deregistrations");
+
+  /// The tables whose rows belong to the node in their first key column.
+  public static final List<String> OWNED_TABLES =
+      Stream.concat(NODE_TABLES.stream(), Stream.of("consul_services", "consul_checks")).toList();
 
   private static final List<String> CATALOG_TABLES = NODE_TABLES.subList(0, 3);
   private static final List<String> KV_TABLES = List.of("discovery_kv");
@@ -132,7 +135,7 @@ public record Identity(
     return policy != null && (table.equals(ALL_TABLES) || DISCOVERY_TABLES.mayRead(table));
   }
 
-  /// Returns whether SQL may change the rows of [#NODE_TABLES] that a running or failed agent owns.
+  /// Returns whether SQL may change the rows of [#OWNED_TABLES] that a running or failed agent owns.
   public boolean mayWriteOwnedRows() {
     return allowsAll(Access.WRITE, Resource.SERVICE, "")
         && allowsAll(Access.WRITE, Resource.NODE, "");
@@ -149,7 +152,7 @@ public record Identity(
     } else if (mayRegister) {
       return hasRole(Role.ADMIN) ? "it is an admin" : "it may register without a policy";
     }
-    return hasRole(Role.WRITE) && NODE_TABLES.stream().anyMatch(this::mayWriteTable)
+    return hasRole(Role.WRITE) && OWNED_TABLES.stream().anyMatch(this::mayWriteTable)
         ? "it can add external instances with SQL"
         : null;
   }

@@ -132,6 +132,36 @@ class ConsulApiTest {
   }
 
   @Test
+  void modifyIndexFitsAnIntegerAndServesAsTheIndexOfABlockingQuery() {
+    put("kv/small", "1");
+    int first = modifyIndex(get("kv/small"));
+    CompletableFuture<HttpResponse<String>> watcher =
+        send(port, "GET", "/v1/kv/small?index=" + first, "");
+    awaitWatchers(1);
+
+    put("kv/small", "2");
+
+    assertThat(modifyIndex(watcher.join())).isGreaterThan(first);
+    assertThat(get("kv/small?raw&index=" + first).body()).isEqualTo("2");
+  }
+
+  private static int modifyIndex(HttpResponse<String> key) {
+    return Integer.parseInt(key.body().replaceFirst("(?s).*\"ModifyIndex\":(\\d+).*", "$1"));
+  }
+
+  @Test
+  void preparedQueryDoesNotCountItsIgnoredChecks() {
+    put("agent/service/register", "{\"Name\": \"noisy\", \"Check\": {\"TTL\": \"1h\"}}");
+    String query =
+        "{\"Name\": \"%s\", \"Service\": {\"Service\": \"noisy\", \"IgnoreCheckIDs\": [\"%s\"]}}";
+    send(port, "POST", "/v1/query", query.formatted("lenient", "service:noisy")).join();
+    send(port, "POST", "/v1/query", query.formatted("strict", "other")).join();
+
+    assertThat(get("query/lenient/execute").body()).contains("\"ID\":\"noisy\"");
+    assertThat(get("query/strict/execute").body()).contains("\"Nodes\":[]");
+  }
+
+  @Test
   void sqlWriteWakesAWatcherOfTheKey() {
     CompletableFuture<HttpResponse<String>> watcher =
         send(port, "GET", "/v1/kv/sql/a?raw&index=" + index(get("kv/sql/a")), "");

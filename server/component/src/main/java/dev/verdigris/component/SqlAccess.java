@@ -30,7 +30,7 @@ public final class SqlAccess {
             ? null
             : new RowGuard(
                 user.name(),
-                Identity.NODE_TABLES,
+                Identity.OWNED_TABLES,
                 "SELECT name FROM discovery_nodes WHERE actor <> ''",
                 Identity.CLOSED_TABLES,
                 "register = true to change what service discovery maintains"));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// poll is compared with the previous one, and any differences are written in one transaction.
 /// Checks whose status has changed are fetched and written first. A full comparison with the stored
 /// rows runs at startup, several times per hour, and after any transaction with an unknown outcome.
-/// Nothing is changed while Consul or the node is unreachable.
+/// While Consul is unreachable the rows stay, but service discovery gets a critical check for each
+/// instance.
 ///
 /// Not thread-safe, except where stated.
 public final class ConsulSync implements AutoCloseable {
@@ -46,6 +48,21 @@ public final class ConsulSync implements AutoCloseable {
   static final Duration REPAIR_INTERVAL = Duration.ofSeconds(2);
 
   static final Duration RETRY_MAX = Duration.ofSeconds(15);
+
+  /// For this long, the instances of an agent that cannot be read keep their status, as in a restart.
+  static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+  /// Adds a critical check to each instance. The next full comparison deletes these rows.
+  private static final String MARK_UNCONFIRMED =
+      """
+      INSERT OR IGNORE INTO consul_checks (node, id, service_id, service_name, name, status, output, updated_at)
+      SELECT node, '_consul_agent:' || id, id, name, 'Consul agent', 'critical',
+          'The Consul agent that checks this instance does not respond', ?2
+      FROM consul_services WHERE node = ?1 AND source IS NULL
+      """;
+
+  /// Why the rows are outdated.
+  public record Failure(Instant since, String reason) {}
 
   /// The pause between back-to-back polls, which limits the load on an agent whose services change
   /// continuously.
@@ -70,7 +87,8 @@ public final class ConsulSync implements AutoCloseable {
   private boolean areRowsKnown;
   private final AtomicBoolean areRowsChangedElsewhere = new AtomicBoolean();
   private Duration retryDelay = UNWATCHED_INTERVAL;
-  private @Nullable String problem;
+  private volatile @Nullable Failure failure;
+  private @Nullable Instant silentSince;
 
   /// @param consul the client, which is closed when this sync is closed
   public ConsulSync(ConsulClient consul, Rows rows, SyncOptions options) {
@@ -115,6 +133,11 @@ public final class ConsulSync implements AutoCloseable {
     return options.node();
   }
 
+  /// Returns why the last poll failed, or null if it succeeded. Thread-safe.
+  public @Nullable Failure failure() {
+    return failure;
+  }
+
   /// Requests a full comparison, because another writer has changed this node's rows. Thread-safe.
   public void onRowsChangedElsewhere() {
     if (!areRowsChangedElsewhere.getAndSet(true)) {
@@ -154,26 +177,45 @@ public final class ConsulSync implements AutoCloseable {
   Duration poll() throws InterruptedException {
     try {
       sync();
-      if (problem != null) {
+      if (failure != null) {
         LOG.log(Level.INFO, "Consul sync recovered");
       }
-      problem = null;
+      failure = null;
       retryDelay = UNWATCHED_INTERVAL;
       if (areRowsChangedElsewhere.get()) {
         return UNWATCHED_INTERVAL;
       }
       return agentChecks.isPatched() ? CachedAgentList.PATCHED_AGE_MAX : pollInterval;
-    } catch (IOException failure) {
-      String reason = FailureReason.of(failure);
-      if (!reason.equals(problem)) {
+    } catch (IOException problem) {
+      String reason = FailureReason.of(problem);
+      Failure before = failure;
+      if (before == null || !reason.equals(before.reason())) {
         LOG.log(Level.WARNING, "Consul sync failed, will retry reason={0}", reason);
       }
-      problem = reason;
+      failure = new Failure(before == null ? clock.instant() : before.since(), reason);
+      markUnconfirmedIfSilent();
       Duration delay =
           retryDelay.dividedBy(2).plusMillis(random.nextLong(retryDelay.toMillis() / 2));
       Duration longer = retryDelay.multipliedBy(2);
       retryDelay = longer.compareTo(RETRY_MAX) < 0 ? longer : RETRY_MAX;
       return delay;
+    }
+  }
+
+  /// Only service discovery needs evidence. Programs written for Corrosion expect unchanged rows.
+  private void markUnconfirmedIfSilent() {
+    Instant now = clock.instant();
+    if (silentSince == null || now.isBefore(silentSince.plus(SILENCE_MAX))) {
+      return;
+    }
+    try {
+      if (!rows.query(Statement.of("SELECT 1 FROM pragma_table_info('discovery_nodes')"))
+          .isEmpty()) {
+        areRowsKnown = false;
+        rows.transact(List.of(Statement.of(MARK_UNCONFIRMED, options.node(), now.toEpochMilli())));
+      }
+    } catch (IOException problem) {
+      LOG.log(Level.DEBUG, "cannot mark mirrored instances reason={0}", FailureReason.of(problem));
     }
   }
 
@@ -191,10 +233,12 @@ public final class ConsulSync implements AutoCloseable {
     if (areRowsKnown && !pollInterval.isZero() && agentChecks.hasChanged(now)) {
       writeStatuses(now);
     }
+    silentSince = Objects.requireNonNullElse(silentSince, now);
     agentServices.refresh(now, pollInterval);
     agentChecks.refresh(now, pollInterval);
     Listing<Service> allServices = agentServices.get();
     Listing<Check> allChecks = agentChecks.get();
+    silentSince = null;
     logMalformed(allServices, allChecks);
     Listing<Service> selectedServices = allServices.filter(options::selects);
     selectedServiceIds = selectedServices.ids();

@@ -318,4 +318,26 @@ class ConsulSyncTest {
         .filteredOn(request -> request.startsWith("/v1/catalog"))
         .hasSizeLessThanOrEqualTo(1);
   }
+
+  @Test
+  void instancesOfASilentAgentBecomeCriticalOnlyForServiceDiscovery() throws Exception {
+    String critical = "SELECT service_id FROM consul_checks WHERE status = 'critical' ORDER BY 1";
+    sync.poll();
+    consul.stop();
+    now = now.plus(ConsulSync.WATCHED_INTERVAL);
+    sync.poll();
+    now = now.plus(ConsulSync.SILENCE_MAX);
+    sync.poll();
+    assertThat(sync.failure()).isNotNull();
+    assertThat(rows.show(critical)).isEmpty();
+
+    rows.exec("CREATE TABLE discovery_nodes (name)");
+    sync.poll();
+    assertThat(rows.show(critical)).containsExactly("db-1", "web-1");
+
+    consul.start();
+    sync.poll();
+    assertThat(rows.show(critical)).isEmpty();
+    assertThat(sync.failure()).isNull();
+  }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.ServiceView;
+import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -246,8 +248,7 @@ class RegistryTest {
     assertThat(a.versions()).isEqualTo(versions);
   }
 
-  @Test
-  void showsRowsOfConsulSyncBelowItsOwn() throws Exception {
+  private void startWithMirrorTables() throws Exception {
     a.schemaPaths.add(
         Files.writeString(
             directory.resolve("schema.sql"),
@@ -258,6 +259,87 @@ class RegistryTest {
               name TEXT, status TEXT, output TEXT, updated_at INTEGER, PRIMARY KEY (node, id));
             """));
     a.start();
+  }
+
+  @Test
+  void registrationContinuesTheStatusAndMaintenanceOfItsMirroredInstance() throws Exception {
+    startWithMirrorTables();
+    a.execute(
+        "INSERT INTO consul_services (node, id, name, port) VALUES ('a', 'up', 'web', 80),"
+            + " ('a', 'drained', 'web', 81), ('a', 'moved', 'web', 82)");
+    a.execute(
+        "INSERT INTO consul_checks (node, id, service_id, status) VALUES"
+            + " ('a', 'service:up', 'up', 'passing'), ('a', 'service:moved', 'moved', 'passing'),"
+            + " ('a', '_service_maintenance:drained', 'drained', 'critical')");
+    a.expect("web", "a/drained=critical", "a/moved=passing", "a/up=passing");
+
+    a.register("{'name':'web','id':'up','port':80,'check':{'ttl':'1h'}}");
+    a.register("{'name':'web','id':'drained','port':81}");
+    a.register("{'name':'web','id':'moved','port':90,'check':{'ttl':'1h'}}");
+
+    assertThat(a.instances("web"))
+        .containsExactly("a/drained=critical", "a/moved=critical", "a/up=passing");
+  }
+
+  @Test
+  void mirroredInstanceReplacesADeregisteredOneWithoutAGap() throws Exception {
+    startWithMirrorTables();
+    a.execute("INSERT INTO consul_services (node, id, name) VALUES ('a', 'w', 'web')");
+    a.execute("INSERT INTO consul_checks VALUES ('a', 'service:w', 'w', 'c', 'passing', '', 1)");
+    a.expect("web", "a/w=passing");
+    a.register("{'name':'web','id':'w','check':{'ttl':'1h'}}");
+    var seen = new CopyOnWriteArrayList<List<String>>();
+
+    try (var _ =
+        a.catalog().watch(new Topic.OfService("web"), () -> seen.add(a.instances("web")))) {
+      a.registry().deregister("a", "w");
+      eventually(() -> assertThat(a.check("w").isMirrored()).isTrue());
+    }
+
+    assertThat(seen).containsOnly(List.of("a/w=passing"));
+  }
+
+  @Test
+  void announcedDeregistrationDoesNotHideALaterMirroredInstance() throws Exception {
+    startWithMirrorTables();
+    a.register("{'name':'web','id':'w','check':{'ttl':'1h'}}");
+    a.registry().deregister("a", "w");
+
+    a.execute(
+        "INSERT INTO consul_services (node, id, name, meta) VALUES ('a', 'w', 'web',"
+            + " json_object('consul-details', '{\"Weights\":{\"Passing\":7}}'))");
+    a.execute("INSERT INTO consul_checks VALUES ('a', 'service:w', 'w', 'c', 'passing', '', 1)");
+
+    a.expect("web", "a/w=passing");
+    Service mirrored = requireNonNull(a.catalog().instance("a", "w")).service();
+    assertThat(mirrored.weights().passing()).isEqualTo(7);
+    assertThat(mirrored.meta()).isEmpty();
+  }
+
+  @Test
+  void overriddenTagsLastUntilTheDefinitionHasOthers() throws Exception {
+    a.start();
+    a.register("{'name':'db','tags':['replica'],'enable_tag_override':true}");
+    a.register("{'name':'web'}");
+    Node host = a.catalog().localNode();
+
+    a.registry().registerExternal(host, true, Service.of("db", "db", "", 0, "primary"), List.of());
+    a.stop();
+    a.start();
+
+    assertThat(a.catalog().service("db").tags()).containsExactly("primary");
+    a.register("{'name':'db','tags':['spare'],'enable_tag_override':true}");
+    assertThat(a.catalog().service("db").tags()).containsExactly("spare");
+    assertThatThrownBy(
+            () ->
+                a.registry()
+                    .registerExternal(host, true, Service.of("web", "web", "", 0, "x"), List.of()))
+        .hasMessageContaining("writes its own rows");
+  }
+
+  @Test
+  void showsRowsOfConsulSyncBelowItsOwn() throws Exception {
+    startWithMirrorTables();
 
     a.execute(
         "INSERT INTO consul_services VALUES ('old', 'w', 'web', '[\"v1\"]', '{}', 80, '10.0.0.9'),"

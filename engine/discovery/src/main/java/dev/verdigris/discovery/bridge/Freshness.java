@@ -38,7 +38,10 @@ public final class Freshness {
         !copying(reachable.getOrDefault(self.region(), List.of()), self.region()).isEmpty();
     reachable.forEach(
         (region, gateways) -> {
-          String status = status(gateways);
+          Row old = previous.remove(region);
+          boolean wasSilent = old == null || isSilent(old.text(1));
+          String status =
+              status(wasSilent && isStarting(gateways) ? List.of() : gateways, !gateways.isEmpty());
           status = isImporting || isSilent(status) ? status : "unknown";
           Long rtt =
               gateways.stream()
@@ -47,7 +50,6 @@ public final class Freshness {
                   .min(Long::compare)
                   .orElse(null);
           rtt = region.equals(self.region()) ? Long.valueOf(0) : rtt;
-          Row old = previous.remove(region);
           if (old == null) {
             regional.putRegion(region, status, false, rtt);
           } else if (!old.text(1).equals(status)) {
@@ -61,10 +63,19 @@ public final class Freshness {
     previous.keySet().forEach(regional::deleteRegion);
   }
 
-  /// Returns the best status that one of a region's reachable gateways supports.
-  private static String status(List<GatewayRow> reachable) {
-    String best = reachable.isEmpty() ? "unreachable" : "stale";
-    for (GatewayRow gateway : copying(reachable, "")) {
+  /// Returns whether no gateway has exported the region's services yet. A region that became current
+  /// before that would have none, and lookups would take that for certain.
+  private static boolean isStarting(List<GatewayRow> gateways) {
+    return copying(gateways, "").stream()
+        .allMatch(
+            row ->
+                row.bridges("starting"::equals).anyMatch(each -> writes(each, DISCOVERY_TABLES)));
+  }
+
+  /// Returns the best status that one of a region's gateways supports.
+  private static String status(List<GatewayRow> gateways, boolean isReachable) {
+    String best = isReachable ? "stale" : "unreachable";
+    for (GatewayRow gateway : copying(gateways, "")) {
       boolean isHeld =
           gateway
               .bridges(_ -> true)

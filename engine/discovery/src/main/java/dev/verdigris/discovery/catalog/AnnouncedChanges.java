@@ -116,7 +116,9 @@ final class AnnouncedChanges {
     var checks = new ArrayList<Check>();
     for (Check row : rows) {
       Result announced = results.get(row.id());
-      if (announced != null) {
+      if (row.isMirrored()) {
+        checks.add(row);
+      } else if (announced != null) {
         CheckResult result = announced.result;
         checks.add(row.withState(status(result), result.output(), result.changedAtMillis()));
       } else if (maintenance == null || !row.id().equals(maintenanceId)) {

@@ -276,11 +276,23 @@ public final class CatalogEditor {
     return this;
   }
 
+  /// Sets whether an instance that has been added is mirrored from Consul.
+  public CatalogEditor setMirrored(String node, String id, boolean isMirrored) {
+    NodeEntry entry = entries.get(node);
+    if (entry != null
+        && entry.services.containsKey(id)
+        && (isMirrored ? entry.mirrored.add(id) : entry.mirrored.remove(id))) {
+      markOutdated(entry, id);
+    }
+    return this;
+  }
+
   /// Removes an instance, which hides its checks.
   public CatalogEditor removeService(String node, String id) {
     NodeEntry entry = entries.get(node);
     if (entry != null && entry.services.containsKey(id)) {
       limit.memory.add(-bytesOf(entry.services.remove(id)));
+      entry.mirrored.remove(id);
       entry.remotelyProbed.remove(id);
       markOutdated(entry, id);
     }

@@ -21,6 +21,7 @@ public final class Lookup {
   private final Catalog catalog;
   private final boolean isForRouting;
   private final List<String> tried = new ArrayList<>(0);
+  private List<String> ignoredChecks = List.of();
   private boolean isPartial;
   private long ageMillis;
   private @Nullable CompletableFuture<Void> arrival;
@@ -86,17 +87,20 @@ public final class Lookup {
   /// Does the same for a lookup that has its own list of datacenters. Unknown ones are skipped.
   ///
   /// @param nearest how many of the nearest datacenters precede the list
+  /// @param ignored the IDs of the checks that do not count, in any datacenter
   public Ranking rank(
       ServiceView service,
       boolean onlyPassing,
       Predicate<Instance> selector,
       int nearest,
-      List<String> datacenters) {
+      List<String> datacenters,
+      List<String> ignored) {
+    ignoredChecks = ignored;
     Stream<String> near =
         Stream.concat(
             catalog.datacenters().stream().skip(1), catalog.regions().stream().map(Lookup::nameOf));
     List<String> all = Stream.concat(near.distinct().limit(nearest), datacenters.stream()).toList();
-    return rank(service, onlyPassing, selector, () -> named(all));
+    return rank(service.without(ignored), onlyPassing, selector, () -> named(all));
   }
 
   private Ranking rank(
@@ -160,9 +164,9 @@ public final class Lookup {
     return !healthy.isEmpty() && healthy.getFirst().scope() != Instance.Scope.LAST_KNOWN;
   }
 
-  private static List<Instance> healthy(
+  private List<Instance> healthy(
       Target target, String service, boolean onlyPassing, @Nullable Predicate<Instance> selector) {
-    ServiceView view = target.catalog.service(service);
+    ServiceView view = target.catalog.service(service).without(ignoredChecks);
     return view.select(view.healthy(onlyPassing), target.datacenter, selector);
   }
 

@@ -31,6 +31,10 @@ final class NodeEntry {
   final Map<String, Check> checks = new HashMap<>();
   final AnnouncedChanges announced = new AnnouncedChanges();
   final Set<String> remotelyProbed = new HashSet<>();
+
+  /// The instances whose rows are mirrored from Consul. Announcements are about other registrations.
+  final Set<String> mirrored = new HashSet<>();
+
   final ConcurrentNavigableMap<String, Instance> instances = new ConcurrentSkipListMap<>();
 
   /// Null if only instances or checks are stored, which then stay hidden.
@@ -58,13 +62,14 @@ final class NodeEntry {
 
   /// Returns the checks of an instance as its owner last reported them, in rows or announcements.
   List<Check> reportedChecks(String serviceId) {
-    return announced.applyTo(checksOf(serviceId), serviceId);
+    List<Check> rows = checksOf(serviceId);
+    return mirrored.contains(serviceId) ? rows : announced.applyTo(rows, serviceId);
   }
 
   /// Returns whether an announcement says that the row of an instance is obsolete.
   boolean isHidden(String serviceId) {
     Service row = services.get(serviceId);
-    return row != null && announced.hides(row);
+    return row != null && !mirrored.contains(serviceId) && announced.hides(row);
   }
 
   Status reportedStatus(String serviceId) {
@@ -142,7 +147,7 @@ final class NodeEntry {
       String id, @Nullable Instance previous, boolean isLastResort, long newIndex) {
     Service service = services.get(id);
     NodeView host = view;
-    if (service == null || host == null || announced.hides(service)) {
+    if (service == null || host == null || isHidden(id)) {
       return null;
     }
     InetAddress ip;

@@ -136,6 +136,14 @@ public final class ServiceView {
     return built;
   }
 
+  /// Returns the view in which some checks do not count.
+  public ServiceView without(List<String> checkIds) {
+    return checkIds.isEmpty()
+        ? this
+        : new ServiceView(
+            name, index, instances().stream().map(each -> each.without(checkIds)).toList());
+  }
+
   boolean isEmpty() {
     return size == 0;
   }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// What Consul's configuration files allow beyond its requests: HCL, blocks as lists of objects, and
@@ -18,6 +20,9 @@ public final class FileSyntax {
 
   /// The settings whose objects have a name, as a definition does.
   private static final Set<String> NAMED_SETTINGS = Set.of("watches", "segments");
+
+  private static final Set<String> IGNORED =
+      Set.of("token", "shell", "h2pingusetls", "outputmaxsize");
 
   private static final long DURATION_NANOS_MIN = 1_000_000;
 
@@ -53,6 +58,25 @@ public final class FileSyntax {
           });
     }
     return settings;
+  }
+
+  /// Returns the fields that are set in the definitions of a file or request, and have no effect.
+  public static SortedSet<String> ignoredFields(@Nullable Object document) {
+    var found = new TreeSet<String>();
+    if (document instanceof List<?> list) {
+      list.forEach(each -> found.addAll(ignoredFields(each)));
+    } else if (document instanceof Map<?, ?> map) {
+      map.forEach(
+          (written, value) -> {
+            String key = Fields.normalize(written.toString());
+            if (DEFINITIONS.contains(key)) {
+              found.addAll(ignoredFields(value));
+            } else if (IGNORED.contains(key) && !Fields.isZero(value)) {
+              found.add(written.toString());
+            }
+          });
+    }
+    return found;
   }
 
   private static boolean hasName(@Nullable Object value) {

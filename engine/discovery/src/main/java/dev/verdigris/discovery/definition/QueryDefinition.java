@@ -3,6 +3,7 @@ package dev.verdigris.discovery.definition;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Service;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +37,7 @@ public record QueryDefinition(
   ///
   /// @param tags those that an instance must have or, after a `!`, must not have
   /// @param nearest how many of the nearest datacenters it fails over to, before `datacenters`
+  /// @param ignoredChecks the IDs of the checks that do not count
   public record Selection(
       String service,
       boolean onlyPassing,
@@ -44,7 +46,8 @@ public record QueryDefinition(
       Map<String, String> nodeMeta,
       Map<String, String> serviceMeta,
       int nearest,
-      List<String> datacenters) {
+      List<String> datacenters,
+      List<String> ignoredChecks) {
     public boolean matches(Instance instance) {
       Service found = instance.service();
       return instance.node().meta().entrySet().containsAll(nodeMeta.entrySet())
@@ -59,7 +62,7 @@ public record QueryDefinition(
   public static QueryDefinition parse(@Nullable Object body) throws InvalidDefinitionException {
     var json = new Fields(body, "");
     json.rejectIfSet("sessions need consensus", "Session");
-    json.rejectIfSet("a query runs with the permissions of its caller", "Token");
+    json.take("Token"); // A query runs with the permissions of its caller.
     String name = json.name("Name");
     if (UUID.matcher(name).matches()) {
       throw json.invalid("Name", "different from an ID", name);
@@ -98,9 +101,9 @@ public record QueryDefinition(
     json.requireDefaultScope();
     json.rejectIfSet(
         "there is no service mesh or cluster peering", "Connect", "Peer", "SamenessGroup");
-    json.rejectIfSet("every check counts; remove those that should not", "IgnoreCheckIDs");
+
     Fields failover = json.object("Failover");
-    failover.rejectIfSet("list the regions in Datacenters", "Targets");
+
     String service = json.name("Service");
     if (service.isEmpty()) {
       throw new InvalidDefinitionException(json.pathOf("Service") + " is required");
@@ -113,7 +116,26 @@ public record QueryDefinition(
         pairs(json, "NodeMeta"),
         pairs(json, "ServiceMeta"),
         failover.integer("NearestN", 0, Integer.MAX_VALUE, 0),
-        failover.texts("Datacenters", ELEMENTS_MAX, DefinitionLimits.NAME_CHARS_MAX));
+        datacenters(failover),
+        json.texts("IgnoreCheckIDs", ELEMENTS_MAX, DefinitionLimits.CHECK_NAME_CHARS_MAX));
+  }
+
+  /// `Targets` that are datacenters mean the same as `Datacenters`.
+  private static List<String> datacenters(Fields failover) throws InvalidDefinitionException {
+    var names =
+        new ArrayList<>(
+            failover.texts("Datacenters", ELEMENTS_MAX, DefinitionLimits.NAME_CHARS_MAX));
+    for (Object each : failover.list("Targets", ELEMENTS_MAX)) {
+      var target = new Fields(each, failover.pathOf("Targets"));
+      target.rejectIfSet("there is no cluster peering", "Peer", "PeerName");
+      target.requireDefaultScope();
+      String name = target.name("Datacenter");
+      target.rejectUnknown();
+      if (!name.isEmpty()) {
+        names.add(name);
+      }
+    }
+    return List.copyOf(names);
   }
 
   private static Map<String, String> pairs(Fields json, String key)
@@ -157,7 +179,8 @@ public record QueryDefinition(
             expandValues.apply(service.nodeMeta),
             expandValues.apply(service.serviceMeta),
             service.nearest,
-            service.datacenters.stream().map(expand).toList());
+            service.datacenters.stream().map(expand).toList(),
+            service.ignoredChecks);
     return new QueryDefinition(name, template, rendered, ttl);
   }
 
@@ -189,7 +212,7 @@ public record QueryDefinition(
         "Failover",
         sorted(Map.of("NearestN", service.nearest, "Datacenters", service.datacenters)));
     selection.put("OnlyPassing", service.onlyPassing);
-    selection.put("IgnoreCheckIDs", List.of());
+    selection.put("IgnoreCheckIDs", service.ignoredChecks);
     selection.put("Near", service.near);
     selection.put("Tags", service.tags);
     selection.put("NodeMeta", service.nodeMeta);

@@ -86,6 +86,7 @@ public final class CatalogLoader implements AutoCloseable {
   private volatile Map<ActorId, NodeAddress> activeAddresses = Map.of();
   private volatile @Nullable Problem failure;
   private volatile @Nullable Problem overflow;
+  private volatile boolean mayHaveImportedTables = true;
 
   private @Nullable CatalogReader reader;
   private CatalogStore.@Nullable Changes changes;
@@ -141,6 +142,11 @@ public final class CatalogLoader implements AutoCloseable {
         activeAddresses, failures.downSince(), failures.isIsolated() || !node.isCaughtUp());
   }
 
+  /// Returns false if the tables of Consul sync were absent at the last poll.
+  public boolean mayHaveImportedTables() {
+    return mayHaveImportedTables;
+  }
+
   /// Returns why the catalog cannot follow the tables, or null if it can.
   public @Nullable Problem failure() {
     return failure == null ? overflow : failure;
@@ -191,6 +197,7 @@ public final class CatalogLoader implements AutoCloseable {
     }
     readMembers();
     boolean hasTables = reader().read(CatalogRows::hasImportedTables);
+    mayHaveImportedTables = hasTables;
     long now = node.now().nanos();
     if (changes == null
         || hasTables != hasImportedTables

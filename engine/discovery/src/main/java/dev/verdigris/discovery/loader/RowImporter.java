@@ -144,16 +144,24 @@ final class RowImporter {
         row != null && isValid(row) && !rows.isDeregistrationOf(node, row.service())
             ? row.service()
             : null;
-    replace(node, id, service, rows.checksOf(node, id));
+    replace(node, id, service, rows.checksOf(node, id), false);
     applyFullBatch();
   }
 
   private void replace(
-      String node, String id, @Nullable Service service, List<CheckRow> checkRows) {
+      String node,
+      String id,
+      @Nullable Service service,
+      List<CheckRow> checkRows,
+      boolean isMirrored) {
     List<Check> checks = checkRows.stream().map(row -> withPeerProbe(row, service)).toList();
     editedNodes.add(node);
     editedBytes += CatalogEditor.instanceBytes(service, checks);
-    edits.add(editor -> editor.replaceInstance(node, id, service, checks));
+    edits.add(
+        editor -> {
+          editor.replaceInstance(node, id, service, checks);
+          editor.setMirrored(node, id, isMirrored);
+        });
   }
 
   private static Check withPeerProbe(CheckRow row, @Nullable Service service) {
@@ -220,6 +228,7 @@ final class RowImporter {
       }
       rows.checks(name).forEach(each -> checks.put(each.check().id(), each));
     }
+    Set<String> registered = Set.copyOf(services.keySet());
     if (hasImportedTables) {
       addImported(name, services, checks);
     }
@@ -227,7 +236,14 @@ final class RowImporter {
         checks.values().stream().collect(Collectors.groupingBy(each -> each.check().serviceId()));
     ids.addAll(services.keySet());
     ids.addAll(checksById.keySet());
-    ids.forEach(id -> replace(name, id, services.get(id), checksById.getOrDefault(id, List.of())));
+    ids.forEach(
+        id ->
+            replace(
+                name,
+                id,
+                services.get(id),
+                checksById.getOrDefault(id, List.of()),
+                !registered.contains(id)));
   }
 
   /// Adds the rows of Consul sync, except for instances that are also registered with Verdigris.

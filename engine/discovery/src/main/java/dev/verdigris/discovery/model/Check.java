@@ -4,7 +4,7 @@ package dev.verdigris.discovery.model;
 ///
 /// @param id unique among the checks of one node
 /// @param serviceId the instance that the check belongs to; empty for a check of the node
-/// @param type `http`, `tcp`, `grpc`, `ttl`, `script` or `maintenance`; empty if unknown
+/// @param type `http`, `tcp`, `grpc`, `ttl`, `script`, `maintenance` or `mirrored`; empty if unknown
 /// @param changedAtMillis the Unix time of the last change of status; 0 if unknown
 /// @param definition how to probe an external service, as a JSON object; otherwise empty
 /// @param peerProbe how peers can run the check, in a compact form; empty if they cannot
@@ -21,6 +21,9 @@ public record Check(
     String peerProbe) {
   /// The ID of the check that each node derives from its own membership view.
   public static final String LIVENESS_ID = "serfHealth";
+
+  /// The type of the checks that Consul runs, and whose state is mirrored.
+  public static final String MIRRORED_TYPE = "mirrored";
 
   public static final String NODE_MAINTENANCE_ID = "_node_maintenance";
 
@@ -127,5 +130,9 @@ public record Check(
 
   public boolean isMaintenance() {
     return id.equals(NODE_MAINTENANCE_ID) || id.startsWith(SERVICE_MAINTENANCE_PREFIX);
+  }
+
+  public boolean isMirrored() {
+    return type.equals(MIRRORED_TYPE);
   }
 }

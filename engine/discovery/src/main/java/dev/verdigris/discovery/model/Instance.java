@@ -2,7 +2,9 @@ package dev.verdigris.discovery.model;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,25 @@ public record Instance(
           with(Stream.concat(checks.stream(), Stream.of(Check.unconfirmed(service.id()))).toList());
       case THIS_HOST -> with(checks.subList(0, checks.size() - 1));
     };
+  }
+
+  /// Returns the instance as it would be without some of its own and its node's checks.
+  public Instance without(Collection<String> checkIds) {
+    Predicate<Check> counts = each -> !checkIds.contains(each.id());
+    List<Check> ofNode = host.checks().stream().filter(counts).toList();
+    Status nodeStatus = ofNode.stream().map(Check::status).reduce(Status.PASSING, Status::worst);
+    var reduced =
+        new NodeView(
+            node(),
+            host.ip(),
+            host.liveness(),
+            ofNode,
+            nodeStatus,
+            host.createIndex(),
+            host.modifyIndex());
+    List<Check> own = checks.stream().filter(counts).toList();
+    Status worst = own.stream().map(Check::status).reduce(nodeStatus, Status::worst);
+    return new Instance(reduced, service, ip, own, worst, scope, createIndex, modifyIndex);
   }
 
   private Instance with(List<Check> own) {

@@ -72,6 +72,10 @@ public record Service(
         id, name, List.of(tags), address, port, Map.of(), Weights.DEFAULT, Extras.NONE);
   }
 
+  public Service withTags(List<String> newTags) {
+    return new Service(id, name, newTags, address, port, meta, weights, extras);
+  }
+
   public Service withMeta(Map<String, String> newMeta) {
     return new Service(id, name, tags, address, port, newMeta, weights, extras);
   }

@@ -3,7 +3,9 @@ package dev.verdigris.discovery.registry;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.tables.ServiceRow;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -18,6 +20,9 @@ final class Change {
   final Set<String> removedChecks = new LinkedHashSet<>();
   final Map<String, ServiceRow> services = new LinkedHashMap<>();
   final Map<String, NewCheck> checks = new LinkedHashMap<>();
+
+  /// The statuses with which new checks start instead of that of their definition, by ID.
+  final Map<String, Status> initialStatuses = new HashMap<>();
 
   /// Adds everything in `definitions`. As in Consul, the last definition with an ID counts.
   Change add(Definitions definitions, Source source) {

@@ -279,11 +279,12 @@ final class CheckMonitor {
   Running start(
       CheckDefinition definition,
       Source source,
+      Status initialStatus,
       @Nullable Check earlier,
       @Nullable Heartbeat heartbeat) {
     var state =
         earlier == null
-            ? new CheckState(definition.initialStatus(), "", node.unixMillis())
+            ? new CheckState(initialStatus, "", node.unixMillis())
             : new CheckState(earlier.status(), earlier.output(), earlier.changedAtMillis());
     var check = new Running(definition, source, state);
     whileOpen(
@@ -352,6 +353,15 @@ final class CheckMonitor {
           } else {
             check.setUnchecked(false);
           }
+        });
+  }
+
+  /// Ends a check, and lets its last result count until its row is deleted.
+  void stopSilently(Running check) {
+    whileOpen(
+        () -> {
+          check.stop();
+          check.setUnchecked(false);
         });
   }
 

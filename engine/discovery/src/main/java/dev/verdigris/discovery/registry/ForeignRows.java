@@ -162,6 +162,9 @@ public final class ForeignRows {
     }
     return transactDurably(
         rows -> {
+          if (service != null && checks.isEmpty() && overrideTags(rows, name, service)) {
+            return List.of(CatalogKey.ofService(name, service.id()));
+          }
           NodeRow stored = requireExternal(rows, name);
           var keys = new ArrayList<CatalogKey>();
           var wanted = new NodeRow(host, null, false);
@@ -182,6 +185,18 @@ public final class ForeignRows {
           }
           return keys;
         });
+  }
+
+  /// Writes only the tags of an instance whose owner allows that, and returns whether it does.
+  private static boolean overrideTags(CatalogRows rows, String host, Service requested) {
+    ServiceRow stored = rows.service(host, requested.id());
+    if (stored == null
+        || stored.origin() == Origin.EXTERNAL
+        || !stored.service().extras().enableTagOverride()) {
+      return false;
+    }
+    rows.put(host, new ServiceRow(stored.service().withTags(requested.tags()), stored.origin()));
+    return true;
   }
 
   private void putExternalCheck(CatalogRows rows, String host, Check check)

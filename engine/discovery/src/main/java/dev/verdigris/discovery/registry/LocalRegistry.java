@@ -142,16 +142,19 @@ public final class LocalRegistry implements AutoCloseable {
     try {
       var file = new RegistrationFile(node.store().openRegistrations());
       String name = catalog.localNode().name();
+      var reader = new CatalogReader(node.store().openReader());
+      var mirror = new MirroredState(name, reader, loader::mayHaveImportedTables);
       var registrations =
           new Registrations(
               name,
               file,
               monitor,
+              mirror,
               node::hybridMillis,
               settings,
               counters,
               key -> parts().rows().markOutdated(key));
-      var reader = new CatalogReader(node.store().openReader());
+
       var rows =
           new RowWriter(node, catalog, loader, health, reader, registrations, worker, fileSync);
       parts = new Parts(reader, registrations, rows);
@@ -260,6 +263,12 @@ public final class LocalRegistry implements AutoCloseable {
   private CompletableFuture<Void> withHeartbeatTimeout(CompletableFuture<Void> written) {
     Timer timer = health.schedule(HEARTBEAT_WAIT, () -> written.complete(null));
     return written.thenRun(() -> timer.cancel());
+  }
+
+  /// Returns what clients have registered, with the whole definition of each check.
+  public CompletableFuture<Definitions> registeredByClients() {
+    return CompletableFuture.supplyAsync(
+        () -> parts().registrations().registeredByClients(), worker);
   }
 
   public @Nullable String serviceOfInstance(String serviceId) {

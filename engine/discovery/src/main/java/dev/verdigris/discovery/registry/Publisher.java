@@ -175,21 +175,40 @@ final class Publisher {
 
   private void planService(CatalogRows rows, CatalogKey key, Plan plan) {
     String id = key.id();
+    ServiceRow stored = rows.service(name, id);
     Long requestedAt = rows.deregistration(name, id);
     if (requestedAt != null) {
-      obey(id, requestedAt, service -> rows.isDeregistrationOf(name, service));
+      obey(
+          id,
+          requestedAt,
+          service -> rows.isDeregistrationOf(name, withOverriddenTags(service, stored)));
       plan.add(key, target -> target.deleteDeregistration(name, id));
       if (registrations.service(id) == null) {
         plan.obeyedRequests().add(id);
       }
     }
     Registrations.Registered wanted = registrations.service(id);
-    ServiceRow stored = rows.service(name, id);
     if (wanted == null && stored != null) {
       plan.add(key, target -> target.deleteService(name, id));
-    } else if (wanted != null && !wanted.row().equals(stored)) {
-      plan.add(key, target -> target.put(name, wanted.row()));
+    } else if (wanted != null) {
+      Service defined = wanted.row().service();
+      var row =
+          new ServiceRow(
+              registrations.takeRetagged(id) ? defined : withOverriddenTags(defined, stored),
+              wanted.row().origin());
+      if (!row.equals(stored)) {
+        plan.add(key, target -> target.put(name, row));
+      }
     }
+  }
+
+  /// With `EnableTagOverride`, other nodes may write the tags, so those in the row count.
+  private static Service withOverriddenTags(Service defined, @Nullable ServiceRow stored) {
+    return stored != null
+            && defined.extras().enableTagOverride()
+            && stored.service().extras().enableTagOverride()
+        ? defined.withTags(stored.service().tags())
+        : defined;
   }
 
   /// Deregisters an instance at the request of a peer.

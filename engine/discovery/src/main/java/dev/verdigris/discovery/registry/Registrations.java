@@ -4,6 +4,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Service;
@@ -19,6 +20,7 @@ import dev.verdigris.healthprotocol.HealthEntry;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,7 @@ final class Registrations implements AutoCloseable {
   private final String node;
   private final RegistrationFile file;
   private final CheckMonitor monitor;
+  private final MirroredState mirror;
   private final LongSupplier hybridMillis;
   private final RegistryCounters counters;
   private final Consumer<CatalogKey> onChange;
@@ -53,6 +56,10 @@ final class Registrations implements AutoCloseable {
 
   private final Map<String, CheckMonitor.Running> checks = new ConcurrentHashMap<>();
   private final Map<String, List<String>> checkIdsByService = new HashMap<>();
+
+  /// The instances whose definition has new tags, which replace overridden ones.
+  private final Set<String> retagged = new HashSet<>();
+
   private RegistrySettings settings;
   private boolean isComplete;
   private boolean isAnnouncing;
@@ -67,6 +74,7 @@ final class Registrations implements AutoCloseable {
       String node,
       RegistrationFile file,
       CheckMonitor monitor,
+      MirroredState mirror,
       LongSupplier hybridMillis,
       RegistrySettings settings,
       RegistryCounters counters,
@@ -77,6 +85,7 @@ final class Registrations implements AutoCloseable {
     this.counters = counters;
     this.onChange = onChange;
     this.monitor = monitor;
+    this.mirror = mirror;
     this.hybridMillis = hybridMillis;
   }
 
@@ -141,6 +150,25 @@ final class Registrations implements AutoCloseable {
             StoredRegistrations.replicatedDefinition(check.definition));
   }
 
+  /// Returns the instances and checks that do not come from files, without maintenances.
+  Definitions registeredByClients() {
+    return new Definitions(
+        services.values().stream()
+            .filter(each -> each.row().origin() == Origin.API)
+            .map(each -> new ServiceDefinition(each.row().service(), List.of()))
+            .toList(),
+        checks.values().stream()
+            .filter(each -> each.source != Source.FILE)
+            .map(each -> each.definition)
+            .filter(each -> !(each.probe() instanceof Probe.Maintenance))
+            .toList());
+  }
+
+  /// Returns whether the definition of an instance has had new tags since the last call.
+  boolean takeRetagged(String id) {
+    return retagged.remove(id);
+  }
+
   Stream<CatalogKey> keys() {
     return Stream.concat(
         services.keySet().stream().map(id -> CatalogKey.ofService(node, id)),
@@ -173,8 +201,25 @@ final class Registrations implements AutoCloseable {
       }
       requireReplaceable(check);
     }
+    continueMirrored(change);
     requireCapacity(change);
     commit(change, hybridMillis.getAsLong());
+  }
+
+  /// Gives new checks the status that they have in Consul, and new instances their maintenance.
+  private void continueMirrored(Change change) {
+    for (Check mirrored : mirror.checksContinuedBy(change).values()) {
+      String instance = mirrored.serviceId();
+      if (!mirrored.isMaintenance()) {
+        change.initialStatuses.put(mirrored.id(), mirrored.status());
+      } else if (!instance.isEmpty()
+          && !services.containsKey(instance)
+          && !checks.containsKey(mirrored.id())) {
+        change.add(
+            StoredRegistrations.maintenance(instance, "Maintenance mode was enabled in Consul"),
+            Source.API);
+      }
+    }
   }
 
   private void requireReplaceable(CheckDefinition check) throws RegistryException {
@@ -266,6 +311,7 @@ final class Registrations implements AutoCloseable {
             change.removedChecks.add(id);
           }
         });
+    continueMirrored(change);
     requireCapacity(change);
     commit(change, 0);
   }
@@ -403,14 +449,25 @@ final class Registrations implements AutoCloseable {
   }
 
   private void apply(Change change, long registeredAtMillis) {
+    // An announcement would hide such an instance until the mirrored row has replaced its own.
+    var returnedToConsul = new HashSet<String>();
     for (String id : change.removedServices) {
       services.remove(id);
-      monitor.announceRegistration(id, null, false);
+      retagged.remove(id);
+      if (mirror.service(id) == null) {
+        monitor.announceRegistration(id, null, false);
+      } else {
+        returnedToConsul.add(id);
+      }
       onChange.accept(CatalogKey.ofService(node, id));
     }
     for (String id : change.removedChecks) {
       CheckMonitor.Running check = removeCheck(id);
-      monitor.stop(check, change.removedServices.contains(check.definition.serviceId()));
+      if (returnedToConsul.contains(check.definition.serviceId())) {
+        monitor.stopSilently(check);
+      } else {
+        monitor.stop(check, change.removedServices.contains(check.definition.serviceId()));
+      }
     }
     var moved = new LinkedHashSet<String>();
     change.services.forEach(
@@ -420,13 +477,22 @@ final class Registrations implements AutoCloseable {
               && before.row().service().endpointHash() != row.service().endpointHash()) {
             moved.add(id);
           }
+          if (before != null
+              && row.service().extras().enableTagOverride()
+              && !before.row().service().tags().equals(row.service().tags())) {
+            retagged.add(id);
+          }
           if (isAnnouncing && (before == null || moved.contains(id))) {
             monitor.announceRegistration(id, row.service(), before != null);
           }
           onChange.accept(CatalogKey.ofService(node, id));
         });
     moved.forEach(id -> restartProbes(id, change));
-    change.checks.values().forEach(this::startCheck);
+    change.checks.forEach(
+        (id, check) ->
+            startCheck(
+                check,
+                change.initialStatuses.getOrDefault(id, check.definition().initialStatus())));
     counters.services = services.size();
     counters.checks = checks.size();
   }
@@ -446,7 +512,7 @@ final class Registrations implements AutoCloseable {
     }
   }
 
-  private void startCheck(Change.NewCheck check) {
+  private void startCheck(Change.NewCheck check, Status initialStatus) {
     CheckDefinition definition = check.definition();
     String id = definition.id();
     CheckMonitor.Running existing = checks.get(id);
@@ -460,6 +526,7 @@ final class Registrations implements AutoCloseable {
             : monitor.start(
                 definition,
                 check.source(),
+                initialStatus,
                 earlier != null && earlier.type().equals(definition.probe().type())
                     ? earlier
                     : null,

@@ -35,7 +35,9 @@ public final class CatalogRows {
   private static final String SELECT_IMPORTED_SERVICES =
       "SELECT id, name, tags, address, port, meta, 1, 1, '{}' FROM consul_services WHERE node = ?";
   private static final String SELECT_IMPORTED_CHECKS =
-      "SELECT id, name, service_id, '', status, output, '', updated_at, '', ''"
+      "SELECT id, name, service_id, '"
+          + Check.MIRRORED_TYPE
+          + "', status, output, '', updated_at, '', ''"
           + " FROM consul_checks WHERE node = ?";
   private static final String UPSERT_NODE =
       upsert(CatalogTables.NODES, "name", "id, address, datacenter, tagged_addresses, meta, actor");
@@ -218,6 +220,12 @@ public final class CatalogRows {
 
   public List<ServiceRow> importedServices(String node) {
     return query(SELECT_IMPORTED_SERVICES, row -> decoder.service(row, true), node);
+  }
+
+  public @Nullable ServiceRow importedService(String node, String id) {
+    return first(
+        query(
+            SELECT_IMPORTED_SERVICES + " AND id = ?", row -> decoder.service(row, true), node, id));
   }
 
   public List<CheckRow> importedChecks(String node) {

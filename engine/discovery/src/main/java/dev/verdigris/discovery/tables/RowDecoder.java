@@ -30,6 +30,9 @@ public final class RowDecoder {
   private static final int SHARED_CHARS_MAX = 1024;
   private static final int NUMBER_MAX = 65_535;
 
+  /// The metadata key under which the mirror of Consul stores weights and [Service.Extras] as JSON.
+  private static final String DETAILS_KEY = "consul-details";
+
   private final Map<String, String> strings = new HashMap<>();
   private final Map<String, List<String>> lists = new HashMap<>();
   private final Map<String, Map<String, String>> maps = new HashMap<>();
@@ -56,18 +59,46 @@ public final class RowDecoder {
   }
 
   ServiceRow service(Statement row, boolean isImported) {
-    var weights = new Service.Weights(Math.max(1, number(row, 6)), number(row, 7));
+    if (isImported && text(row, 5).contains(DETAILS_KEY)) {
+      return new ServiceRow(withDetails(plainService(row)), Origin.IMPORTED);
+    }
     return new ServiceRow(
-        new Service(
-            text(row, 0),
-            text(row, 1).intern(),
-            share(lists, text(row, 2), RowDecoder::parseList),
-            shared(row, 3),
-            number(row, 4),
-            map(row, 5),
-            weights.equals(Service.Weights.DEFAULT) ? Service.Weights.DEFAULT : weights,
-            extras(text(row, 8))),
-        isImported ? Origin.IMPORTED : Origin.parse(text(row, 9)));
+        plainService(row), isImported ? Origin.IMPORTED : Origin.parse(text(row, 9)));
+  }
+
+  /// Moves the fields for which the mirror has no columns out of the metadata.
+  private static Service withDetails(Service stored) {
+    var meta = new HashMap<>(stored.meta());
+    String json = Objects.requireNonNullElse(meta.remove(DETAILS_KEY), "{}");
+    var fields = new HashMap<Object, Object>(parse(json) instanceof Map<?, ?> map ? map : Map.of());
+    fields.put("Name", stored.name());
+    try {
+      Service details = Definitions.service(fields).service();
+      return new Service(
+          stored.id(),
+          stored.name(),
+          stored.tags(),
+          stored.address(),
+          stored.port(),
+          meta,
+          details.weights(),
+          details.extras());
+    } catch (InvalidDefinitionException _) {
+      return stored.withMeta(meta);
+    }
+  }
+
+  private Service plainService(Statement row) {
+    var weights = new Service.Weights(Math.max(1, number(row, 6)), number(row, 7));
+    return new Service(
+        text(row, 0),
+        text(row, 1).intern(),
+        share(lists, text(row, 2), RowDecoder::parseList),
+        shared(row, 3),
+        number(row, 4),
+        map(row, 5),
+        weights.equals(Service.Weights.DEFAULT) ? Service.Weights.DEFAULT : weights,
+        extras(text(row, 8)));
   }
 
   CheckRow check(Statement row, boolean isImported) {

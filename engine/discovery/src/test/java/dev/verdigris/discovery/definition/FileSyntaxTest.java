@@ -93,4 +93,16 @@ class FileSyntaxTest {
   void rejectsInvalidFileWithTheCause(String text, String message) {
     assertThatThrownBy(() -> parse("a.hcl", text)).hasMessageContaining(message);
   }
+
+  @Test
+  void listsTheFieldsOfDefinitionsThatHaveNoEffect() throws Exception {
+    String text =
+        """
+        acl { token = "of the agent" }
+        service { name = "web" token = "t" check { ttl = "1s" output_max_size = 9 shell = "" } }
+        """;
+
+    assertThat(FileSyntax.ignoredFields(FileSyntax.parse("web.hcl", text)))
+        .containsExactly("output_max_size", "token");
+  }
 }

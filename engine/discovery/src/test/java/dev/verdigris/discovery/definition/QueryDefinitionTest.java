@@ -36,9 +36,8 @@ class QueryDefinitionTest {
       textBlock =
           """
           {}                                                          | Service.Service is required
-          {'Token':'t','Service':{'Service':'a'}}                     | permissions of its caller
           {'Session':'s','Service':{'Service':'a'}}                   | consensus
-          {'Service':{'Service':'a','IgnoreCheckIDs':['c']}}          | every check counts
+          {'Service':{'Service':'a','Failover':{'Targets':[{'Peer':'p'}]}}} | no cluster peering
           {'Service':{'Service':'a','Failover':{'NearestN':-1}}}      | NearestN
           {'Service':{'Service':'a'},'DNS':{'TTL':'5'}}               | DNS.TTL
           {'Template':{'Type':'other'},'Service':{'Service':'a'}}     | name_prefix_match
@@ -46,5 +45,18 @@ class QueryDefinitionTest {
           """)
   void rejectsWhatItCannotHonor(String json, String message) {
     assertThatThrownBy(() -> parse(json)).hasMessageContaining(message);
+  }
+
+  @Test
+  void acceptsTargetsAndIgnoredChecksAndDoesNotStoreTheToken() throws Exception {
+    QueryDefinition query =
+        parse(
+            "{'Token':'secret','Service':{'Service':'a','IgnoreCheckIDs':['c'],"
+                + "'Failover':{'Targets':[{'Datacenter':'us'},{'Datacenter':'eu'}]}}}");
+
+    assertThat(query.service().datacenters()).containsExactly("us", "eu");
+    assertThat(query.service().ignoredChecks()).containsExactly("c");
+    assertThat(Json.write(query.toJson())).doesNotContain("secret");
+    assertThat(parse(Json.write(query.toJson()))).isEqualTo(query);
   }
 }

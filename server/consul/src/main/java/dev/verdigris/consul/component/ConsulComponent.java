@@ -7,7 +7,10 @@ import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Copies services and checks from the configured Consul agent into tables. Without a `[consul]`
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsulComponent implements Component<ConsulConfig> {
   private final NodeContext node;
   private final ConsulConfig initial;
-  private @Nullable ConsulSync sync; // guarded by this
+  private volatile @Nullable ConsulSync sync; // written under the lock
   private @Nullable Thread thread; // guarded by this
 
   private @Nullable OwnRowsListener listener; // guarded by this
@@ -23,6 +26,19 @@ final class ConsulComponent implements Component<ConsulConfig> {
   ConsulComponent(NodeContext node, ConsulConfig initial) {
     this.node = node;
     this.initial = initial;
+    node.problems().addSource(this::problems);
+  }
+
+  private List<NodeProblem> problems() {
+    ConsulSync current = sync;
+    ConsulSync.Failure failure = current == null ? null : current.failure();
+    return failure == null
+        ? List.of()
+        : List.of(
+            new NodeProblem(
+                ProblemCode.CONSUL_FAILING,
+                failure.since(),
+                "cannot mirror Consul: " + failure.reason()));
   }
 
   @Override

@@ -39,6 +39,11 @@ record LocalAgent(DiscoveryContext context, Supplier<DnsConfig> dns) implements 
   }
 
   @Override
+  public boolean isRegistered(String instanceId) {
+    return context.registry().serviceOfInstance(instanceId) != null;
+  }
+
+  @Override
   public Set<String> leftNodes() {
     return context.registry().leftNodes();
   }

@@ -19,12 +19,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Name;
-import org.xbill.DNS.Rcode;
 import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Type;
 
@@ -199,14 +198,10 @@ final class CatalogZone implements Zone {
 
   /// @param labels a query's name or ID, or `_NAME._PROTOCOL` as in RFC 2782
   private Answer ofQuery(List<String> labels, @Nullable String datacenter, int type) {
-    if (datacenter != null
-        && !(catalog.coverage().equals(Coverage.COMPLETE)
-            && datacenter.equalsIgnoreCase(catalog.localNode().datacenter()))) {
-      return new Answer.Failure(
-          Rcode.SERVFAIL,
-          ExtendedErrorCodeOption.NOT_SUPPORTED,
-          "a prepared query starts in the local datacenter");
-    }
+    boolean isLocal =
+        datacenter == null
+            || (catalog.coverage().equals(Coverage.COMPLETE)
+                && datacenter.equalsIgnoreCase(catalog.localNode().datacenter()));
     boolean isSrvName =
         labels.size() == 2 && labels.stream().allMatch(each -> each.startsWith("_"));
     PreparedQuery query =
@@ -217,13 +212,22 @@ final class CatalogZone implements Zone {
       return Answer.NO_SUCH_NAME;
     }
     QueryDefinition definition = query.definition();
-    var lookup = new Lookup(catalog, definition.service().nodeMeta().isEmpty());
+    var lookup =
+        new Lookup(
+            catalog,
+            definition.service().nodeMeta().isEmpty()
+                && definition.service().ignoredChecks().isEmpty());
     Answer found =
         services.lookup(
             definition.service().service(),
             type,
             lookup,
-            served -> records.ofInstances(query.execute(catalog, lookup, _ -> true), served));
+            served ->
+                records.ofInstances(
+                    isLocal
+                        ? query.execute(catalog, lookup, _ -> true)
+                        : query.executeIn(catalog, Objects.requireNonNull(datacenter)),
+                    served));
     if (!lookup.isCertain()) {
       return found;
     }

@@ -71,8 +71,18 @@ public record PreparedQuery(
             selection.onlyPassing(),
             visible.and(selection::matches),
             selection.nearest(),
-            selection.datacenters())
+            selection.datacenters(),
+            selection.ignoredChecks())
         .instances();
+  }
+
+  /// Returns the instances that the query selects in one datacenter, without failover.
+  public List<Instance> executeIn(Catalog catalog, String datacenter) {
+    QueryDefinition.Selection selection = definition.service();
+    return catalog
+        .service(selection.service())
+        .without(selection.ignoredChecks())
+        .available(datacenter, selection.onlyPassing(), selection::matches);
   }
 
   /// Returns whether a value of `Near` means this node, the only one whose distances it knows.

@@ -61,6 +61,7 @@ final class DefinitionSet {
   private final Map<Path, Definitions> byFile = new LinkedHashMap<>();
   private final List<String> errors = new ArrayList<>();
   private final Set<String> skipped = new TreeSet<>();
+  private final Set<String> ignored = new TreeSet<>();
 
   /// Reads the listed files.
   ///
@@ -75,6 +76,7 @@ final class DefinitionSet {
             DefinitionFiles.parse(file.toString(), DefinitionFiles.text(file), true);
         requireUnreserved(file, parsed.definitions(), reserved);
         skipped.addAll(FileSyntax.agentSettings(parsed.document()));
+        ignored.addAll(FileSyntax.ignoredFields(parsed.document()));
         byFile.put(file, parsed.definitions());
       } catch (InvalidDefinitionException invalid) {
         errors.add(String.valueOf(invalid.getMessage()));
@@ -157,6 +159,9 @@ final class DefinitionSet {
     if (!skipped.isEmpty()) {
       notices.add(
           "skipped the settings of Consul's agent in discovery.service_paths keys=" + skipped);
+    }
+    if (!ignored.isEmpty()) {
+      notices.add("some fields of service definitions have no effect fields=" + ignored);
     }
     var seen = new HashSet<String>();
     byFile.forEach(

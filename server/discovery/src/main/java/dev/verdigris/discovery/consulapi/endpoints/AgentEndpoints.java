@@ -233,8 +233,8 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
         });
   }
 
-  private static boolean isRegistered(CheckEntry entry) {
-    return !entry.check().id().equals(Check.LIVENESS_ID);
+  private static boolean isOwnCheck(CheckEntry entry) {
+    return !entry.check().id().equals(Check.LIVENESS_ID) && !entry.check().isMirrored();
   }
 
   /// This endpoint blocks on a hash of its content, not on an index.
@@ -323,7 +323,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
 
   private Instance localInstance(Request request, String id) {
     Instance instance = catalog.instance(localName(), id);
-    if (instance == null) {
+    if (instance == null || !isRegistered(instance)) {
       throw new ApiException(404, "unknown service ID on this node: " + id);
     }
     request.caller().require(Access.READ, Resource.SERVICE, instance.service().name());
@@ -331,13 +331,19 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
   }
 
   private Stream<Instance> localInstances() {
-    return catalog.instancesOn(localName()).stream();
+    return catalog.instancesOn(localName()).stream().filter(this::isRegistered);
+  }
+
+  /// The catalog also has mirrored instances under this node's name. A client that found its own among
+  /// them would not register it.
+  private boolean isRegistered(Instance instance) {
+    return agent.isRegistered(instance.service().id());
   }
 
   private Stream<CheckEntry> localChecks() {
     return Stream.ofNullable(catalog.node(localName()))
         .flatMap(node -> CheckEntry.allOn(node, catalog))
-        .filter(AgentEndpoints::isRegistered)
+        .filter(AgentEndpoints::isOwnCheck)
         .map(this::withLatestOutput);
   }
 
@@ -350,7 +356,7 @@ record AgentEndpoints(Catalog catalog, CatalogReader reader, Endpoints.Agent age
             JsonType.listOf(ConsulJson.CHECK),
             each ->
                 CheckEntry.affecting(each).stream()
-                    .filter(AgentEndpoints::isRegistered)
+                    .filter(AgentEndpoints::isOwnCheck)
                     .map(this::withLatestOutput)
                     .toList());
   }

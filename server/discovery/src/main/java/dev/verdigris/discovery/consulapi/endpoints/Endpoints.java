@@ -30,6 +30,9 @@ public final class Endpoints {
     /// Returns the configured addresses of the DNS server.
     List<InetSocketAddress> dnsAddresses();
 
+    /// Returns whether an instance is registered with this node, and not only mirrored.
+    boolean isRegistered(String instanceId);
+
     /// See [Registry#latestOutput].
     @Nullable String latestOutput(String checkId);
 

@@ -1,6 +1,8 @@
 package dev.verdigris.discovery.consulapi.endpoints;
 
+import dev.verdigris.discovery.consulapi.http.Request;
 import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.FileSyntax;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Json;
 import dev.verdigris.node.files.TextFile;
@@ -18,5 +20,12 @@ final class JsonBody {
     } catch (TextFileException malformed) {
       throw new InvalidDefinitionException(String.valueOf(malformed.getMessage()));
     }
+  }
+
+  /// Parses a service, check or query, and counts its fields that have no effect.
+  static @Nullable Object definition(Request request) throws InvalidDefinitionException {
+    Object json = parse(request.body());
+    FileSyntax.ignoredFields(json).forEach(_ -> request.countIgnored());
+    return json;
   }
 }

@@ -57,6 +57,7 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
             return entries(range, visible, isRaw);
           };
     }
+    request.replaceIndex(kv.toIndex(range, request.index()));
     return reader.read(
         request,
         () -> kv.index(range),
@@ -128,8 +129,8 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
     } else {
       out.writeNullProperty("Value");
     }
-    out.writeNumberProperty("CreateIndex", entry.createIndex());
-    out.writeNumberProperty("ModifyIndex", entry.modifyIndex());
+    out.writeNumberProperty("CreateIndex", entry.createRevision());
+    out.writeNumberProperty("ModifyIndex", entry.modifyRevision());
     out.writeEndObject();
   }
 
@@ -201,12 +202,9 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
         out -> {
           out.writeStartObject().writeArrayPropertyStart("Results");
           for (KvChange.Put each : puts) {
-            long index = kv.index(each.range());
+
             out.writeStartObject().writeName("KV");
-            write(
-                out,
-                new KvStore.Entry(
-                    each.key(), new byte[0], each.flags(), kv.createIndex(each.key()), index));
+            write(out, kv.describe(each.key(), each.flags()));
             out.writeEndObject();
           }
           out.writeEndArray().writeNullProperty("Errors").writeEndObject();

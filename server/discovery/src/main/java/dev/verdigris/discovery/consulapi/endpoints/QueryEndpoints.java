@@ -72,7 +72,7 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
 
   private static QueryDefinition parse(Request request) {
     try {
-      return QueryDefinition.parse(JsonBody.parse(request.body()));
+      return QueryDefinition.parse(JsonBody.definition(request));
     } catch (InvalidDefinitionException invalid) {
       throw ApiException.badRequest("invalid query: " + invalid.getMessage());
     }

@@ -92,7 +92,7 @@ record RegistrationEndpoints(
     boolean replaceChecks = request.flag("replace-existing-checks");
     return agentWrite(
         () -> {
-          ServiceDefinition definition = Definitions.parseService(JsonBody.parse(request.body()));
+          ServiceDefinition definition = Definitions.parseService(JsonBody.definition(request));
           exclusively(
               definition.service().id(),
               () -> {
@@ -132,7 +132,7 @@ record RegistrationEndpoints(
   private Reply registerCheck(Request request) {
     return agentWrite(
         () -> {
-          CheckDefinition check = Definitions.check(JsonBody.parse(request.body()));
+          CheckDefinition check = Definitions.check(JsonBody.definition(request));
           exclusively(
               check.serviceId(),
               () -> {

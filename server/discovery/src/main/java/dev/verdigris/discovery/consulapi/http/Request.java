@@ -191,6 +191,11 @@ public final class Request {
         : parseUnsigned("index", value);
   }
 
+  /// Sets what the next call of [#index] returns.
+  public void replaceIndex(long index) {
+    unread.addFirst(new Parameter("index", Long.toUnsignedString(index)));
+  }
+
   /// Returns an unsigned 64-bit integer, which is 0 if the parameter is absent.
   public long unsigned(String name) {
     return parseUnsigned(name, text(name));

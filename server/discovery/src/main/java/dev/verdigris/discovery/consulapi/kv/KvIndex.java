@@ -19,13 +19,19 @@ import org.jspecify.annotations.Nullable;
 /// As in Consul, a prefix without keys has the index of the whole store. Spring Cloud Consul depends
 /// on that: it watches its prefixes one after another, so it would wait for every empty one to time
 /// out before it saw a change.
+///
+/// A change also has a *revision*, which clients see as `ModifyIndex`. Some read that field as a 32-bit
+/// integer, which an index exceeds.
 final class KvIndex {
   /// The limit on remembered deletions. At the limit they are replaced by one index for all ranges,
   /// which makes the next blocking query of a prefix or a missing key return early.
   static final int DELETIONS_MAX = 10_000;
 
   /// @param fingerprint a hash of the value and the flags
-  record Version(long createIndex, long modifyIndex, long fingerprint) {}
+  record Version(int createRevision, int modifyRevision, long modifyIndex, long fingerprint) {}
+
+  /// The start of 2026 as an index. Revisions count seconds from it.
+  private static final long REVISION_EPOCH_MICROS = 1_767_225_600_000_000L;
 
   private final LongSupplier nextIndex;
   private final NavigableMap<String, Version> versions = new TreeMap<>();
@@ -34,6 +40,7 @@ final class KvIndex {
   private final Set<KeyRange> watchedEmptyPrefixes = new HashSet<>();
   private long floor;
   private long lastChange;
+  private int lastRevision;
 
   /// A range that has watchers. It keeps its index, so that waking many of them scans nothing.
   private static final class Watched {
@@ -58,6 +65,7 @@ final class KvIndex {
     var listeners = new ArrayList<Runnable>();
     synchronized (this) {
       long index = nextIndex.getAsLong();
+      int revision = revisionAt(index);
       var changed = new HashSet<>(within(versions, range).keySet());
       changed.removeIf(fingerprints::containsKey);
       for (String deleted : changed) {
@@ -69,7 +77,9 @@ final class KvIndex {
             Version old = versions.get(key);
             if (old == null || old.fingerprint() != fingerprint) {
               versions.put(
-                  key, new Version(old == null ? index : old.createIndex(), index, fingerprint));
+                  key,
+                  new Version(
+                      old == null ? revision : old.createRevision(), revision, index, fingerprint));
               deletions.remove(key);
               changed.add(key);
             }
@@ -80,6 +90,7 @@ final class KvIndex {
       }
       if (!changed.isEmpty()) {
         lastChange = index;
+        lastRevision = revision;
         List.copyOf(watchedEmptyPrefixes).forEach(each -> mark(each, index, listeners));
       }
       if (!watched.isEmpty()) {
@@ -87,6 +98,25 @@ final class KvIndex {
       }
     }
     listeners.forEach(Runnable::run);
+  }
+
+  /// Returns the next revision. It follows the clock, so that a restart rarely repeats one.
+  private int revisionAt(long index) {
+    long seconds = (index - REVISION_EPOCH_MICROS) / 1_000_000;
+    return (int) Math.max(lastRevision % Integer.MAX_VALUE + 1, seconds % Integer.MAX_VALUE);
+  }
+
+  /// Returns the index of the change with this revision if a key in the range still has it, and
+  /// otherwise the argument.
+  synchronized long toIndex(KeyRange range, long revisionOrIndex) {
+    if (revisionOrIndex > 0 && revisionOrIndex <= Integer.MAX_VALUE) {
+      for (Version each : within(versions, range).values()) {
+        if (each.modifyRevision() == revisionOrIndex) {
+          return each.modifyIndex();
+        }
+      }
+    }
+    return revisionOrIndex;
   }
 
   private void markWatched(String key, long index, List<Runnable> listeners) {

@@ -54,7 +54,8 @@ public final class KvStore implements AutoCloseable {
   /// A stored key.
   ///
   /// @param flags an unsigned integer
-  public record Entry(String key, byte[] value, long flags, long createIndex, long modifyIndex) {}
+  public record Entry(
+      String key, byte[] value, long flags, int createRevision, int modifyRevision) {}
 
   private final ClientSql store;
   private final LiveQueries live;
@@ -98,10 +99,17 @@ public final class KvStore implements AutoCloseable {
     return index.version(key) != null;
   }
 
-  /// Returns the index at which a key was created, or 0 if it is absent. Does not block.
-  public long createIndex(String key) {
+  /// Returns a key with its revisions, which are 0 if it is absent, and no value. Does not block.
+  public Entry describe(String key, long flags) {
     KvIndex.Version version = index.version(key);
-    return version == null ? 0 : version.createIndex();
+    return version == null
+        ? new Entry(key, new byte[0], flags, 0, 0)
+        : new Entry(key, new byte[0], flags, version.createRevision(), version.modifyRevision());
+  }
+
+  /// Returns the index that a client means, which may have sent the revision of a key. Does not block.
+  public long toIndex(KeyRange range, long revisionOrIndex) {
+    return index.toIndex(range, revisionOrIndex);
   }
 
   /// Returns the index of the last change in a range. Does not block.
@@ -137,7 +145,11 @@ public final class KvStore implements AutoCloseable {
         KvIndex.Version version = Objects.requireNonNull(index.version(row.key()));
         entries.add(
             new Entry(
-                row.key(), row.value(), row.flags(), version.createIndex(), version.modifyIndex()));
+                row.key(),
+                row.value(),
+                row.flags(),
+                version.createRevision(),
+                version.modifyRevision()));
       }
       return bytes.get() <= bytesMax ? entries : null;
     } finally {

@@ -45,6 +45,11 @@ class CatalogReadsTest {
     }
 
     @Override
+    public boolean isRegistered(String instanceId) {
+      return !instanceId.equals("mirrored");
+    }
+
+    @Override
     public Set<String> leftNodes() {
       return Set.of();
     }
@@ -123,6 +128,20 @@ class CatalogReadsTest {
       assertThat(client.get(path).status()).as(path).isEqualTo(200);
     }
     assertThat(client.get("status/leader").body()).isEqualTo("\"10.0.0.2:8787\"");
+  }
+
+  @Test
+  void agentEndpointsOmitMirroredInstancesAndChecks() throws IOException {
+    var check = new Check("theirs", "theirs", "", Check.MIRRORED_TYPE, Status.PASSING, "", "", 0);
+    catalog.edit(
+        edit -> edit.putService("b", Service.of("mirrored", "api", "", 80)).putCheck("b", check));
+    catalog.markReady();
+
+    assertThat(client.get("catalog/node/b").body()).contains("mirrored");
+    assertThat(client.get("agent/services").body()).contains("web-b").doesNotContain("mirrored");
+    assertThat(client.get("agent/checks").body()).doesNotContain("theirs");
+    assertThat(client.get("agent/service/mirrored").status()).isEqualTo(404);
+    assertThat(client.get("agent/health/service/name/api").status()).isEqualTo(404);
   }
 
   @Test
