@@ -18,10 +18,10 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads the files of `user add` and `user set`.
-final class PolicyFiles {
+/// Reads policies and tokens, as in the files of `user add` and `user set`.
+public final class PolicyFiles {
   /// A shorter token could be guessed. Consul's have 36 characters.
-  private static final int TOKEN_CHARS_MIN = 16;
+  public static final int TOKEN_CHARS_MIN = 16;
 
   private static final int TOKEN_CHARS_MAX = 512;
 
@@ -56,13 +56,23 @@ final class PolicyFiles {
   private static PolicyDocument parse(Path file) {
     String text = text(file);
     try {
-      Object document = FileSyntax.parse(file.toString(), text);
+      return parse(file.toString(), text);
+    } catch (InvalidDefinitionException invalid) {
+      throw new CommandFailedException(file + ": " + invalid.getMessage());
+    }
+  }
+
+  /// Parses rules in HCL or JSON.
+  public static PolicyDocument parse(String fileName, String text)
+      throws InvalidDefinitionException {
+    try {
+      Object document = FileSyntax.parse(fileName, text);
       if (text.stripLeading().startsWith("{")) {
         rejectRepeatedKeys(text);
       }
       return PolicyDocument.read(document);
-    } catch (InvalidDefinitionException | IllegalArgumentException invalid) {
-      throw new CommandFailedException(file + ": " + invalid.getMessage());
+    } catch (IllegalArgumentException invalid) {
+      throw new InvalidDefinitionException(String.valueOf(invalid.getMessage()));
     }
   }
 

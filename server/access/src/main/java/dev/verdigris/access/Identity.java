@@ -32,6 +32,7 @@ public record Identity(
               "discovery_*",
               "consul_services",
               "consul_checks",
+              "consul_imports",
               "bridge_regions",
               "bridge_gateways",
               "bridge_breakers"),
@@ -41,6 +42,7 @@ public record Identity(
   /// the role and grants, because a gateway writes them with SQL.
   public static final List<String> CLOSED_TABLES =
       List.of(
+          "consul_imports",
           "discovery_queries",
           "discovery_exports",
           "discovery_detail_exports",

@@ -79,6 +79,10 @@ public record User(
     return new User("bearer-token", Role.ADMIN, List.of(), List.of(TokenHash.of(token)), List.of());
   }
 
+  public User withoutTokens() {
+    return new User(name, role, passwords, List.of(), certificates, mayRegister, grants, policy);
+  }
+
   public Identity identity() {
     return new Identity(name, role, mayRegister, grants, policy);
   }

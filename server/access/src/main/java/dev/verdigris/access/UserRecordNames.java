@@ -22,6 +22,10 @@ public final class UserRecordNames {
   /// policies, and skips such a user because it finds no token's hash in the record.
   public static final String POLICY_MARK = "token/policy";
 
+  /// Follows an account ID in the record with the time at which the user's tokens expire. Version 0.4.0
+  /// knows no expiry, and skips such a user for the same reason.
+  public static final String EXPIRY = "token/expiry";
+
   /// Stands between an account ID and the rest of a record's name, in the record that tells when and
   /// through which node the former was written.
   public static final String ORIGIN = "origin/";

@@ -60,6 +60,7 @@ class PolicyEnforcementTest {
             """
             access.required = true
             bridge.region = 'dc1'
+            consul.migration = 'moved'
             telemetry.prometheus.bind_addr = '127.0.0.1:0'
             discovery = { node_name = 'host', dns_addr = [], consul_api_addr = '127.0.0.1:%d' }
             """
@@ -210,6 +211,8 @@ class PolicyEnforcementTest {
         List.of(
             "INSERT INTO discovery_deregistrations VALUES ('host', 'payments', 1)",
             "INSERT INTO discovery_checks (node, id) VALUES ('HOST', 'down')",
+            "INSERT INTO consul_checks (node, id) VALUES ('host', 'down')",
+            "INSERT INTO consul_services (node, id) VALUES ('host', 'payments')",
             "UPDATE discovery_services SET port = 1",
             "UPDATE discovery_services SET node = 'printer'",
             "UPDATE discovery_nodes SET actor = ''",

@@ -25,7 +25,49 @@ public record ConsulConfig(
     @Nullable String datacenter,
     @Nullable String node,
     List<String> services,
-    List<String> tags) {
+    List<String> tags,
+    Migration migration) {
+  /// This host's part in a move from Consul.
+  public enum Migration {
+    /// The node only mirrors its agent, into tables that the user defines.
+    NONE,
+
+    /// The node defines the tables, and also mirrors weights and tagged addresses.
+    MIRROR,
+
+    /// It also publishes the instances of moved hosts in Consul's catalog.
+    PUBLISH,
+
+    /// The node has replaced its agent, and deletes its mirrored rows.
+    MOVED
+  }
+
+  /// Creates the settings of a host that does not move.
+  public ConsulConfig(
+      boolean isWanted,
+      String address,
+      @Nullable Tls tls,
+      @Nullable String token,
+      @Nullable String namespace,
+      @Nullable String partition,
+      @Nullable String datacenter,
+      @Nullable String node,
+      List<String> services,
+      List<String> tags) {
+    this(
+        isWanted,
+        address,
+        tls,
+        token,
+        namespace,
+        partition,
+        datacenter,
+        node,
+        services,
+        tags,
+        Migration.NONE);
+  }
+
   public static final String ADDRESS = "127.0.0.1:8501";
   public static final String UNIX = "unix://";
 

@@ -112,7 +112,7 @@ public final class ConsulSync implements AutoCloseable {
         new CachedAgentList<>(
             consul,
             "agent/services",
-            Service::of,
+            options.keepsDetails() ? Service::withDetails : Service::of,
             new CatalogWatch(consul, "catalog/node/", "ID", changeSignal::release));
     agentChecks =
         new CachedAgentList<>(

@@ -22,6 +22,11 @@ record Service(
     String address)
     implements Entry {
   private static final int PORT_MAX = 65_535;
+  private static final List<String> DETAILS =
+      List.of("Weights", "TaggedAddresses", "Ports", "SocketPath", "Locality", "EnableTagOverride");
+  private static final List<Object> UNSET_DETAILS =
+      List.of(false, "", List.of(), Map.of(), Map.of("Passing", 1L, "Warning", 1L));
+
   private static final Comparator<String> BY_BYTES =
       (a, b) ->
           Arrays.compareUnsigned(
@@ -46,6 +51,24 @@ record Service(
         meta,
         port(json),
         Json.text(json, "Address"));
+  }
+
+  /// Does the same as [#of], and adds the fields that have no column to the metadata, as JSON. Service
+  /// discovery takes them out again. Consul reserves the prefix of the key, so no service has it.
+  static Service withDetails(String id, Map<?, ?> json) {
+    var details = new TreeMap<String, Object>();
+    for (String field : DETAILS) {
+      Object value = json.get(field);
+      if (value != null && !UNSET_DETAILS.contains(value)) {
+        details.put(field, value);
+      }
+    }
+    Service plain = of(id, json);
+    var meta = new TreeMap<>(plain.meta);
+    if (!details.isEmpty()) {
+      meta.put("consul-details", JsonTree.toText(details));
+    }
+    return new Service(id, plain.name, plain.tags, meta, plain.port, plain.address);
   }
 
   private static int port(Map<?, ?> json) {

@@ -8,7 +8,13 @@ import java.util.Set;
 /// @param node the value of the `node` column, the first part of the primary key
 /// @param services the names of the services to copy; empty for all
 /// @param tags a service must have one of these tags; empty for no tag filter
-public record SyncOptions(String node, Set<String> services, Set<String> tags) {
+/// @param keepsDetails whether to add the fields without a column to the metadata
+public record SyncOptions(
+    String node, Set<String> services, Set<String> tags, boolean keepsDetails) {
+  public SyncOptions(String node, Set<String> services, Set<String> tags) {
+    this(node, services, tags, false);
+  }
+
   public SyncOptions {
     services = Set.copyOf(services);
     tags = Set.copyOf(tags);

@@ -64,7 +64,7 @@ public record QueryDefinition(
     json.rejectIfSet("sessions need consensus", "Session");
     json.take("Token"); // A query runs with the permissions of its caller.
     String name = json.name("Name");
-    if (UUID.matcher(name).matches()) {
+    if (isId(name)) {
       throw json.invalid("Name", "different from an ID", name);
     }
     Fields template = json.object("Template");
@@ -95,6 +95,11 @@ public record QueryDefinition(
       throw new InvalidDefinitionException(String.valueOf(unknown.getMessage()));
     }
     return query;
+  }
+
+  /// Returns whether text has the form of a query's ID.
+  public static boolean isId(String text) {
+    return UUID.matcher(text).matches();
   }
 
   private static Selection selection(Fields json) throws InvalidDefinitionException {

@@ -26,6 +26,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,7 +36,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 public final class UserDirectory implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(UserDirectory.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /// The longest wait for an expiry, because the wall clock may jump.
+  private static final Duration EXPIRY_POLL_MAX = Duration.ofSeconds(10);
 
   /// The space with the [fingerprints][UserRecords#fingerprints] of removed users and credentials, and
   /// the times of their removal. It reaches a node that cannot store the removal itself.
@@ -65,6 +71,7 @@ public final class UserDirectory implements AutoCloseable {
   private AccessConfig config;
   private List<User> clusterUsers = List.of();
   private boolean hasHadClusterUsers;
+  private @Nullable Instant nextExpiry;
 
   /// Loads the users that this node has stored, so that no listener starts without them.
   public UserDirectory(NodeContext node, AccessConfig config) {
@@ -134,7 +141,7 @@ public final class UserDirectory implements AutoCloseable {
   private void followChanges() {
     try {
       while (true) {
-        changes.acquire();
+        awaitChangeOrExpiry();
         changes.drainPermits();
         try {
           load();
@@ -149,12 +156,39 @@ public final class UserDirectory implements AutoCloseable {
     }
   }
 
+  private void awaitChangeOrExpiry() throws InterruptedException {
+    Instant expiry = nextExpiry();
+    if (expiry == null) {
+      changes.acquire();
+      return;
+    }
+    boolean hasChanged = false;
+    while (!hasChanged && Instant.now().isBefore(expiry)) {
+      Duration wait =
+          Collections.min(List.of(Duration.between(Instant.now(), expiry), EXPIRY_POLL_MAX));
+      hasChanged = changes.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private synchronized @Nullable Instant nextExpiry() {
+    return nextExpiry;
+  }
+
   private synchronized void load() {
+    Instant now = Instant.now();
     UserRecords stored = readUsers();
     var users = new ArrayList<User>();
+    var expiries = new TreeSet<Instant>();
     for (String name : stored.names()) {
       try {
-        users.add(stored.user(name));
+        Instant expiry = stored.expiry(name);
+        if (expiry != null) {
+          expiries.add(expiry);
+        }
+        users.add(
+            expiry == null || now.isBefore(expiry)
+                ? stored.user(name)
+                : stored.user(name).withoutTokens());
       } catch (IllegalArgumentException invalid) {
         LOG.log(
             Level.WARNING,
@@ -164,6 +198,7 @@ public final class UserDirectory implements AutoCloseable {
       }
     }
     clusterUsers = users;
+    nextExpiry = expiries.higher(now);
     hasHadClusterUsers = stored.isEnabled();
     publish();
   }
@@ -197,13 +232,13 @@ public final class UserDirectory implements AutoCloseable {
       case UserRequest.Add(var name, var fields) -> {
         requireAuthentication();
         requireNotConfigured(name);
-        update(name, users -> users.add(name, fields));
+        update(List.of(name), users -> users.add(name, fields));
         LOG.log(Level.INFO, "added a cluster user name={0}", name);
         warnAbout(name, fields, replies);
       }
       case UserRequest.Set(var name, var fields) -> {
         requireNotConfigured(name);
-        update(name, users -> users.set(name, fields));
+        update(List.of(name), users -> users.set(name, fields));
         LOG.log(Level.INFO, "changed a cluster user name={0}", name);
         if (fields.revoke() == null && fields.token() == null && fields.password() == null) {
           warnAbout(name, fields, replies);
@@ -213,8 +248,15 @@ public final class UserDirectory implements AutoCloseable {
         if (clusterUser(name).isEmpty()) {
           requireNotConfigured(name);
         }
-        update(name, users -> users.remove(name));
+        update(List.of(name), users -> users.remove(name));
         LOG.log(Level.INFO, "removed a cluster user name={0}", name);
+      }
+      case UserRequest.Replace(var replacements) -> {
+        requireAuthentication();
+        List<String> names = replacements.stream().map(UserRequest.Replacement::name).toList();
+        names.forEach(this::requireNotConfigured);
+        update(names, users -> replacements.forEach(users::replace));
+        LOG.log(Level.INFO, "replaced cluster users count={0}", Integer.toString(names.size()));
       }
       case UserRequest.ListUsers() -> {
         for (Map<String, @Nullable Object> user : describeAll()) {
@@ -224,15 +266,15 @@ public final class UserDirectory implements AutoCloseable {
     }
   }
 
-  private void update(String name, Consumer<UserRecords> edit) {
+  private void update(List<String> names, Consumer<UserRecords> edit) {
     var revoked = new HashSet<String>();
     records.update(
         UserRecords.SPACE,
         stored -> {
           var users = new UserRecords(stored, nodeName);
-          revoked.addAll(users.fingerprints(name).keySet());
+          names.forEach(name -> revoked.addAll(users.fingerprints(name).keySet()));
           edit.accept(users);
-          revoked.removeAll(users.fingerprints(name).keySet());
+          names.forEach(name -> revoked.removeAll(users.fingerprints(name).keySet()));
         });
     load(); // The change is in effect on this node when the command returns.
     if (!revoked.isEmpty()) {
@@ -327,7 +369,7 @@ public final class UserDirectory implements AutoCloseable {
   private synchronized List<Map<String, @Nullable Object>> describeAll() {
     UserRecords stored = readUsers();
     var all = new ArrayList<Map<String, @Nullable Object>>();
-    config.users().forEach(user -> all.add(describe(user, "configuration", List.of())));
+    config.users().forEach(user -> all.add(describe(user, "configuration", List.of(), null)));
     Set<String> names = Set.copyOf(stored.names());
     for (User user : clusterUsers) {
       if (names.contains(user.name())) {
@@ -335,7 +377,8 @@ public final class UserDirectory implements AutoCloseable {
             describe(
                 user,
                 isConfigured(user.name()) ? "overridden" : "cluster",
-                stored.origins(user.name())));
+                stored.origins(user.name()),
+                stored.expiry(user.name())));
       }
     }
     return all;
@@ -350,7 +393,7 @@ public final class UserDirectory implements AutoCloseable {
   }
 
   private static Map<String, @Nullable Object> describe(
-      User user, String source, List<UserRecords.Origin> origins) {
+      User user, String source, List<UserRecords.Origin> origins, @Nullable Instant expiry) {
     Grants grants = user.grants();
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("name", user.name());
@@ -361,6 +404,7 @@ public final class UserDirectory implements AutoCloseable {
     json.put("write", grants == null ? null : grants.write());
     json.put("password", !user.passwords().isEmpty());
     json.put("tokens", user.tokens().stream().map(UserRecords::idOf).toList());
+    json.put("tokens_expire", expiry == null ? null : expiry.toString());
     json.put("certificates", user.certificates());
     Policy policy = user.policy();
     json.put(

@@ -8,6 +8,7 @@ import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
 import dev.verdigris.access.UserRecordNames;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and edits the protected records that hold the cluster's users.
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// | `ID/password`, `ID/token/RANDOM` | a hash |
 /// | `ID/certificate/COMMON_NAME` | `true` |
 /// | `ID/policy`, `ID/token/policy` | the rules; a [mark][UserRecordNames#POLICY_MARK] that is never updated, so it arrives with the first rules even if those were replaced |
+/// | `ID/token/expiry` | the [time][UserRecordNames#EXPIRY] at which all tokens of the user expire |
 /// | `ID/origin/user`, and `ID/origin/REST` for `ID/REST` | the time of the write, a hash of the value, and the node |
 final class UserRecords {
   static final String SPACE = UserRecordNames.SPACE;
@@ -47,6 +50,7 @@ final class UserRecords {
   private static final String NAME = UserRecordNames.NAME;
   private static final String POLICY = UserRecordNames.POLICY;
   private static final String POLICY_MARK = UserRecordNames.POLICY_MARK;
+  private static final String EXPIRY = UserRecordNames.EXPIRY;
   private static final String ORIGIN = UserRecordNames.ORIGIN;
   private static final String CREATION = "user";
   private static final int FINGERPRINT_CHARS = 32;
@@ -116,6 +120,16 @@ final class UserRecords {
         policy);
   }
 
+  /// Returns when the tokens of a user expire, or null if they do not.
+  @Nullable Instant expiry(String name) {
+    String text = records.get(accountOf(name) + EXPIRY);
+    try {
+      return text == null ? null : Instant.parse(text);
+    } catch (DateTimeParseException _) {
+      return Instant.EPOCH;
+    }
+  }
+
   private boolean hasPolicy(String id) {
     return records.containsKey(id + POLICY_MARK) || records.containsKey(id + POLICY);
   }
@@ -124,6 +138,7 @@ final class UserRecords {
   private Map<String, String> tokens(String id) {
     var tokens = new TreeMap<>(below(id + "token/"));
     tokens.remove(id + POLICY_MARK);
+    tokens.remove(id + EXPIRY);
     return tokens;
   }
 
@@ -137,7 +152,7 @@ final class UserRecords {
               String property = key.substring(id.length());
               if (!property.startsWith(ORIGIN) && !property.equals(POLICY_MARK)) {
                 String item =
-                    property.startsWith("token/")
+                    property.startsWith("token/") && !property.equals(EXPIRY)
                         ? "token " + idOf(TokenHash.parse(value))
                         : property.replaceFirst("/", " ");
                 origins.add(origin(id, property, item, value));
@@ -249,6 +264,51 @@ final class UserRecords {
               + RECORDS_MAX
               + " user records is reached; remove unused users or tokens");
     }
+  }
+
+  /// Makes a user exactly as specified, or removes it. A user who already has just that token keeps
+  /// the account, so that no node rejects the token in between.
+  void replace(UserRequest.Replacement next) {
+    String name = next.name();
+    String token = next.token();
+    String policy = next.policy();
+    if (records.containsKey(NAME + name) && (policy == null || !hasOnlyToken(name, token))) {
+      remove(name);
+    }
+    if (policy == null) {
+      return;
+    }
+    boolean exists = records.containsKey(NAME + name);
+    var changes =
+        new UserRequest.Changes(
+            "read",
+            false,
+            List.of(),
+            List.of(),
+            false,
+            exists ? null : token,
+            null,
+            null,
+            null,
+            policy,
+            false);
+    if (exists) {
+      set(name, changes);
+    } else {
+      add(name, changes);
+    }
+    if (next.expiry() == null) {
+      delete(accountOf(name), EXPIRY);
+    } else {
+      put(accountOf(name), EXPIRY, next.expiry().toString());
+    }
+  }
+
+  private boolean hasOnlyToken(String name, @Nullable String token) {
+    String id = accountOf(name);
+    return List.copyOf(tokens(id).values()).equals(Stream.ofNullable(token).toList())
+        && !records.containsKey(id + "password")
+        && below(id + "certificate/").isEmpty();
   }
 
   private void setPermissions(String id, UserRequest.Changes changes) {

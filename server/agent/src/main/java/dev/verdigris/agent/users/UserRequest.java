@@ -1,6 +1,8 @@
 package dev.verdigris.agent.users;
 
 import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.JsonFields;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,34 @@ public sealed interface UserRequest extends AdminRequest {
   record Remove(String name) implements UserRequest {}
 
   record ListUsers() implements UserRequest {}
+
+  /// Creates, replaces and removes users in one transaction.
+  record Replace(List<Replacement> users) implements UserRequest {}
+
+  /// A user who has a policy, at most one token, and no tables.
+  ///
+  /// @param policy in its stored form; null to remove the user
+  /// @param token a hash
+  record Replacement(
+      String name, @Nullable String policy, @Nullable String token, @Nullable Instant expiry) {
+    public Map<String, @Nullable Object> toJson() {
+      var json = new LinkedHashMap<String, @Nullable Object>();
+      json.put("name", name);
+      json.put("policy", policy);
+      json.put("token", token);
+      json.put("expiry", expiry == null ? null : expiry.toString());
+      return json;
+    }
+
+    private static Replacement of(Map<?, ?> json) {
+      String expiry = Changes.field(json, "expiry", String.class);
+      return new Replacement(
+          JsonFields.text(json, "name"),
+          Changes.field(json, "policy", String.class),
+          Changes.field(json, "token", String.class),
+          expiry == null ? null : Instant.parse(expiry));
+    }
+  }
 
   /// What to change about a user. A null component changes nothing.
   ///
@@ -128,6 +158,8 @@ public sealed interface UserRequest extends AdminRequest {
           case Set(var name, var changes) -> Map.of(changes.command("Set"), changes.toJson(name));
           case Remove(var name) -> Map.of("Remove", Map.of("name", name));
           case ListUsers() -> "List";
+          case Replace(var users) ->
+              Map.of("Replace", Map.of("users", users.stream().map(Replacement::toJson).toList()));
         });
   }
 
@@ -147,6 +179,9 @@ public sealed interface UserRequest extends AdminRequest {
       case "Add", "AddWithPolicy" -> new Add(name, Changes.of(fields));
       case "Set", "SetWithPolicy" -> new Set(name, Changes.of(fields));
       case "Remove" -> new Remove(name);
+      case "Replace" ->
+          new Replace(
+              JsonFields.objects(fields.get("users")).stream().map(Replacement::of).toList());
       default -> null;
     };
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.access.Role;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.agent.users.UserRequest.Changes;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -133,5 +134,20 @@ class UserRecordsTest {
     assertThatThrownBy(() -> users.set("app", write("t\nwrite *"))).hasMessageContaining("control");
     users.set("app", write("t"));
     assertThatThrownBy(() -> users.set("app", role("admin"))).hasMessageContaining("an admin");
+  }
+
+  @Test
+  void replacementKeepsTheAccountAndItsExpiryIsNoTokenForAnEarlierRelease() {
+    String account = records.get("name/app");
+
+    users.replace(new UserRequest.Replacement("app", "key read a", FIRST.text(), Instant.EPOCH));
+
+    assertThat(records).containsEntry("name/app", account);
+    assertThat(users.user("app").tokens()).containsExactly(FIRST);
+    assertThat(users.user("app").identity().mayReadTable("orders")).isFalse();
+    assertThat(users.expiry("app")).isEqualTo(Instant.EPOCH);
+    assertThatThrownBy(
+            () -> TokenHash.parse(records.getOrDefault(account + "/token/expiry", FIRST.text())))
+        .hasMessageContaining("not a valid token hash");
   }
 }

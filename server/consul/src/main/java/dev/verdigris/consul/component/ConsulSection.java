@@ -11,6 +11,7 @@ import dev.verdigris.component.config.Types;
 import dev.verdigris.component.config.Values;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.schema.SchemaText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -36,6 +37,47 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final Key<String> NODE = text("consul.node");
   private static final Key<List<String>> SERVICES = texts("consul.services");
   private static final Key<List<String>> TAGS = texts("consul.tags");
+
+  private static final Key<ConsulConfig.Migration> MIGRATION =
+      Key.of("consul.migration", Types.choice(ConsulConfig.Migration.class))
+          .orElse(ConsulConfig.Migration.NONE)
+          .reloadable();
+
+  /// The mirror's tables, and what `verdigris consul import` has copied.
+  private static final String MIGRATION_TABLES =
+      """
+      CREATE TABLE consul_services (
+        node TEXT NOT NULL,
+        id TEXT NOT NULL,
+        name TEXT NOT NULL DEFAULT '',
+        tags TEXT NOT NULL DEFAULT '[]',
+        meta TEXT NOT NULL DEFAULT '{}',
+        port INTEGER NOT NULL DEFAULT 0,
+        address TEXT NOT NULL DEFAULT '',
+        updated_at INTEGER NOT NULL DEFAULT 0,
+        source TEXT,
+        PRIMARY KEY (node, id)
+      );
+      CREATE TABLE consul_checks (
+        node TEXT NOT NULL,
+        id TEXT NOT NULL,
+        service_id TEXT NOT NULL DEFAULT '',
+        service_name TEXT NOT NULL DEFAULT '',
+        name TEXT NOT NULL DEFAULT '',
+        status TEXT NOT NULL DEFAULT '',
+        output TEXT NOT NULL DEFAULT '',
+        updated_at INTEGER NOT NULL DEFAULT 0,
+        source TEXT,
+        PRIMARY KEY (node, id)
+      );
+      CREATE TABLE consul_imports (
+        kind TEXT NOT NULL,
+        name TEXT NOT NULL,
+        source TEXT NOT NULL DEFAULT '',
+        hash TEXT NOT NULL DEFAULT '',
+        PRIMARY KEY (kind, name)
+      ) WITHOUT ROWID;
+      """;
 
   private static Key<Path> file(String path) {
     return Key.of(path, Types.PATH).reloadable();
@@ -80,6 +122,13 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   }
 
   @Override
+  public List<SchemaText> tables(ConsulConfig config) {
+    return config.migration() == ConsulConfig.Migration.NONE
+        ? List.of()
+        : List.of(new SchemaText("consul.migration", MIGRATION_TABLES));
+  }
+
+  @Override
   public List<Key<?>> keys() {
     return List.of(
         ADDRESS,
@@ -93,7 +142,8 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
         DATACENTER,
         NODE,
         SERVICES,
-        TAGS);
+        TAGS,
+        MIGRATION);
   }
 
   @Override
@@ -122,7 +172,8 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
         values.find(DATACENTER).orElse(null),
         values.find(NODE).orElse(null),
         values.get(SERVICES),
-        values.get(TAGS));
+        values.get(TAGS),
+        values.get(MIGRATION));
   }
 
   private static ConsulConfig.@Nullable Tls tls(Values values) {

@@ -4,6 +4,7 @@ import dev.verdigris.component.SslContexts;
 import dev.verdigris.component.config.HostName;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
+import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.consul.Rows;
 import dev.verdigris.consul.SyncOptions;
@@ -27,11 +28,30 @@ public final class ConsulSetup {
     var scope =
         new ConsulClient.Scope(
             config.token(), config.namespace(), config.partition(), config.datacenter());
-    String node = config.node() == null ? HostName.local() : config.node();
+
     return new ConsulSync(
         new ConsulClient(config.address(), tls(config.tls()), scope),
         rows,
-        new SyncOptions(node, Set.copyOf(config.services()), Set.copyOf(config.tags())));
+        new SyncOptions(
+            node(config),
+            Set.copyOf(config.services()),
+            Set.copyOf(config.tags()),
+            config.migration() != ConsulConfig.Migration.NONE));
+  }
+
+  static String node(ConsulConfig config) throws IOException {
+    return config.node() == null ? HostName.local() : config.node();
+  }
+
+  /// Returns a client for the steps of a move.
+  ///
+  /// @throws IOException if the address is a Unix socket
+  public static ConsulHttp http(ConsulConfig config) throws TlsException, IOException {
+    if (config.address().startsWith(ConsulConfig.UNIX)) {
+      throw new IOException(
+          "a move needs the host and port of the Consul agent, not " + config.address());
+    }
+    return new ConsulHttp("Consul", config.address(), tls(config.tls()), config.token());
   }
 
   /// Returns a sync that writes directly to the node's store.

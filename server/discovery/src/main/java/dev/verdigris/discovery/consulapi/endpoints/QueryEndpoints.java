@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -81,9 +82,17 @@ record QueryEndpoints(Catalog catalog, CatalogReader reader, QueryStore store) {
   private Reply create(Request request) {
     requireLocal(request);
     QueryDefinition definition = parse(request);
+    String chosen = request.text("id").toLowerCase(Locale.ROOT);
+    if (!chosen.isEmpty() && !QueryDefinition.isId(chosen)) {
+      throw Request.invalid("id", "a UUID", chosen);
+    }
     return new Reply.Write(
         () -> {
-          String id = UUID.randomUUID().toString();
+          String id = chosen.isEmpty() ? UUID.randomUUID().toString() : chosen;
+          PreparedQuery old = store.current().withId(id);
+          if (old != null) {
+            request.caller().require(Access.WRITE, Resource.QUERY, old.definition().name());
+          }
           write(request, id, definition);
           return json(Map.of("ID", id));
         });

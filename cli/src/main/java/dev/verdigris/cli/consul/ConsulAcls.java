@@ -1,0 +1,180 @@
+package dev.verdigris.cli.consul;
+
+import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.entries;
+import static dev.verdigris.admin.JsonFields.flag;
+import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.text;
+import static dev.verdigris.admin.JsonFields.texts;
+
+import dev.verdigris.access.Access;
+import dev.verdigris.access.Identity;
+import dev.verdigris.access.Policy;
+import dev.verdigris.access.Resource;
+import dev.verdigris.access.Role;
+import dev.verdigris.cli.security.PolicyFiles;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.consul.ConsulException;
+import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Computes what Consul's tokens may do, from their policies, roles and identities. Not thread-safe.
+final class ConsulAcls {
+  private static final String MANAGEMENT_POLICY = "00000000-0000-0000-0000-000000000001";
+  private static final int FORBIDDEN = 403;
+
+  private final ConsulHttp api;
+  private final String datacenter;
+  private final boolean allowsByDefault;
+
+  /// The policies and roles that have been read, by path.
+  private final Map<String, Map<String, @Nullable Object>> linked = new HashMap<>();
+
+  ConsulAcls(ConsulHttp api, String datacenter, boolean allowsByDefault) {
+    this.api = api;
+    this.datacenter = datacenter;
+    this.allowsByDefault = allowsByDefault;
+  }
+
+  /// Verifies that the agent's token can read everything. Older releases omit what it cannot without
+  /// saying so, and an import would take that for a deletion.
+  ///
+  /// @return null if Consul has no ACLs
+  static @Nullable ConsulAcls requireFullView(ConsulAgent consul) throws IOException {
+    if (!consul.hasAcls()) {
+      return null;
+    }
+    String advice = "; set CONSUL_HTTP_TOKEN to a management token";
+    var acls =
+        new ConsulAcls(
+            consul.api(),
+            consul.datacenter(),
+            consul.allowsByDefault() && serversAllowByDefault(consul.api()));
+    try {
+      var own =
+          new Identity(
+              "consul", Role.READ, false, null, acls.policyOf(consul.api().get("acl/token/self")));
+      for (Resource each : List.of(Resource.KEY, Resource.SERVICE, Resource.NODE, Resource.QUERY)) {
+        if (!own.allowsAll(Access.READ, each, "")) {
+          throw new CommandFailedException(
+              "the Consul token cannot read every " + each.label() + advice);
+        }
+      }
+    } catch (ConsulException | InvalidDefinitionException failure) {
+      throw new CommandFailedException(
+          "cannot tell what the Consul token may read: " + failure.getMessage() + advice);
+    }
+    return acls;
+  }
+
+  /// A client's `default_policy` is `allow` if it is unset, whatever the servers enforce.
+  private static boolean serversAllowByDefault(ConsulHttp api) throws IOException {
+    ConsulHttp anonymous = api.withToken("anonymous");
+    try {
+      anonymous.get("operator/raft/configuration");
+      anonymous.find("kv/" + UUID.randomUUID());
+      return true;
+    } catch (ConsulException rejected) {
+      if (rejected.status() == FORBIDDEN) {
+        return false;
+      }
+      throw rejected;
+    }
+  }
+
+  /// Returns the rules of a token that apply in this datacenter.
+  ///
+  /// @throws InvalidDefinitionException if one cannot be translated, because it may be a denial
+  Policy policyOf(@Nullable Object token) throws IOException, InvalidDefinitionException {
+    if (flag(token, "Legacy") || !text(token, "Rules").isEmpty()) {
+      throw new InvalidDefinitionException("it is a legacy token; give it policies");
+    }
+    var rules = new ArrayList<Policy.Rule>();
+    addRules(token, rules);
+    for (Map<?, ?> role : objects(at(token, "Roles"))) {
+      addRules(read("acl/role/", role), rules);
+    }
+    for (Resource each : allowsByDefault ? List.of(Resource.values()) : List.<Resource>of()) {
+      if (rules.stream()
+          .noneMatch(rule -> rule.resource() == each && rule.isPrefix() && rule.name().isEmpty())) {
+        rules.add(all(each, Access.WRITE));
+      }
+    }
+    try {
+      return new Policy(rules);
+    } catch (IllegalArgumentException tooLarge) {
+      throw new InvalidDefinitionException(String.valueOf(tooLarge.getMessage()));
+    }
+  }
+
+  /// @param holder a token or a role
+  private void addRules(@Nullable Object holder, List<Policy.Rule> rules)
+      throws IOException, InvalidDefinitionException {
+    for (Map<?, ?> link : objects(at(holder, "Policies"))) {
+      if (text(link, "ID").equals(MANAGEMENT_POLICY)) {
+        Stream.of(Resource.values()).forEach(each -> rules.add(all(each, Access.WRITE)));
+      } else if (appliesHere(read("acl/policy/", link))) {
+        rules.addAll(parse(read("acl/policy/", link)));
+      }
+    }
+    for (Map<?, ?> identity : objects(at(holder, "ServiceIdentities"))) {
+      if (appliesHere(identity)) {
+        String name = text(identity, "ServiceName");
+        rules.add(new Policy.Rule(Resource.SERVICE, false, name, Access.WRITE));
+        rules.add(all(Resource.SERVICE, Access.READ));
+        rules.add(all(Resource.NODE, Access.READ));
+      }
+    }
+    for (Map<?, ?> identity : objects(at(holder, "NodeIdentities"))) {
+      if (text(identity, "Datacenter").equals(datacenter)) {
+        rules.add(new Policy.Rule(Resource.NODE, false, text(identity, "NodeName"), Access.WRITE));
+        rules.add(all(Resource.SERVICE, Access.READ));
+      }
+    }
+    for (Map<?, ?> template : objects(at(holder, "TemplatedPolicies"))) {
+      if (appliesHere(template)) {
+        String path =
+            "acl/templated-policy/preview/"
+                + ConsulHttp.encode(text(template, "TemplateName")).replace("%2F", "/");
+        rules.addAll(parse(api.send("POST", path, entries(template.get("TemplateVariables")))));
+      }
+    }
+  }
+
+  private boolean appliesHere(@Nullable Object json) {
+    List<String> datacenters = texts(json, "Datacenters");
+    return datacenters.isEmpty() || datacenters.contains(datacenter);
+  }
+
+  private static Policy.Rule all(Resource resource, Access access) {
+    return new Policy.Rule(resource, true, "", access);
+  }
+
+  private static List<Policy.Rule> parse(@Nullable Object policy)
+      throws InvalidDefinitionException {
+    try {
+      return PolicyFiles.parse("rules", text(policy, "Rules")).rules();
+    } catch (InvalidDefinitionException invalid) {
+      throw new InvalidDefinitionException(
+          "its policy " + text(policy, "Name") + " is not supported: " + invalid.getMessage());
+    }
+  }
+
+  private Map<String, @Nullable Object> read(String prefix, Map<?, ?> link) throws IOException {
+    String path = prefix + ConsulHttp.encode(text(link, "ID"));
+    Map<String, @Nullable Object> found = linked.get(path);
+    if (found == null) {
+      found = entries(api.get(path));
+      linked.put(path, found);
+    }
+    return found;
+  }
+}

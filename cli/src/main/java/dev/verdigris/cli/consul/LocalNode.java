@@ -1,0 +1,77 @@
+package dev.verdigris.cli.consul;
+
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.Target;
+import dev.verdigris.client.AdminClient;
+import dev.verdigris.client.Statement;
+import dev.verdigris.client.VerdigrisClient;
+import dev.verdigris.config.Config;
+import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.discovery.consulapi.ConsulApiConfig;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The running node on this host, as the steps of a move use it.
+///
+/// @param api its Consul API, at an address that it does not take from Consul
+record LocalNode(Target target, Config config, ConsulHttp api, VerdigrisClient sql) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  static LocalNode of(Target target) throws IOException {
+    Config config = target.nodeConfig();
+    DiscoveryConfig discovery = config.get(DiscoveryConfig.class);
+    List<InetSocketAddress> addresses = discovery.frontEnd(ConsulApiConfig.class).addresses();
+    if (config.get(ConsulConfig.class).migration() == ConsulConfig.Migration.NONE
+        || !discovery.isEnabled()
+        || addresses.isEmpty()) {
+      throw new CommandFailedException(
+          "this node is not set up for a move from Consul; run `verdigris join --from-consul`,"
+              + " which also works on a member");
+    }
+    String address = Target.client(addresses.getLast(), null).node().getRawAuthority();
+    return new LocalNode(
+        target,
+        config,
+        new ConsulHttp("Verdigris", address, null, target.token()),
+        target.api().requiringReadyNode());
+  }
+
+  DiscoveryConfig discovery() {
+    return config.get(DiscoveryConfig.class);
+  }
+
+  void query(Statement query, Consumer<List<@Nullable Object>> rows) {
+    sql.query(query, TIMEOUT, rows::accept);
+  }
+
+  void execute(String statement, Object... parameters) {
+    sql.transact(List.of(Statement.of(statement, parameters)), TIMEOUT);
+  }
+
+  List<@Nullable Object> ask(AdminRequest request) {
+    try (AdminClient admin = target.admin()) {
+      return request.send(admin);
+    }
+  }
+
+  /// Keys and tokens belong to one Consul datacenter, but to all datacenters of a cluster.
+  void requireDatacenterOf(ConsulAgent consul) {
+    List<String> names = new ArrayList<>();
+    query(
+        Statement.of("SELECT DISTINCT datacenter FROM discovery_nodes WHERE actor <> ''"),
+        row -> names.add(String.valueOf(row.getFirst())));
+    if (!names.stream().allMatch(consul.datacenter()::equalsIgnoreCase)) {
+      throw new CommandFailedException(
+          "this Consul agent is in the datacenter %s, but the cluster has nodes in %s, and they share one KV store; create a cluster for each datacenter, and connect them as regions"
+              .formatted(consul.datacenter(), String.join(" and ", names)));
+    }
+  }
+}

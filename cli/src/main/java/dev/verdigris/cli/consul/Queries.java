@@ -1,0 +1,86 @@
+package dev.verdigris.cli.consul;
+
+import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.text;
+
+import dev.verdigris.consul.ConsulException;
+import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.QueryDefinition;
+import dev.verdigris.jsontree.JsonTree;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// The prepared queries, by ID.
+///
+/// @param withToken the IDs of the queries that store a token
+record Queries(
+    Map<String, QueryDefinition> definitions,
+    Map<String, String> unsupported,
+    List<String> withToken)
+    implements Dataset {
+  private static final int BAD_REQUEST = 400;
+
+  static Queries read(ConsulHttp api) throws IOException {
+    var queries = new Queries(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+    for (Map<?, ?> json : objects(api.get("query"))) {
+      String id = text(json, "ID");
+      try {
+        queries.definitions.put(id, QueryDefinition.parse(json));
+      } catch (InvalidDefinitionException invalid) {
+        queries.unsupported.put(id, String.valueOf(invalid.getMessage()));
+      }
+      if (!text(json, "Token").isEmpty()) {
+        queries.withToken.add(id);
+      }
+    }
+    return queries;
+  }
+
+  @Override
+  public String kind() {
+    return "query";
+  }
+
+  @Override
+  public Map<String, String> inConsul() {
+    var hashes = new HashMap<String, String>();
+    definitions.forEach((id, each) -> hashes.put(id, hash(each)));
+    return hashes;
+  }
+
+  private static String hash(QueryDefinition query) {
+    return Dataset.hash(JsonTree.toText(query.toJson()));
+  }
+
+  @Override
+  public Map<String, String> readNode(LocalNode node) throws IOException {
+    return read(node.api()).inConsul();
+  }
+
+  /// Deletes first, because a new query may have the name of a deleted one.
+  @Override
+  public void apply(LocalNode node, ImportPlan plan, Outcomes outcomes) throws IOException {
+    for (String id : plan.deletes().keySet()) {
+      node.api().send("DELETE", "query/" + ConsulHttp.encode(id), null);
+      outcomes.copied(id, null);
+    }
+    for (String id : plan.writes().keySet()) {
+      QueryDefinition query = Objects.requireNonNull(definitions.get(id));
+      try {
+        node.api().send("POST", "query?id=" + ConsulHttp.encode(id), query.toJson());
+        outcomes.copied(id, hash(query));
+      } catch (ConsulException rejected) {
+        if (rejected.status() != BAD_REQUEST) {
+          throw rejected;
+        }
+        outcomes.conflicted(id, String.valueOf(rejected.getMessage()));
+      }
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package dev.verdigris.cli.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.agent.Agent;
+import dev.verdigris.cli.Cli;
+import dev.verdigris.config.Config;
+import dev.verdigris.consul.ConsulHttp;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Imports into a real node. `testing/discovery/test_consul_import.py` has the cases with a real Consul.
+@Tag("long")
+@Timeout(120)
+class ConsulImportTest {
+  private static final String SECRET = "11111111-2222-3333-4444-555555555555";
+
+  private CurrentConsul consul;
+  private Agent agent;
+  private Path config;
+  private ConsulHttp api;
+  private Cli cli = new Cli();
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    consul = new CurrentConsul();
+    consul.responses.put(
+        "kv/",
+        "[{'Key':'a','Value':'MQ=='},{'Key':'b','Value':null,'Flags':18446744073709551615}]");
+    int port = freePort();
+    String text =
+        """
+        db.path = '%1$s/state.db'
+        admin.uds_path = '%1$s/admin.sock'
+        api = { bind_addr = '127.0.0.1:%2$d', authorization = { bearer-token = 'admin' } }
+        gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
+        consul = { node = 'a', migration = 'moved', client = { address = '%3$s' } }
+        discovery = { node_name = 'a', dns_addr = [], consul_api_addr = '127.0.0.1:%4$d' }
+        """;
+    config =
+        Files.writeString(
+            directory.resolve("config.toml"),
+            text.formatted(directory, freePort(), consul.address(), port));
+    agent = Agent.start(Config.load(config, Map.of()));
+    api = new ConsulHttp("Verdigris", "127.0.0.1:" + port, null, "admin");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> api.get("kv/?keys") != null);
+    assertThat(runImport()).as(cli.err()).isZero();
+  }
+
+  private static int freePort() throws IOException {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    agent.close();
+    consul.close();
+  }
+
+  private int runImport() {
+    cli = new Cli();
+    return cli.execute("-c", config.toString(), "consul", "import");
+  }
+
+  private List<String> keys() throws IOException {
+    return JsonFields.objects(api.get("kv/?recurse")).stream()
+        .map(each -> each.get("Key") + "=" + each.get("Value") + "/" + each.get("Flags"))
+        .toList();
+  }
+
+  @Test
+  void incompleteViewOfConsulDeletesNothing() throws IOException {
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='}]");
+
+    for (int completeLists = 0; completeLists < 2; completeLists++) {
+      consul.completeKeyLists.set(completeLists);
+      assertThat(runImport()).isOne();
+      assertThat(cli.err()).contains("incomplete or invalid response");
+    }
+    consul.completeKeyLists.set(Integer.MAX_VALUE);
+    consul.filtered.add("kv/");
+    assertThat(runImport()).isOne();
+    assertThat(cli.err()).contains("hides a part");
+    consul.filtered.clear();
+    consul.responses.put("acl/tokens", "[{'AccessorID':'1','SecretID':'<hidden>'}]");
+    assertThat(runImport()).isOne();
+    assertThat(cli.err()).contains("cannot read the secrets");
+
+    assertThat(keys()).containsExactly("a=MQ==/0", "b=null/18446744073709551615");
+  }
+
+  @Test
+  void anotherClusterWithTheSameNameNeitherOverwritesNorDeletes() throws IOException {
+    consul.responses.put("catalog/service/consul", "[{'ID':'bbbb-1'}]");
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='}]");
+
+    assertThat(runImport()).isOne();
+
+    assertThat(cli.out())
+        .contains("conflict in key a: it was imported from another Consul cluster");
+    assertThat(keys()).containsExactly("a=MQ==/0", "b=null/18446744073709551615");
+  }
+
+  @Test
+  void anotherDatacenterIsRejected() {
+    consul.responses.put("agent/self", "{'Config':{'Datacenter':'us','NodeName':'a'}}");
+
+    assertThat(runImport()).isOne();
+
+    assertThat(cli.err()).contains("connect them as regions");
+  }
+
+  @Test
+  void tokenWorksUntilItExpires() throws IOException {
+    String token = "[{'AccessorID':'1','SecretID':'%s','ExpirationTime':'%s'}]";
+    consul.responses.put(
+        "acl/tokens", token.formatted(SECRET, Instant.now().plus(Duration.ofHours(1))));
+    assertThat(runImport()).as(cli.err()).isZero();
+    assertThat(cli.out() + cli.err()).doesNotContain(SECRET);
+    assertThat(api.withToken(SECRET).get("catalog/nodes")).isEqualTo(List.of());
+
+    consul.responses.put("acl/tokens", token.formatted(SECRET, Instant.now().plusSeconds(2)));
+    assertThat(runImport()).as(cli.err()).isZero();
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
+                    .hasMessageContaining("ACL not found"));
+  }
+}
