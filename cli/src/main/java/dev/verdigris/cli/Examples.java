@@ -113,7 +113,14 @@ final class Examples {
                   "verdigris config check --config new.toml",
                   "verdigris config check --show",
                   "verdigris config show")),
-          Map.entry("consul", List.of("verdigris consul sync")),
+          Map.entry(
+              "consul",
+              List.of(
+                  "verdigris consul check",
+                  "verdigris consul import --dry-run",
+                  "verdigris consul compare",
+                  "verdigris consul take-over --exec 'systemctl disable --now consul'",
+                  "verdigris consul sync")),
           Map.entry("import", List.of("verdigris import --from corrosion.db --to verdigris.db")),
           Map.entry(
               "tls",

@@ -18,6 +18,7 @@ import dev.verdigris.consul.ConsulException;
 import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes what Consul's tokens may do, from their policies, roles and identities. Not thread-safe.
 final class ConsulAcls {
+  static final String ANONYMOUS_SECRET = "anonymous";
+
   private static final String MANAGEMENT_POLICY = "00000000-0000-0000-0000-000000000001";
-  private static final int FORBIDDEN = 403;
 
   private final ConsulHttp api;
   private final String datacenter;
@@ -77,13 +79,13 @@ final class ConsulAcls {
 
   /// A client's `default_policy` is `allow` if it is unset, whatever the servers enforce.
   private static boolean serversAllowByDefault(ConsulHttp api) throws IOException {
-    ConsulHttp anonymous = api.withToken("anonymous");
+    ConsulHttp anonymous = api.withToken(ANONYMOUS_SECRET);
     try {
       anonymous.get("operator/raft/configuration");
       anonymous.find("kv/" + UUID.randomUUID());
       return true;
     } catch (ConsulException rejected) {
-      if (rejected.status() == FORBIDDEN) {
+      if (rejected.status() == HttpURLConnection.HTTP_FORBIDDEN) {
         return false;
       }
       throw rejected;

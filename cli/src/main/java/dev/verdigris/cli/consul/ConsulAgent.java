@@ -9,8 +9,10 @@ import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.consul.ConsulException;
 import dev.verdigris.consul.ConsulHttp;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +94,19 @@ record ConsulAgent(ConsulHttp api, Map<String, @Nullable Object> self, List<Map<
   boolean allowsByDefault() {
     return text(settings(), "ACLDefaultPolicy").equals("allow")
         || text(settings().get("ACLResolverSettings"), "ACLDefaultPolicy").equals("allow");
+  }
+
+  /// Returns the token that the agent uses for a request without one, or an empty string.
+  String defaultToken() throws IOException {
+    try {
+      String secret = hasAcls() ? text(api.withToken(null).get("acl/token/self"), "SecretID") : "";
+      return secret.equals(ConsulAcls.ANONYMOUS_SECRET) ? "" : secret;
+    } catch (ConsulException rejected) {
+      if (rejected.status() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+        throw rejected;
+      }
+      return "";
+    }
   }
 
   /// Returns the `HOST:PORT` of each listener in `HTTPAddrs`, `HTTPSAddrs` or `DNSAddrs`.

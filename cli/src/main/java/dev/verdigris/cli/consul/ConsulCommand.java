@@ -2,6 +2,7 @@ package dev.verdigris.cli.consul;
 
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ApiRows;
@@ -11,10 +12,12 @@ import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The `consul` command: the steps of a move from Consul, and the mirror as a separate process.
@@ -25,6 +28,21 @@ public final class ConsulCommand extends CommandGroup {
   private static final String DRY_RUN = "Show what would change, and change nothing.";
 
   ConsulCommand() {}
+
+  @Command(
+      name = "check",
+      description =
+          "List what a move from the local Consul agent's datacenter carries over, what needs a"
+              + " decision, and what is not supported. Needs no node, and changes nothing. Exits"
+              + " with 1 if something in use is not supported.")
+  int check(@Mixin ConsulConfigOption configuration) throws IOException, TlsException {
+    ConsulAgent consul =
+        ConsulAgent.read(
+            ConsulSetup.http(ConsulEnvironment.read(target().context().environment(), null)));
+    Findings found = MoveCheck.run(consul, AgentFiles.read(configuration.paths()), progress());
+    found.print(report());
+    return found.unsupported().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
 
   @Command(
       name = "import",
@@ -55,11 +73,72 @@ public final class ConsulCommand extends CommandGroup {
             .run();
     if (conflicts > 0) {
       printNotice(
-          "verdigris: left "
-              + conflicts
-              + " conflicts unchanged; make both sides equal, or add --overwrite");
+          "verdigris: conflicts: " + conflicts + "; make both sides equal, or add --overwrite");
     }
     return conflicts == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  @Command(
+      name = "compare",
+      description =
+          "Ask Consul and this node for every node, service, prepared query and key, and list the"
+              + " differences. Exits with 0 only if there are none.")
+  int compare() throws IOException, TlsException, InterruptedException {
+    LocalNode node = LocalNode.of(target());
+    ConsulAgent consul = ConsulAgent.read(consulBeside(node));
+    ConsulAcls.requireFullView(consul);
+    var comparison = new Comparison(consul.api(), node);
+    var differences = new ArrayList<>(comparison.ofCatalog());
+    differences.addAll(comparison.ofQueries());
+    differences.addAll(comparison.ofKeys(progress()));
+    differences.forEach(report()::line);
+    printLine(differences.isEmpty() ? "no differences" : "differences: " + differences.size());
+    return differences.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  @Command(
+      name = "take-over",
+      description =
+          "Move this host: copy its registrations with their status, wait until its Consul agent"
+              + " stops, and serve the agent's ports.")
+  void takeOver(
+      @Mixin ConsulConfigOption configuration,
+      @Option(
+              names = "--exec",
+              paramLabel = "COMMAND",
+              description =
+                  "Shell command that stops the agent or, with --undo, starts it. By default, you"
+                      + " are asked to do that.")
+          @Nullable String command,
+      @Option(
+              names = "--undo",
+              description = "Return the ports, the registrations and the changed keys to Consul.")
+          boolean isUndo,
+      @Option(names = "--dry-run", description = DRY_RUN) boolean isDryRun,
+      @Option(
+              names = "--force",
+              description =
+                  "Move the host despite the differences, conflicts and losses that are listed.")
+          boolean isForced)
+      throws IOException, TlsException, InterruptedException {
+    LocalNode node = LocalNode.of(target());
+    try (var interruption = Interruption.install()) {
+      var move =
+          new HostMove(
+              node,
+              consulBeside(node),
+              AgentFiles.read(configuration.paths()),
+              command,
+              isDryRun,
+              report(),
+              progress(),
+              interruption::isRequested);
+      if (isUndo) {
+        new TakeOverUndo(move).run();
+      } else {
+        new TakeOver(move, isForced).run();
+      }
+    }
   }
 
   private ConsulHttp consulBeside(LocalNode node) throws IOException, TlsException {

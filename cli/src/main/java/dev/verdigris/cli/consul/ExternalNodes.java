@@ -16,6 +16,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes of the catalog that have no agent, each with its services and checks.
 record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) implements Dataset {
-  private static final int BAD_REQUEST = 400;
 
   /// The parts of `catalog/register` requests, with services and checks by ID.
   record Entry(
@@ -82,6 +82,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
     for (Map<?, ?> json : checks) {
       Map<String, @Nullable Object> check = new TreeMap<>(entries(json));
       check.keySet().retainAll(List.of("CheckID", "Name", "ServiceID", "Status", "Notes"));
+      check.put("Name", text(json, text(json, "Name").isEmpty() ? "CheckID" : "Name"));
       Map<String, @Nullable Object> definition = entries(json.get("Definition"));
       definition
           .keySet()
@@ -132,7 +133,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
         removeOthers(node.api(), name, present.getOrDefault(name, entry), entry);
         outcomes.copied(name, entry.hash());
       } catch (ConsulException rejected) {
-        if (rejected.status() != BAD_REQUEST) {
+        if (rejected.status() != HttpURLConnection.HTTP_BAD_REQUEST) {
           throw rejected;
         }
         outcomes.conflicted(name, String.valueOf(rejected.getMessage()));

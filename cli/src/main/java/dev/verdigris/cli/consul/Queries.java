@@ -9,6 +9,7 @@ import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +25,6 @@ record Queries(
     Map<String, String> unsupported,
     List<String> withToken)
     implements Dataset {
-  private static final int BAD_REQUEST = 400;
 
   static Queries read(ConsulHttp api) throws IOException {
     var queries = new Queries(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
@@ -76,7 +76,7 @@ record Queries(
         node.api().send("POST", "query?id=" + ConsulHttp.encode(id), query.toJson());
         outcomes.copied(id, hash(query));
       } catch (ConsulException rejected) {
-        if (rejected.status() != BAD_REQUEST) {
+        if (rejected.status() != HttpURLConnection.HTTP_BAD_REQUEST) {
           throw rejected;
         }
         outcomes.conflicted(id, String.valueOf(rejected.getMessage()));

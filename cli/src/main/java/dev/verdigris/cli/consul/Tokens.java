@@ -100,9 +100,11 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
     return hash(rules, idsOf(user), Objects.toString(user.expiry(), ""), false);
   }
 
+  /// Ignores a token that expires, because the node stops listing it then.
   private static String hash(
       List<String> rules, List<String> tokenIds, String expiry, boolean hasMore) {
-    return Dataset.hash(JsonTree.toText(List.of(rules, tokenIds, expiry, hasMore)));
+    return Dataset.hash(
+        JsonTree.toText(List.of(rules, expiry.isEmpty() ? tokenIds : expiry, hasMore)));
   }
 
   private static List<String> idsOf(UserRequest.Replacement user) {

@@ -1,5 +1,8 @@
-/// The `consul` command, which copies the services and checks of the local Consul agent into
-/// replicated tables.
+/// The `consul` command: the steps of a move from Consul, and the mirror as a separate process. See
+/// `docs/design/consul-migration.md`.
+///
+/// Start at [ConsulCommand]. [ClusterImport] copies each [Dataset], and [TakeOver] moves a host. The
+/// commands use a node only through its APIs and its configuration, and run on one thread.
 @NullMarked
 package dev.verdigris.cli.consul;
 

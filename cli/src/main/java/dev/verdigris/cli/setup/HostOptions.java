@@ -1,5 +1,6 @@
 package dev.verdigris.cli.setup;
 
+import dev.verdigris.cli.consul.BesideConsul;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.component.config.HostName;
 import dev.verdigris.discovery.definition.Names;
@@ -52,8 +53,30 @@ final class HostOptions {
   @Option(names = "--no-start", description = "Write the files, but do not start the node.")
   boolean skipsStart;
 
+  @Option(
+      names = "--from-consul",
+      description =
+          "Set the node up beside this host's Consul agent, with its name, address, metadata, DNS"
+              + " settings and default token, and mirror its services.")
+  boolean isFromConsul;
+
   /// Supplies the default name and address of a gateway process.
   @Nullable RegionalNode regional;
+
+  /// Makes the name, address and datacenter of a Consul agent the defaults.
+  void adopt(BesideConsul consul, boolean isMember) {
+    if ((name != null && !name.equals(consul.name()))
+        || (datacenter != null && !datacenter.equalsIgnoreCase(consul.datacenter()))) {
+      throw new CommandFailedException(
+          "with --from-consul, the node has the Consul agent's name and datacenter; omit --name and"
+              + " --datacenter");
+    }
+    name = consul.name();
+    datacenter = consul.datacenter();
+    if (advertise == null && !isMember) {
+      advertise = new Endpoint(consul.address(), Endpoint.DEFAULT_PORT).toString();
+    }
+  }
 
   @Nullable String datacenter() {
     if (datacenter != null && !Names.isNodeName(datacenter)) {

@@ -4,6 +4,7 @@ import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.agent.NodeLauncher;
+import dev.verdigris.cli.consul.BesideConsul;
 import dev.verdigris.cli.support.ApiAddress;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.GlobalOptions;
@@ -13,6 +14,7 @@ import dev.verdigris.client.ClientException;
 import dev.verdigris.component.HttpUrls;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.net.HostAddresses;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
@@ -59,7 +61,10 @@ final class HostSetup {
   private final @Nullable RegionalNode regional;
   private final String service;
 
-  HostSetup(CommandSpec spec, HostOptions options) throws PkiException, TlsException {
+  /// Null unless the node is yet to be set up beside a Consul agent.
+  private final @Nullable BesideConsul consul;
+
+  HostSetup(CommandSpec spec, HostOptions options) throws PkiException, TlsException, IOException {
     this.spec = spec;
     this.target = GlobalOptions.of(spec).target();
     Target inRegion = GlobalOptions.of(spec).regionalTarget();
@@ -69,6 +74,24 @@ final class HostSetup {
     this.layout =
         NodeLayout.of(target, options.dataDirectory == null ? data : options.dataDirectory);
     this.skipsStart = options.skipsStart;
+    if (options.isFromConsul && regional != null) {
+      throw new CommandFailedException(
+          "--from-consul is for a host's own node; omit it for a gateway");
+    }
+    this.consul =
+        options.isFromConsul && !BesideConsul.isSetUp(layout.config())
+            ? BesideConsul.read(target.context().environment())
+            : null;
+    if (consul != null) {
+      Optional<String> present =
+          memberConfig().map(config -> config.get(DiscoveryConfig.class).host().datacenter());
+      if (present.isPresent() && !present.get().equalsIgnoreCase(consul.datacenter())) {
+        throw new CommandFailedException(
+            "this node is in the datacenter %s, but its Consul agent in %s"
+                .formatted(present.get(), consul.datacenter()));
+      }
+      options.adopt(consul, present.isPresent());
+    }
     this.datacenter = options.datacenter();
   }
 
@@ -234,6 +257,17 @@ final class HostSetup {
       writePublic(layout.config(), text.getBytes(StandardCharsets.UTF_8));
     }
     report("Wrote " + layout.config() + ". The admin token is in " + layout.adminToken() + ".");
+  }
+
+  /// Writes the settings for `--from-consul` if they are missing, and returns whether it did.
+  boolean writeConsulSettings() throws IOException, TlsException {
+    if (consul == null) {
+      return false;
+    }
+    Path file = consul.write(layout.config(), pki().directory());
+    transferOwnership(pki());
+    report("Wrote the settings of the Consul agent to " + file + ".");
+    return true;
   }
 
   /// Updates the clients' copy of the trusted roots.

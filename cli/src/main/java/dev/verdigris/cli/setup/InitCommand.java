@@ -66,6 +66,7 @@ public final class InitCommand implements Callable<Integer> {
             ? Enrollment.init(setup.layout().pki(), first, limits)
             : Enrollment.init(setup.layout().pki(), first, limits, lost);
     setup.writeConfig(config, first.endpoint(), List.of(), false);
+    setup.writeConsulSettings();
     setup.report(
         "Once the node runs, `"
             + setup.program()
@@ -85,7 +86,12 @@ public final class InitCommand implements Callable<Integer> {
             + token.describe()
             + " To add a host, run this command on it:");
     PrintWriter out = spec.commandLine().getOut();
-    out.print(setup.program() + " join " + created.text() + "\n");
+    out.print(
+        setup.program()
+            + " join "
+            + (host.isFromConsul ? "--from-consul " : "")
+            + created.text()
+            + "\n");
     out.flush();
     setup.start(true, () -> {});
     return ExitCode.OK;

@@ -140,7 +140,8 @@ public final class JoinCommand implements Callable<Integer> {
       new ExistingDatabase(setup).checkForJoin(token);
       enrollWithRetries(setup, token, previous, limit);
     }
-    setup.start(!isMember, () -> awaitPeer(setup, limit));
+    boolean hasNewSettings = setup.writeConsulSettings();
+    setup.start(!isMember || hasNewSettings, () -> awaitPeer(setup, limit));
     return ExitCode.OK;
   }
 

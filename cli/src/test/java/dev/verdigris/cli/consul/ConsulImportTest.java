@@ -149,5 +149,7 @@ class ConsulImportTest {
             () ->
                 assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
                     .hasMessageContaining("ACL not found"));
+    assertThat(runImport()).as(cli.out()).isZero();
+    assertThat(cli.out()).contains("token: 0 in Consul, 0 to write, 1 to delete");
   }
 }

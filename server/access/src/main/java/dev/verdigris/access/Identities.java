@@ -113,7 +113,11 @@ public final class Identities {
   ///
   /// @return null if no user has this token
   public @Nullable Login byToken(String token) {
-    TokenHash hash = TokenHash.of(token);
+    return byToken(TokenHash.of(token));
+  }
+
+  /// Does the same for a token from the node's own configuration.
+  public @Nullable Login byToken(TokenHash hash) {
     User found = registry.tokens().get(hash);
     return found == null ? null : new Login(found.identity(), new Credential.Token(hash));
   }

@@ -159,6 +159,7 @@ class ConsulApiTest {
 
     assertThat(get("query/lenient/execute").body()).contains("\"ID\":\"noisy\"");
     assertThat(get("query/strict/execute").body()).contains("\"Nodes\":[]");
+    put("agent/service/deregister/noisy", "");
   }
 
   @Test

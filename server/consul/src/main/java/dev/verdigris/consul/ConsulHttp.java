@@ -62,7 +62,7 @@ public final class ConsulHttp {
     return ConsulClient.encoded(name);
   }
 
-  public ConsulHttp withToken(String other) {
+  public ConsulHttp withToken(@Nullable String other) {
     return new ConsulHttp(product, address, tls, other);
   }
 

@@ -1,6 +1,6 @@
 /// Copies the services and checks of the local Consul agent into the tables `consul_services` and
 /// `consul_checks`, which the user's schema files define. Start with `ConsulSync.run`, then
-/// `TableReconciler`.
+/// `TableReconciler`. During a move from Consul, `CatalogPublisher` copies in the other direction.
 ///
 /// A `ConsulSync` is confined to the thread that runs it. Responses from Consul arrive on other
 /// threads and only wake that thread. See `docs/guides/consul.md`, and Consul's documentation of

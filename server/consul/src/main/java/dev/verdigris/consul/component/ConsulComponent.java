@@ -19,6 +19,7 @@ final class ConsulComponent implements Component<ConsulConfig> {
   private final NodeContext node;
   private final ConsulConfig initial;
   private volatile @Nullable ConsulSync sync; // written under the lock
+  private volatile @Nullable MigrationTask migration; // written under the lock
   private @Nullable Thread thread; // guarded by this
 
   private @Nullable OwnRowsListener listener; // guarded by this
@@ -30,6 +31,11 @@ final class ConsulComponent implements Component<ConsulConfig> {
   }
 
   private List<NodeProblem> problems() {
+    MigrationTask task = migration;
+    NodeProblem ofMigration = task == null ? null : task.problem();
+    if (ofMigration != null) {
+      return List.of(ofMigration);
+    }
     ConsulSync current = sync;
     ConsulSync.Failure failure = current == null ? null : current.failure();
     return failure == null
@@ -60,8 +66,15 @@ final class ConsulComponent implements Component<ConsulConfig> {
 
   /// Creates the new sync first, so that the previous one continues if that fails.
   private synchronized void replaceSync(ConsulConfig config) throws IOException, TlsException {
-    ConsulSync next = config.isWanted() ? ConsulSetup.inProcess(config, node.store()) : null;
+    MigrationTask task =
+        config.migration() == ConsulConfig.Migration.NONE ? null : MigrationTask.of(node, config);
+    boolean mirrors = config.isWanted() && config.migration() != ConsulConfig.Migration.MOVED;
+    ConsulSync next = mirrors ? ConsulSetup.inProcess(config, node.store()) : null;
     stop();
+    if (task != null) {
+      migration = task;
+      task.start();
+    }
     if (next != null) {
       sync = next;
       if (listener == null) {
@@ -85,6 +98,11 @@ final class ConsulComponent implements Component<ConsulConfig> {
 
   @Override
   public synchronized void stop() {
+    MigrationTask task = migration;
+    if (task != null) {
+      task.close();
+      migration = null;
+    }
     if (thread == null || sync == null) {
       return;
     }

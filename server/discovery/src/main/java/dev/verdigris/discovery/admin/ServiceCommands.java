@@ -7,6 +7,7 @@ import dev.verdigris.discovery.catalog.Lookup;
 import dev.verdigris.discovery.catalog.ServiceView;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.definition.CheckDefinition;
+import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
@@ -77,6 +78,15 @@ public final class ServiceCommands implements AdminHandler<ServiceRequest> {
       case ServiceRequest.Explain(var service) -> {
         for (Map<String, Object> each : explain(service)) {
           replies.json(each);
+        }
+      }
+      case ServiceRequest.Export _ -> {
+        Definitions registered = registry.registeredByClients();
+        for (ServiceDefinition each : registered.services()) {
+          replies.json(Map.of("service", DefinitionWriter.service(each.service())));
+        }
+        for (CheckDefinition each : registered.checks()) {
+          replies.json(Map.of("check", DefinitionWriter.check(each)));
         }
       }
       case ServiceRequest.Leave _ -> {

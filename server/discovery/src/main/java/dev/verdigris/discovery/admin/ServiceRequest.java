@@ -28,6 +28,9 @@ public sealed interface ServiceRequest extends AdminRequest {
   /// Asks why this node does or does not return each instance of a service.
   record Explain(String service) implements ServiceRequest {}
 
+  /// Asks for the definitions that clients have registered with this node, which may contain secrets.
+  record Export() implements ServiceRequest {}
+
   /// Takes this node's instances out of service, and stops it.
   record Leave() implements ServiceRequest {}
 
@@ -43,6 +46,7 @@ public sealed interface ServiceRequest extends AdminRequest {
           case ListInstances(var service, var node) ->
               Map.of("List", Map.of("service", service, "node", node));
           case Explain(var service) -> Map.of("Explain", Map.of("service", service));
+          case Export _ -> Map.of("Export", Map.of());
           case Leave _ -> Map.of("Leave", Map.of());
         };
     return Map.of("Service", command);
@@ -66,6 +70,7 @@ public sealed interface ServiceRequest extends AdminRequest {
               : null;
       case "List" -> new ListInstances(text(fields, "service"), text(fields, "node"));
       case "Explain" -> new Explain(text(fields, "service"));
+      case "Export" -> new Export();
       case "Leave" -> new Leave();
       default -> null;
     };

@@ -86,12 +86,14 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
     // Every address must be served under its own rules, so the old ones close before those change.
     AddressSet plain = current.plain();
     plain.update(applied.addresses().stream().filter(next.addresses()::contains).toList());
-    current.access().reconfigure(isLoopback(next), next.anonymous());
+    current.access().reconfigure(isLoopback(next), next.anonymous(), next.defaultToken());
     try {
       plain.update(next.addresses());
       applied = next;
     } catch (IOException failure) {
-      current.access().reconfigure(isLoopback(applied), applied.anonymous());
+      current
+          .access()
+          .reconfigure(isLoopback(applied), applied.anonymous(), applied.defaultToken());
       plain.update(applied.addresses());
       throw failure;
     }
@@ -100,7 +102,11 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   private Running open(ConsulApiConfig rules) throws IOException {
     NodeContext node = context.server().node();
     var access =
-        new AccessPolicy(context.server().identities(), isLoopback(rules), rules.anonymous());
+        new AccessPolicy(
+            context.server().identities(),
+            isLoopback(rules),
+            rules.anonymous(),
+            rules.defaultToken());
     var agent =
         new LocalAgent(
             context,

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.consulapi;
 
+import dev.verdigris.access.TokenHash;
 import dev.verdigris.discovery.consulapi.http.AnonymousAccess;
 import dev.verdigris.net.tls.KeyFiles;
 import java.net.InetSocketAddress;
@@ -9,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// The keys of the Consul API in `[discovery]`.
 ///
 /// @param addresses those for plain HTTP; may be empty
+/// @param defaultToken stands in for a missing token; null if none does
 /// @param tls null if there is no listener with TLS
 public record ConsulApiConfig(
     List<InetSocketAddress> addresses,
     AnonymousAccess anonymous,
+    @Nullable TokenHash defaultToken,
     int watchersMax,
     @Nullable Tls tls) {
   /// `[discovery.consul_api_tls]`.

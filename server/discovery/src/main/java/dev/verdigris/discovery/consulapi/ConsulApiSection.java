@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.consulapi;
 
+import dev.verdigris.access.TokenHash;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.config.AccessKeys;
 import dev.verdigris.component.config.Key;
@@ -23,6 +24,8 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
       Key.of("discovery.consul_api_anonymous", Types.choice(AnonymousAccess.class))
           .orElse(AnonymousAccess.AUTO)
           .reloadable();
+  private static final Key<String> DEFAULT_TOKEN =
+      Key.of("discovery.consul_api_default_token", Types.TEXT).secret().reloadable();
   private static final Key<Long> WATCHERS_MAX =
       Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000)).orElse(16_384L);
 
@@ -44,7 +47,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return KEY_PAIR.and(ADDR, ANONYMOUS, WATCHERS_MAX, TLS_ADDR);
+    return KEY_PAIR.and(ADDR, ANONYMOUS, DEFAULT_TOKEN, WATCHERS_MAX, TLS_ADDR);
   }
 
   @Override
@@ -85,6 +88,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
     return new ConsulApiConfig(
         values.get(ADDR),
         values.get(ANONYMOUS),
+        values.find(DEFAULT_TOKEN).map(TokenHash::of).orElse(null),
         values.get(WATCHERS_MAX).intValue(),
         values.has(TLS)
             ? new ConsulApiConfig.Tls(values.get(TLS_ADDR), KEY_PAIR.get(values))

@@ -135,6 +135,13 @@ public final class RegistryService implements Registry, AutoCloseable {
     await(registry.register(definitions, true));
   }
 
+  /// See [LocalRegistry#registeredByClients].
+  public Definitions registeredByClients() throws RegistryException {
+    CompletableFuture<Definitions> request = registry.registeredByClients();
+    await(request);
+    return request.join();
+  }
+
   /// See [LocalRegistry#replaceFiles].
   public void replaceFiles(Definitions definitions, boolean areAllValid) throws RegistryException {
     await(registry.replaceFiles(definitions, areAllValid));

@@ -8,6 +8,7 @@ import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.Policy;
 import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
+import dev.verdigris.access.TokenHash;
 import dev.verdigris.access.User;
 import dev.verdigris.discovery.consulapi.http.Route.Permission;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -17,6 +18,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Decides what a client may do. Thread-safe.
 public final class AccessPolicy {
@@ -30,7 +32,8 @@ public final class AccessPolicy {
   private final Identities identities;
   private volatile Rules rules;
 
-  private record Rules(boolean isLoopback, AnonymousAccess anonymous) {}
+  private record Rules(
+      boolean isLoopback, AnonymousAccess anonymous, @Nullable TokenHash defaultToken) {}
 
   /// What a request says about its sender. An absent value is empty.
   record Client(InetAddress address, String token, String host, boolean hasOrigin) {
@@ -52,13 +55,23 @@ public final class AccessPolicy {
   }
 
   public AccessPolicy(Identities identities, boolean isLoopback, AnonymousAccess anonymous) {
+    this(identities, isLoopback, anonymous, null);
+  }
+
+  /// @param defaultToken stands in for a missing token; null if none does
+  public AccessPolicy(
+      Identities identities,
+      boolean isLoopback,
+      AnonymousAccess anonymous,
+      @Nullable TokenHash defaultToken) {
     this.identities = identities;
-    this.rules = new Rules(isLoopback, anonymous);
+    this.rules = new Rules(isLoopback, anonymous, defaultToken);
   }
 
   /// Applies to all further requests.
-  public void reconfigure(boolean isLoopback, AnonymousAccess anonymous) {
-    rules = new Rules(isLoopback, anonymous);
+  public void reconfigure(
+      boolean isLoopback, AnonymousAccess anonymous, @Nullable TokenHash defaultToken) {
+    rules = new Rules(isLoopback, anonymous, defaultToken);
   }
 
   /// @throws ApiException with status 403 if the client does not have the permission
@@ -109,7 +122,7 @@ public final class AccessPolicy {
     AnonymousAccess anonymous = current.anonymous();
     Identity user =
         identities.requiresToken() && anonymous != AnonymousAccess.NONE
-            ? identities.anonymous()
+            ? defaultUser(current.defaultToken())
             : null;
     if (user == null) {
       user =
@@ -133,6 +146,18 @@ public final class AccessPolicy {
               + " address, or set discovery.consul_api_anonymous");
     }
     return user;
+  }
+
+  /// A default token that no user has is no failed login of the client.
+  private @Nullable Identity defaultUser(@Nullable TokenHash token) {
+    if (token == null) {
+      return identities.anonymous();
+    }
+    Login login = identities.byToken(token);
+    if (login == null) {
+      throw new ApiException(403, "ACL not found: no user has discovery.consul_api_default_token");
+    }
+    return login.identity();
   }
 
   /// Returns whether a third party could control the DNS records of the name in a Host header.

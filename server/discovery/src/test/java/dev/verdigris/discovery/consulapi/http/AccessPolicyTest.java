@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.consulapi.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,6 +39,23 @@ class AccessPolicyTest {
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> authorize(some, "health/service/", Permission.READ))
         .hasMessageContaining("no grant to read discovery_checks");
+  }
+
+  @Test
+  void defaultTokenStandsInForAMissingOneButNotForAWebPage() {
+    var user = new User("app", Role.READ, List.of(), List.of(TokenHash.of("default")), List.of());
+    var access =
+        new AccessPolicy(
+            new Identities(List.of(user)), true, AnonymousAccess.AUTO, TokenHash.of("default"));
+    Route route = Route.get("kv/", _ -> Response.OK);
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    var local = new AccessPolicy.Client(loopback, "", "localhost", false);
+    var page = new AccessPolicy.Client(loopback, "", "rebound.example", false);
+
+    assertThat(access.authorize(local, route).user().name()).isEqualTo("app");
+    assertThatThrownBy(() -> access.authorize(page, route)).hasMessageContaining("DNS rebinding");
+    access.reconfigure(true, AnonymousAccess.AUTO, TokenHash.of("revoked"));
+    assertThatThrownBy(() -> access.authorize(local, route)).hasMessageContaining("ACL not found");
   }
 
   private static void authorize(Grants grants, String path, Permission permission) {

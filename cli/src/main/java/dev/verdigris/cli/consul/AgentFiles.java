@@ -1,0 +1,82 @@
+package dev.verdigris.cli.consul;
+
+import static dev.verdigris.admin.JsonFields.entries;
+
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.discovery.definition.CheckDefinition;
+import dev.verdigris.discovery.definition.Definitions;
+import dev.verdigris.discovery.definition.FileSyntax;
+import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.discovery.definition.ServiceDefinition;
+import dev.verdigris.discovery.runtime.DefinitionFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The configuration files of a Consul agent, which have what its API does not reveal.
+///
+/// @param instances the IDs of the services that they define
+/// @param checks the checks that they define, by ID
+/// @param errors why a node would reject some of them
+/// @param ignoredFields the fields of definitions that have no effect in a node
+record AgentFiles(
+    List<Path> paths,
+    Set<String> instances,
+    Map<String, CheckDefinition> checks,
+    List<String> errors,
+    Set<String> ignoredFields) {
+  static AgentFiles read(List<Path> paths) throws IOException {
+    var files =
+        new AgentFiles(paths, new TreeSet<>(), new TreeMap<>(), new ArrayList<>(), new TreeSet<>());
+    for (Path path : paths) {
+      for (Path file : list(path)) {
+        files.add(file);
+      }
+    }
+    return files;
+  }
+
+  private static List<Path> list(Path path) throws IOException {
+    if (Files.isRegularFile(path)) {
+      return List.of(path);
+    } else if (!Files.isDirectory(path)) {
+      throw new CommandFailedException(
+          path + " does not exist; specify the Consul agent's configuration with --consul-config");
+    }
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries
+          .filter(each -> String.valueOf(each.getFileName()).matches("(?i)[^.].*\\.(json|hcl)"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private void add(Path file) {
+    Object document;
+    try {
+      document = FileSyntax.parse(file.toString(), DefinitionFiles.text(file));
+    } catch (InvalidDefinitionException unreadable) {
+      throw new CommandFailedException(
+          "cannot read Consul's configuration in " + file + ": " + unreadable.getMessage());
+    }
+
+    ignoredFields.addAll(FileSyntax.ignoredFields(document));
+    try {
+      Definitions defined = Definitions.file(document, true);
+      for (ServiceDefinition each : defined.services()) {
+        instances.add(each.service().id());
+        each.checks().forEach(check -> checks.put(check.id(), check));
+      }
+      defined.checks().forEach(check -> checks.put(check.id(), check));
+    } catch (InvalidDefinitionException invalid) {
+      errors.add(file + ": " + invalid.getMessage());
+    }
+  }
+}

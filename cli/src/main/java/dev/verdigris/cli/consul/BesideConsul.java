@@ -1,0 +1,185 @@
+package dev.verdigris.cli.consul;
+
+import static dev.verdigris.admin.JsonFields.flag;
+import static dev.verdigris.admin.JsonFields.number;
+import static dev.verdigris.admin.JsonFields.text;
+import static dev.verdigris.admin.JsonFields.texts;
+
+import dev.verdigris.cli.output.Toml;
+import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.consul.component.ConsulSetup;
+import dev.verdigris.discovery.definition.GoDuration;
+import dev.verdigris.discovery.definition.Names;
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.TlsException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The settings with which a node runs beside its host's Consul agent.
+public final class BesideConsul {
+  /// Sorts first, so that the operator's own files override it.
+  private static final String FILE = "00-consul.toml";
+
+  private static final int API_PORT = 18_500;
+  private static final int DNS_PORT = 18_600;
+
+  private final ConsulConfig client;
+  private final ConsulAgent agent;
+  private final String defaultToken;
+
+  private BesideConsul(ConsulConfig client, ConsulAgent agent, String defaultToken) {
+    this.client = client;
+    this.agent = agent;
+    this.defaultToken = defaultToken;
+  }
+
+  /// Returns whether a node has these settings already.
+  public static boolean isSetUp(Path config) {
+    return Files.exists(ConfigFragment.of(config, FILE).file());
+  }
+
+  /// Reads the settings of the running agent.
+  public static BesideConsul read(Map<String, String> environment)
+      throws IOException, TlsException {
+    ConsulConfig client = ConsulEnvironment.read(environment, null);
+    ConsulAgent agent = ConsulAgent.read(ConsulSetup.http(client));
+    if (!Names.isNodeName(agent.name())) {
+      throw new CommandFailedException(
+          "the Consul agent's name "
+              + agent.name()
+              + " is not a host name; rename the agent first");
+    }
+
+    return new BesideConsul(client, agent, agent.defaultToken());
+  }
+
+  public String name() {
+    return agent.name();
+  }
+
+  /// Returns the IP address that the agent advertises.
+  public String address() {
+    return agent.address();
+  }
+
+  public String datacenter() {
+    return agent.datacenter();
+  }
+
+  /// Writes the settings next to a configuration file, and returns their file.
+  ///
+  /// @param secrets a directory that only the node's user can read
+  public Path write(Path config, Path secrets) throws IOException, TlsException {
+    ConfigFragment fragment = ConfigFragment.of(config, FILE);
+    var lines = new ArrayList<String>();
+    lines.add("# Written by --from-consul, from the settings of this host's Consul agent.");
+    addMirror(lines, secrets);
+    addDiscovery(lines, secrets);
+    addDns(lines);
+    if (agent.isServer()) {
+      lines.addAll(
+          List.of(
+              "",
+              "# Keeps consul.service." + domain() + " in the answers.",
+              "[[discovery.services]]",
+              "name = " + Toml.quote(AgentState.SERVERS),
+              "port = " + number(agent.settings(), "ServerPort")));
+    }
+    fragment.write(String.join("\n", lines) + "\n");
+    return fragment.file();
+  }
+
+  private void addMirror(List<String> lines, Path secrets) throws IOException, TlsException {
+    lines.add("[consul]");
+    lines.add("node = " + Toml.quote(name()));
+    lines.add("migration = " + Toml.quote(agent.isServer() ? "publish" : "mirror"));
+    lines.add("client.address = " + Toml.quote(client.address()));
+    String token = client.token();
+    if (token != null) {
+      lines.add(
+          "client.token-file = "
+              + store(secrets.resolve("consul-token"), token.getBytes(StandardCharsets.UTF_8)));
+    }
+    ConsulConfig.Tls tls = client.tls();
+    if (tls == null) {
+      return;
+    }
+    lines.addAll(List.of("", "[consul.client.tls]"));
+    if (tls.caFile() != null) {
+      lines.add(
+          "ca_file = " + store(secrets.resolve("consul-ca"), Files.readAllBytes(tls.caFile())));
+    }
+    if (tls.own() != null) {
+      lines.add(
+          "cert_file = "
+              + store(
+                  secrets.resolve("consul-certificate"),
+                  Files.readAllBytes(tls.own().certificate())));
+      lines.add(
+          "key_file = "
+              + store(secrets.resolve("consul-key"), Files.readAllBytes(tls.own().key())));
+    }
+  }
+
+  private void addDiscovery(List<String> lines, Path secrets) throws IOException, TlsException {
+    lines.addAll(List.of("", "[discovery]"));
+    lines.add("datacenter = " + Toml.quote(datacenter()));
+    lines.add("advertise_addr = " + Toml.quote(address()));
+    String wan = text(agent.settings(), "AdvertiseAddrWAN");
+    if (!wan.isEmpty() && !wan.equals(address())) {
+      lines.add("advertise_addr_wan = " + Toml.quote(wan));
+    }
+    lines.add("translate_wan_addrs = " + flag(agent.settings(), "TranslateWANAddrs"));
+    lines.add("node_meta = " + ConfigFragment.list(ApiEntries.nodeMeta(agent.self()).entrySet()));
+    lines.add("consul_api_addr = " + Toml.quote(loopback() + ":" + API_PORT));
+    if (!agent.hasAcls()) {
+      lines.add("consul_api_anonymous = \"write\" # Consul has no ACLs.");
+    } else if (!defaultToken.isEmpty()) {
+      lines.add(
+          "consul_api_default_token-file = "
+              + store(
+                  secrets.resolve("consul-default-token"),
+                  defaultToken.getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  private void addDns(List<String> lines) {
+    Map<String, @Nullable Object> settings = agent.settings();
+    Duration ttl = GoDuration.parse(text(settings.get("DNSServiceTTL"), "*"));
+    lines.add("dns_addr = " + Toml.quote(loopback() + ":" + DNS_PORT));
+    lines.add("dns_domain = " + Toml.quote(domain()));
+    lines.add("dns_only_passing = " + flag(settings, "DNSOnlyPassing"));
+    lines.add(
+        "dns_ttl_secs = "
+            + (ttl == null ? 0 : Math.min(ttl.toSeconds(), Duration.ofDays(1).toSeconds())));
+    lines.add("dns_recursors = " + ConfigFragment.list(texts(settings, "DNSRecursors")));
+  }
+
+  private String domain() {
+    String domain = text(agent.settings(), "DNSDomain").replaceFirst("\\.$", "");
+    return domain.isEmpty() ? "consul" : domain;
+  }
+
+  /// Returns the agent's loopback address, which differs between agents that share a machine.
+  private String loopback() {
+    return agent.listeners("HTTPAddrs").stream()
+        .filter(each -> each.startsWith("127."))
+        .map(each -> each.substring(0, each.indexOf(':')))
+        .findFirst()
+        .orElse("127.0.0.1");
+  }
+
+  /// Returns the file's name as a TOML value.
+  private static String store(Path file, byte[] content) throws IOException, TlsException {
+    CertificateFiles.writeSecret(file, content);
+    return Toml.quote(file);
+  }
+}

@@ -1,0 +1,22 @@
+package dev.verdigris.cli.consul;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What `consul check` has found.
+record Findings(List<String> carried, List<String> decisions, List<String> unsupported) {
+  Findings() {
+    this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+  }
+
+  void print(Report report) {
+    print(report, "Carries over:", carried);
+    print(report, "Needs a decision:", decisions);
+    print(report, "In use, but not supported:", unsupported);
+  }
+
+  private static void print(Report report, String title, List<String> lines) {
+    report.line(title);
+    (lines.isEmpty() ? List.of("nothing") : lines).forEach(each -> report.line("  - " + each));
+  }
+}

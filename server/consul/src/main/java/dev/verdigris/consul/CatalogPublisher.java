@@ -1,0 +1,196 @@
+package dev.verdigris.consul;
+
+import static dev.verdigris.admin.JsonFields.at;
+import static dev.verdigris.admin.JsonFields.entries;
+import static dev.verdigris.admin.JsonFields.number;
+import static dev.verdigris.admin.JsonFields.objects;
+import static dev.verdigris.admin.JsonFields.text;
+
+import dev.verdigris.client.Statement;
+import dev.verdigris.jsontree.JsonTree;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the instances that are registered with nodes in Consul's catalog, for the hosts that still ask
+/// Consul. It has no state but that catalog, so several nodes can run it at once. Not thread-safe.
+public final class CatalogPublisher {
+  private static final long LEFT = 3;
+  private static final long FAILED = 4;
+
+  private static final String HOSTS =
+      """
+      SELECT name, address, tagged_addresses, json_remove(meta, '$."verdigris-shares-checks"')
+      FROM discovery_nodes
+      WHERE actor <> '' AND datacenter = (SELECT datacenter FROM discovery_nodes WHERE name = ?)
+      """;
+
+  /// The service `consul` is the servers' own.
+  private static final String INSTANCES =
+      """
+      SELECT i.node, i.id, i.status, json_patch(s.extras, json_object(
+          'ID', s.id, 'Service', s.name, 'Address', s.address, 'Port', s.port,
+          'Tags', json(s.tags), 'Meta', json(s.meta),
+          'Weights', json_object('Passing', s.weight_passing, 'Warning', s.weight_warning)))
+      FROM discovery_instances i JOIN discovery_services s ON (s.node, s.id) = (i.node, i.id)
+      WHERE s.origin <> '' AND s.name <> 'consul'
+      """;
+
+  private record Key(String node, String id) {}
+
+  private final ConsulHttp consul;
+  private final Rows rows;
+  private final String self;
+  private @Nullable ConsulException rejection;
+
+  /// @param self the name of this node, whose datacenter is published
+  public CatalogPublisher(ConsulHttp consul, Rows rows, String self) {
+    this.consul = consul;
+    this.rows = rows;
+    this.self = self;
+  }
+
+  /// Writes what differs. A write that Consul rejects does not stop the others, but is thrown last.
+  public void publish() throws IOException {
+    rejection = null;
+    var hosts = new TreeMap<String, Map<String, @Nullable Object>>();
+    for (List<@Nullable Object> row : rows.query(Statement.of(HOSTS, self))) {
+      hosts.put(String.valueOf(row.getFirst()), nodeOf(row));
+    }
+    if (hosts.isEmpty()) {
+      return; // This node has not written its own row yet.
+    }
+    var nodes = new HashMap<String, Boolean>();
+    objects(consul.get("catalog/nodes"))
+        .forEach(
+            each ->
+                nodes.put(text(each, "Node"), at(each, "Meta", PublishedNodes.META_KEY) != null));
+    Set<String> withInstances = publishInstances(hosts);
+    publishNodes(hosts, nodes, withInstances);
+    removeStoppedAgents(hosts.keySet(), withInstances);
+    if (rejection != null) {
+      throw rejection;
+    }
+  }
+
+  private static Map<String, @Nullable Object> nodeOf(List<@Nullable Object> row)
+      throws IOException {
+    Map<String, @Nullable Object> meta = entries(parse(row.get(3)));
+    meta.put(PublishedNodes.META_KEY, row.get(0));
+    var node = new LinkedHashMap<String, @Nullable Object>();
+    node.put("Node", row.get(0));
+    node.put("Address", row.get(1));
+    node.put("TaggedAddresses", parse(row.get(2)));
+    node.put("NodeMeta", meta);
+    return node;
+  }
+
+  /// Each instance has one check with its effective status, whose notes are a hash of the request.
+  ///
+  /// @return the names of the nodes in Consul that now have instances
+  private Set<String> publishInstances(Map<String, Map<String, @Nullable Object>> hosts)
+      throws IOException {
+    var published = new HashMap<Key, String>();
+    String filter = ConsulHttp.encode("Name == \"" + PublishedNodes.CHECK_NAME + "\"");
+    for (Map<?, ?> check : objects(consul.get("health/state/any?filter=" + filter))) {
+      if (text(check, "Name").equals(PublishedNodes.CHECK_NAME)
+          && text(check, "Node").endsWith(PublishedNodes.SUFFIX)) {
+        published.put(new Key(text(check, "Node"), text(check, "ServiceID")), text(check, "Notes"));
+      }
+    }
+    var names = new HashSet<String>();
+    for (List<@Nullable Object> row : rows.query(Statement.of(INSTANCES))) {
+      Map<String, @Nullable Object> host = hosts.get(String.valueOf(row.get(0)));
+      if (host == null) {
+        continue;
+      }
+      var key = new Key(row.get(0) + PublishedNodes.SUFFIX, String.valueOf(row.get(1)));
+      names.add(key.node);
+      String hash =
+          UUID.nameUUIDFromBytes(
+                  JsonTree.toText(List.of(host, row)).getBytes(StandardCharsets.UTF_8))
+              .toString();
+      if (!hash.equals(published.remove(key))) {
+        Map<String, @Nullable Object> request = entries(host);
+        request.put("Node", key.node);
+        request.put("Service", parse(row.get(3)));
+        request.put(
+            "Check",
+            Map.of(
+                "CheckID",
+                "verdigris:" + key.id,
+                "Name",
+                PublishedNodes.CHECK_NAME,
+                "ServiceID",
+                key.id,
+                "Status",
+                String.valueOf(row.get(2)),
+                "Notes",
+                hash));
+        write("catalog/register", request);
+      }
+    }
+    for (Key each : published.keySet()) {
+      write("catalog/deregister", Map.of("Node", each.node, "ServiceID", each.id));
+    }
+    return names;
+  }
+
+  /// Gives each host without an agent a node of its own name, so that `HOST.node.consul` resolves.
+  ///
+  /// @param nodes whether each node in Consul is a published one, by name
+  private void publishNodes(
+      Map<String, Map<String, @Nullable Object>> hosts,
+      Map<String, Boolean> nodes,
+      Set<String> withInstances)
+      throws IOException {
+    for (Map.Entry<String, Map<String, @Nullable Object>> host : hosts.entrySet()) {
+      if (!nodes.containsKey(host.getKey())) {
+        Map<String, @Nullable Object> request = entries(host.getValue());
+        request.put("SkipNodeUpdate", true); // An agent may just have returned.
+        write("catalog/register", request);
+      }
+    }
+    for (Map.Entry<String, Boolean> node : nodes.entrySet()) {
+      if (node.getValue()
+          && !hosts.containsKey(node.getKey())
+          && !withInstances.contains(node.getKey())) {
+        write("catalog/deregister", Map.of("Node", node.getKey()));
+      }
+    }
+  }
+
+  /// While an agent is among the members, the leader keeps its instances as critical if it has failed,
+  /// and deletes its node every minute if it has left.
+  private void removeStoppedAgents(Set<String> hosts, Set<String> withInstances)
+      throws IOException {
+    for (Map<?, ?> member : objects(consul.get("agent/members"))) {
+      String name = text(member, "Name");
+      long status = number(member, "Status");
+      if ((status == LEFT && hosts.contains(name))
+          || (status == FAILED && withInstances.contains(name + PublishedNodes.SUFFIX))) {
+        write("agent/force-leave/" + ConsulHttp.encode(name) + "?prune", null);
+      }
+    }
+  }
+
+  private void write(String path, @Nullable Object body) throws IOException {
+    try {
+      consul.put(path, body);
+    } catch (ConsulException rejected) {
+      rejection = rejected;
+    }
+  }
+
+  private static @Nullable Object parse(@Nullable Object column) throws IOException {
+    return Json.parse(String.valueOf(column).getBytes(StandardCharsets.UTF_8));
+  }
+}
