@@ -52,6 +52,13 @@ def _unstarted_cluster(server: str) -> Iterator[Cluster]:
         yield cluster
 
 
+@pytest.fixture
+def directory(server: str) -> Iterator[Path]:
+    """A temporary directory whose path is short enough for a Unix socket."""
+    with tempfile.TemporaryDirectory(prefix="discovery-") as path:
+        yield Path(path)
+
+
 @pytest.fixture(scope="session")
 def shared_cluster(server: str) -> Iterator[Cluster]:
     with _unstarted_cluster(server) as cluster:

@@ -155,6 +155,13 @@ def test_answers_equal_those_of_federated_consul(regions: list[Agent], tmp_path:
         await_equal(differences, {})
         assert edit(regions[1]) == edit(consul[1])
 
+        query = {"Name": "everywhere", "Service": {"Service": "db", "Tags": ["shard7"]}}
+        for agent in *consul, *regions:
+            assert request(agent.http_port, "POST", "/v1/query", query).status == 200
+        remote = dig(consul[1].dns_port, "everywhere.query.eu.consul").answers
+        assert remote
+        await_equal(lambda: dig(regions[1].dns_port, "everywhere.query.eu.consul").answers, remote)
+
 
 @pytest.mark.verdigris_only
 def test_traefik_and_prometheus_follow_a_failover(regions: list[Agent], tmp_path: Path) -> None:

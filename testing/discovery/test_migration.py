@@ -1,4 +1,4 @@
-"""The steps of docs/guides/moving-from-consul.md, on one host that runs both servers."""
+"""A move by hand with the mirror alone, on one host that runs both servers."""
 
 import re
 from pathlib import Path

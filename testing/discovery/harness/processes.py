@@ -112,6 +112,10 @@ class Process:
                 stderr=file,
             )
 
+    @property
+    def pid(self) -> int:
+        return self._child.pid
+
     def require_running(self) -> None:
         status = self._child.poll()
         assert status is None, f"{self._child.args!r} exited with {status}:\n{self.tail()}"

@@ -38,10 +38,11 @@ def request(
     path: str,
     body: object = None,
     headers: Mapping[str, str] | None = None,
+    host: str = "127.0.0.1",
 ) -> Response:
     """Sends a request to a loopback port. A body that is not `bytes` is sent as JSON."""
     content = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-    with closing(HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS)) as connection:
+    with closing(HTTPConnection(host, port, timeout=TIMEOUT_SECONDS)) as connection:
         connection.request(method, path, content, dict(headers or {}))
         response = connection.getresponse()
         return Response(response.status, response.headers, response.read())
