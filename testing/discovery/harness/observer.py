@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from http.client import HTTPException
 from typing import Self
 
-_INTERVAL_SECONDS = 0.1
+_INTERVAL_SECONDS = 0.2
 _NXDOMAIN = 3
 
 

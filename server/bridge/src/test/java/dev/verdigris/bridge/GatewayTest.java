@@ -2,6 +2,7 @@ package dev.verdigris.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.bridge.BridgeConfig.Query;
 import dev.verdigris.node.status.ProblemCode;
@@ -20,6 +21,9 @@ class GatewayTest extends GatewayFixture {
     String sql = "SELECT service, instances FROM discovery_exports WHERE node = ?";
     String table = "discovery_remote_services";
     start(0, new Query(BridgeConfig.EXPORT, true, sql, table, List.of(), UP.limits()), DOWN);
+    awaitRows(regional, STATUS, "stale");
+    regional.execute(
+        "INSERT INTO discovery_exports (node, service) VALUES (lower(hex(crsql_site_id())), '')");
     awaitRows(regional, STATUS, "current");
 
     for (ProblemCode code : List.of(ProblemCode.BRIDGE_FAILING, ProblemCode.DISK_FAILING)) {

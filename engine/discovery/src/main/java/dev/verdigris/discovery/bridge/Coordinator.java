@@ -145,7 +145,7 @@ public final class Coordinator {
     view = current.isActive() ? new GatewayView(term, now, current, earlier, rows) : null;
     List<Row> regions = regional.regions();
     if (!current.isRejected() && (current.isActive() ? earlier : active).isEmpty()) {
-      Freshness.write(regional, regions, current, rows, live);
+      Freshness.write(regional, regions, current, rows, live, seen.unixMillis());
     }
     for (GatewayRow row : local.values()) { // removed gateways, and this one's earlier actors
       boolean isDead =

@@ -11,6 +11,9 @@ public final class Freshness {
   /// The tables of service discovery that bridges write, after the colon in `REGION:TABLE`.
   private static final String DISCOVERY_TABLES = ":discovery_remote_";
 
+  /// How long a new region may wait for its first export. One without service discovery never has one.
+  private static final Duration EXPORT_WAIT_MAX = Duration.ofMinutes(2);
+
   private Freshness() {}
 
   /// Returns whether a status means that the region's changes of health do not arrive.
@@ -24,7 +27,8 @@ public final class Freshness {
       List<Row> rows,
       GatewayRow self,
       List<GatewayRow> all,
-      Map<String, List<Duration>> live) {
+      Map<String, List<Duration>> live,
+      long unixMillis) {
     var previous = new TreeMap<String, Row>();
     rows.forEach(row -> previous.put(row.text(0), row));
     var reachable = new TreeMap<String, List<GatewayRow>>();
@@ -39,9 +43,12 @@ public final class Freshness {
     reachable.forEach(
         (region, gateways) -> {
           Row old = previous.remove(region);
-          boolean wasSilent = old == null || isSilent(old.text(1));
+          boolean mayWait =
+              old == null
+                  || (isSilent(old.text(1))
+                      && unixMillis - old.number(2) < EXPORT_WAIT_MAX.toMillis());
           String status =
-              status(wasSilent && isStarting(gateways) ? List.of() : gateways, !gateways.isEmpty());
+              status(mayWait && isStarting(gateways) ? List.of() : gateways, !gateways.isEmpty());
           status = isImporting || isSilent(status) ? status : "unknown";
           Long rtt =
               gateways.stream()

@@ -12,13 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FreshnessTest {
   @ParameterizedTest
   @CsvSource({
-    ",starting,stale",
-    "unreachable,starting,stale",
-    "current,starting,current",
-    ",flowing,current"
+    ",starting,1,stale",
+    "stale,starting,1,stale",
+    "stale,starting,600,current",
+    "current,starting,1,current",
+    ",flowing,1,current"
   })
   void regionBecomesCurrentOnlyAfterItsFirstExport(
-      @Nullable String before, String export, String expected) {
+      @Nullable String before, String export, long seconds, String expected) {
     String bridges =
         "{\"export\":{\"status\":\"%s\",\"reason\":\"\",\"writes\":\":discovery_remote_services\"}}"
             .formatted(export);
@@ -27,7 +28,8 @@ class FreshnessTest {
     var tables = new RegionStatuses();
     List<Row> rows = before == null ? List.of() : List.of(new Row(List.of("us", before, 0L, 1L)));
 
-    Freshness.write(tables, rows, self, List.of(self, other), Map.of("2", List.of()));
+    Freshness.write(
+        tables, rows, self, List.of(self, other), Map.of("2", List.of()), seconds * 1000);
 
     assertThat(tables.written.getOrDefault("us", before)).isEqualTo(expected);
   }
