@@ -61,6 +61,11 @@ final class CheckRun {
     dueAt = now;
   }
 
+  /// Restarts the count of missed runs, because a lost port test has shown that the path drops packets.
+  void excuseMisses() {
+    misses = 0;
+  }
+
   void start(HealthEffect.RunCheck run) {
     running = run;
   }

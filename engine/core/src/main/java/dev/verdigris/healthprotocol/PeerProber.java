@@ -332,6 +332,9 @@ final class PeerProber {
     } else if (target.attempts == ATTEMPTS) {
       target.checks.forEach(check -> check.discard(now));
     } else {
+      if (target.duty.assignment.supervision() == Supervision.ACTIVE) {
+        target.checks.forEach(CheckRun::excuseMisses);
+      }
       return;
     }
     target.isReachable = isOpen;
