@@ -103,8 +103,10 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
           new PkiFiles(directory),
           new Applicant("n1", signer),
           new TokenLimits(Duration.ofMinutes(1), 1));
-      String pki = "pki = {directory = \"%s\", signer = \"%s\", bind_addr = \"%2$s\"}";
-      Config config = config(directory, "1", ports.get(0), pki.formatted(directory, signer));
+      String pki =
+          "pki = {directory = \"%s\", signer = \"%s\", bind_addr = \"%2$s\"}"
+              .formatted(directory, signer);
+      Config config = config(directory, "1", ports.get(0), pki);
       try (Agent agent = NodeLauncher.start(config, ServiceManager.fromEnvironment(Map.of()));
           Agent second =
               Agent.start(
