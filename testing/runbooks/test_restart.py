@@ -11,6 +11,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from http.client import HTTPConnection
 from pathlib import Path
+from subprocess import PIPE, STDOUT
 
 import dns.message
 import pytest
@@ -216,7 +217,7 @@ def test_first_process_of_a_container_waits_for_an_address_and_reaps_orphans(
 
     def inside(*command: str | Path) -> str:
         enter = ["nsenter", "--target", first, "--net", "--pid", "--mount", *command]
-        return subprocess.run(enter, capture_output=True, text=True, check=False).stdout
+        return subprocess.run(enter, stdout=PIPE, stderr=STDOUT, text=True, check=False).stdout
 
     with subprocess.Popen([*namespaces, *start], stdin=subprocess.DEVNULL) as node:
         try:
@@ -228,6 +229,8 @@ def test_first_process_of_a_container_waits_for_an_address_and_reaps_orphans(
 
             report = verdigris(tmp_path, "health")
             await_true("the problem", lambda: "address_unavailable" in inside(*report))
+            reload = verdigris(tmp_path, "reload")
+            assert f"not listening: this host does not have the address {bridge}" in inside(*reload)
             inside("ip", "address", "add", f"{bridge}/32", "dev", "lo")
             await_true("the socket", lambda: bridge in inside("ss", "-Hlnu"))
             await_true("no problem", lambda: "address_unavailable" not in inside(*report))

@@ -36,7 +36,7 @@ final class Operations implements AdminHandler<AdminCommand> {
     this.cluster = new ClusterOperations(node, components::nodeNames);
     this.removal = new NodeRemoval(components);
     this.sync = new SyncOperations(node, components::nodeNames);
-    this.schema = new SchemaOperations(reloader, node.schema(), store);
+    this.schema = new SchemaOperations(reloader, node.schema(), store, node.problems());
     this.live = new LiveOperations(node.liveQueries());
     this.stats = new StatsOperations(node, store, components);
     this.log = new LogOperations(() -> reloader.config().log().filter());

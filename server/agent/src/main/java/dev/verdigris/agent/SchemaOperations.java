@@ -1,6 +1,9 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.store.SchemaAdministration;
@@ -10,7 +13,10 @@ import java.io.IOException;
 /// The admin commands that describe the schema, and that reload the configuration and the schema
 /// files.
 record SchemaOperations(
-    ConfigReloader config, SchemaReconciler schema, SchemaAdministration store) {
+    ConfigReloader config,
+    SchemaReconciler schema,
+    SchemaAdministration store,
+    ProblemRegistry problems) {
   void reportState(Replies replies) throws IOException {
     replies.json(SchemaReport.of(schema, store.hiddenSchemaStats(), store.schemaView()));
   }
@@ -23,6 +29,11 @@ record SchemaOperations(
     ConfigReloader.Outcome outcome = config.reload();
     for (String line : outcome.lines()) {
       replies.log(line);
+    }
+    for (NodeProblem problem : problems.list()) {
+      if (problem.code() == ProblemCode.ADDRESS_UNAVAILABLE) {
+        replies.log("not listening: " + problem.message());
+      }
     }
     replies.log("reading the schema files");
     apply(permission, replies);
