@@ -210,7 +210,11 @@ def test_host_moves_only_when_nothing_is_in_the_way(directory: Path) -> None:
         assert host.verdigris("query", "SELECT id FROM discovery_services") == "consul\n"
         assert "no differences" in host.verdigris("consul", "compare")
 
-        host.take_over()
+        # The command fails while the agent is still stopping.
+        host.verdigris(*take_over, "--exec", f"(sleep 1; kill {host.consul.pid}) & exit 1")
+        assert host.is_verdigris()
+        copy = {"Node": "a-verdigris", "Address": host.ip}
+        assert host.call("catalog/register?verdigris-only-consul", "PUT", copy).status == 400
         assert "already moved" in host.verdigris(*take_over)
         assert "is a Verdigris node" in host.verdigris("consul", "import", status=1)
 

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Copies what belongs to the whole cluster from Consul. It reads everything before it changes anything.
@@ -51,6 +52,7 @@ final class ClusterImport {
     if (acls != null) {
       datasets.add(Tokens.read(consul.api(), acls, progress));
     }
+    list("leaving out", "the keys with the prefix", new TreeSet<>(excluded));
     if (!options.isDryRun()) {
       ledger.begin(options.excluded());
     }
@@ -105,7 +107,13 @@ final class ClusterImport {
                 plan.writes().size(),
                 plan.deletes().size(),
                 plan.changedHere().size(),
-                writtenBack.isEmpty() ? "" : ", to write back"));
+                writtenBack.isEmpty() ? "" : ", " + writtenBack.size() + " to write back"));
+    if (options.writesBack() && data instanceof Keys keys) {
+      list(
+          "not writing back the excluded",
+          kind,
+          plan.changedHere().stream().filter(keys::isExcluded).toList());
+    }
   }
 
   private void list(String action, String kind, Collection<String> names) {

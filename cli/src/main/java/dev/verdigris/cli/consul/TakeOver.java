@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TakeOver {
   private static final Duration PUBLICATION_WAIT_MAX = Duration.ofSeconds(30);
   private static final Duration STOP_WAIT_MAX = Duration.ofMinutes(10);
+  private static final Duration FAILED_STOP_WAIT_MAX = Duration.ofSeconds(10);
   private static final Duration PORT_WAIT_MAX = Duration.ofSeconds(30);
 
   private final HostMove move;
@@ -87,9 +88,9 @@ final class TakeOver {
     obstacles.addAll(MoveCheck.lossesOfHost(agent));
     if (agent.isServer() && !agent.liveClients().isEmpty()) {
       obstacles.add(
-          "this is a Consul server, and "
+          "this is a Consul server, which is still needed by "
               + Report.some(agent.liveClients())
-              + " still need it; move the servers last");
+              + "; move the servers last");
     }
     if (!obstacles.isEmpty() && !isForced) {
       reject(obstacles);
@@ -145,20 +146,13 @@ final class TakeOver {
 
   private void awaitStop(Follower follower) throws IOException, InterruptedException {
     BooleanSupplier hasFailed = move.request("Stop");
-    boolean hasStopped =
-        move.await(
-            STOP_WAIT_MAX,
-            () -> {
-              boolean hasCommandFailed = hasFailed.getAsBoolean();
-              if (!isAgentListening(follower)) {
-                return true;
-              } else if (hasCommandFailed) {
-                throw new CommandFailedException("the command of --exec has failed");
-              }
-              return false;
-            });
-    if (!hasStopped) {
-      throw new CommandFailedException("the Consul agent has not stopped");
+    move.await(STOP_WAIT_MAX, () -> !isAgentListening(follower) || hasFailed.getAsBoolean());
+    // A command can fail although its agent is stopping, which takes a few seconds.
+    Duration grace = hasFailed.getAsBoolean() ? FAILED_STOP_WAIT_MAX : Duration.ZERO;
+    if (!move.await(grace, () -> !isAgentListening(follower))) {
+      throw new CommandFailedException(
+          (hasFailed.getAsBoolean() ? "the command of --exec has failed, and " : "")
+              + "the Consul agent has not stopped; if it stops later, start it again");
     }
   }
 

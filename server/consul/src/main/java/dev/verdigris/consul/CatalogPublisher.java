@@ -26,6 +26,10 @@ public final class CatalogPublisher {
   private static final long LEFT = 3;
   private static final long FAILED = 4;
 
+  /// Consul ignores this parameter, and a node rejects it. While a port changes hands, this node would
+  /// otherwise publish the instances to itself, where nothing would update or remove the copies.
+  private static final String ONLY_CONSUL = "verdigris-only-consul";
+
   private static final String HOSTS =
       """
       SELECT name, address, tagged_addresses, json_remove(meta, '$."verdigris-shares-checks"')
@@ -184,7 +188,7 @@ public final class CatalogPublisher {
 
   private void write(String path, @Nullable Object body) throws IOException {
     try {
-      consul.put(path, body);
+      consul.put(path + (path.contains("?") ? "&" : "?") + ONLY_CONSUL, body);
     } catch (ConsulException rejected) {
       rejection = rejected;
     }

@@ -25,7 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +47,7 @@ class HttpListenerTest {
           "tls", new ListenerTls(resources.add("scheduler", new Scheduler()), "test.tls"));
   private final CompletableFuture<Boolean> mayClose = new CompletableFuture<>();
   @TempDir private Path directory;
-  private AddressSet addresses;
+  private @Nullable AddressSet addresses;
 
   private final class Echo implements Protocol {
     @Override
@@ -158,7 +160,7 @@ class HttpListenerTest {
     Socket client = connect(listener);
     echo(client, 'b');
 
-    addresses.update(List.of());
+    Objects.requireNonNull(addresses).update(List.of());
 
     assertThat(client.getInputStream().read()).isEqualTo(-1);
     new ServerSocket(address.getPort(), 1, address.getAddress()).close();

@@ -31,6 +31,9 @@ public final class Request {
   private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "False", "FALSE");
   private static final byte[] NO_BODY = {};
 
+  /// Marks the writes that publish moved hosts in Consul, whose port a node has during a take-over.
+  private static final String ONLY_CONSUL = "verdigris-only-consul";
+
   /// How Lua and other languages print a large number. An unescaped plus sign arrives as a space.
   private static final Pattern SCIENTIFIC =
       Pattern.compile("\\d\\.?\\d{0,20}[eE][+ ]?\\d{1,3}|\\d{1,19}\\.0");
@@ -64,6 +67,9 @@ public final class Request {
       String spaced = pair.replace('+', ' ');
       int equals = spaced.indexOf('=');
       String name = decode(equals < 0 ? spaced : spaced.substring(0, equals));
+      if (name.equals(ONLY_CONSUL)) {
+        throw ApiException.badRequest("this request is for Consul, but this is a Verdigris node");
+      }
       unread.add(new Parameter(name, equals < 0 ? "" : decode(spaced.substring(equals + 1))));
       if (!name.equals("index") && !name.equals("wait") && !name.equals("token")) {
         key.append(pair).append('&');
