@@ -67,9 +67,10 @@ class BridgeTest extends BridgeFixture {
     var two = regions.addGateway("eu", "", "");
     export(two, "[2]");
     var us = regions.addGateway("us", "", "");
+    export(us, "[3]");
     String eu =
         "SELECT instances, status FROM discovery_remote_services JOIN bridge_regions USING"
-            + " (region)";
+            + " (region) WHERE region = 'eu'";
     awaitRows(us.regional(), eu, "[1]|current");
 
     one.regional().agent().node().problems().raise(ProblemCode.BRIDGE_FAILING, "outdated");
@@ -87,6 +88,8 @@ class BridgeTest extends BridgeFixture {
   void regionIsSilentInBothDirectionsWhileItsOnlyGatewayCannotWrite() throws Exception {
     var eu = regions.addGateway("eu", "", "");
     var us = regions.addGateway("us", "", "");
+    export(eu, "[1]");
+    export(us, "[2]");
     String status = "SELECT status FROM bridge_regions WHERE region = ";
     awaitRows(us.regional(), status + "'eu'", "current");
     awaitRows(eu.regional(), status + "'us'", "current");
