@@ -26,7 +26,7 @@ XDS_PORT = 18502
 METRICS_PORT = 19090
 
 # These nodes run too briefly to profit from the C2 compiler, which takes a third of their CPU time.
-_JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:+UseSerialGC"
+_JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 _REQUEST_TIMEOUT_SECONDS = 60
 _NO_CHECK_TIME = 0x200000  # OpenSSL's X509_V_FLAG_NO_CHECK_TIME
 
