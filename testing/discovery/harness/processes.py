@@ -1,6 +1,8 @@
 """Child processes, free ports, and waiting for conditions."""
 
+import itertools
 import os
+import random
 import socket
 import subprocess
 import time
@@ -12,24 +14,26 @@ T = TypeVar("T")
 
 TIMEOUT_SECONDS = 90
 _POLL_SECONDS = 0.05
-_used_ports: set[int] = set()
+# Below the kernel's ephemeral ports, one of which any client may take while a server restarts,
+# and below those that the JUnit tests choose, which run at the same time in CI.
+_PORTS = range(6_700, 8_000)
+_port_counter = itertools.count(random.randrange(len(_PORTS)))
 
 Command = Sequence[str | Path]
 
 
 def free_port() -> int:
-    """Returns a port that is free for TCP and UDP, and that this function has not returned yet."""
-    while True:
+    """Returns a port that is free for TCP and UDP, and was not returned lately."""
+    for _ in _PORTS:
+        port = _PORTS[next(_port_counter) % len(_PORTS)]
         with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp:
-            tcp.bind(("127.0.0.1", 0))
-            port: int = tcp.getsockname()[1]
             try:
+                tcp.bind(("127.0.0.1", port))
                 udp.bind(("127.0.0.1", port))
             except OSError:
                 continue
-        if port not in _used_ports:
-            _used_ports.add(port)
-            return port
+        return port
+    raise AssertionError(f"no port in {_PORTS} is free")
 
 
 def await_true(what: str, probe: Callable[[], T | None]) -> T:
