@@ -9,9 +9,11 @@ import dev.verdigris.sim.baseline.PlainGossip;
 import dev.verdigris.sim.baseline.PlainPlumtree;
 import dev.verdigris.sim.baseline.VerdigrisBroadcast;
 import dev.verdigris.sim.fault.FaultInjector;
+import dev.verdigris.sim.network.Connections;
 import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sim.stats.Deliveries;
+import dev.verdigris.sim.stats.Distribution;
 import dev.verdigris.sim.stats.MembershipStats;
 import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.sim.stats.Traffic;
@@ -31,10 +33,14 @@ import org.jspecify.annotations.Nullable;
 /// Measures a large cluster of production nodes without databases. Version vectors follow the
 /// production rules, but row contents are not stored.
 ///
-/// The cluster starts fully formed: every node already knows the other members and their round-trip
-/// times. Not thread-safe.
+/// The cluster starts fully formed: every node already knows the other members, their round-trip times
+/// and their latency zones. Not thread-safe.
 public final class Fleet {
   private static final Duration POLL = Duration.ofMillis(100);
+
+  /// Hosts with a shorter round-trip time are in one latency zone.
+  private static final long NEAR_NANOS = Duration.ofMillis(6).toNanos();
+
   private static final Duration REJOIN_AFTER = Duration.ofSeconds(5);
   private static final Duration FLAP_MIN = Duration.ofSeconds(1);
   private static final Duration FLAP_MAX = Duration.ofSeconds(4);
@@ -56,6 +62,7 @@ public final class Fleet {
   private final SeededRandom seededRandom;
   private final World world;
   private final LatencyModel latencyModel;
+  private final Connections connections;
   private final Deliveries deliveries;
   private final Traffic traffic = new Traffic();
   private final MembershipStats membership = new MembershipStats();
@@ -99,6 +106,7 @@ public final class Fleet {
             BugInjection.NONE);
     world = new World(worldConfig, seededRandom);
     observer.attach(world);
+    connections = world.network.modelConnections();
     world.network.setConditions(world.network.conditions().withLoss(config.faultConfig().loss()));
     rows = Collections.nCopies(config.load().rows(), Workload.Sql.of("INSERT"));
   }
@@ -110,6 +118,7 @@ public final class Fleet {
     FleetConfig.Load load = config.load();
     write(load.warmUp(), load.warmUpMessages(), false);
     advance(load.warmUp());
+    connections.chargeHandshakes();
     Map<Traffic.Kind, Traffic.Amount> before = traffic.amounts();
     Duration workloadDuration =
         load.workloadDuration().compareTo(load.minDuration()) < 0
@@ -129,7 +138,6 @@ public final class Fleet {
 
   /// Advances virtual time and samples the queue lengths periodically.
   private void advance(Duration duration) {
-    traffic.addKeepAlives(config.nodes(), duration);
     long end = world.schedule.elapsedNanos() + duration.toNanos();
     while (world.schedule.elapsedNanos() < end) {
       long left = end - world.schedule.elapsedNanos();
@@ -149,6 +157,12 @@ public final class Fleet {
 
   private FleetReport report(
       Map<Traffic.Kind, Traffic.Amount> before, Duration measured, Duration cpuTime) {
+    double[] open =
+        world.hosts.stream()
+            .filter(SimHost::isUp)
+            .mapToDouble(host -> connections.countOpen(host.index, world.schedule.elapsedNanos()))
+            .toArray();
+    traffic.addConnectionCosts(connections.handshakes(), connections.keepAlives());
     return new FleetReport(
         config,
         seed,
@@ -165,7 +179,8 @@ public final class Fleet {
         recovery,
         world.schedule.elapsed(),
         cpuTime,
-        world.events);
+        world.events,
+        Distribution.of(open));
   }
 
   /// Returns whether a node is expected to receive every transaction.
@@ -183,7 +198,9 @@ public final class Fleet {
           new MemberUpdate(
               new Identity(host.actor, host.address, generation, ClusterId.DEFAULT),
               0,
-              Liveness.ALIVE));
+              Liveness.ALIVE,
+              List.of(),
+              zoneOf(host)));
     }
     RandomGenerator random = seededRandom.stream("views");
     var shared = new HashMap<Long, List<PersistedMember>>();
@@ -191,6 +208,16 @@ public final class Fleet {
       host.store.saveMembers(view(host, updates, shared, random));
     }
     world.hosts.forEach(world::start);
+  }
+
+  /// Numbers a zone by its first host. The numbers are lower than nearly all that nodes would choose.
+  private int zoneOf(SimHost host) {
+    for (SimHost other : world.hosts) {
+      if (other != host && 2 * latencyModel.oneWayNanos(host.index, other.index) < NEAR_NANOS) {
+        return 1 + Math.min(host.index, other.index);
+      }
+    }
+    return 0;
   }
 
   private List<PersistedMember> view(

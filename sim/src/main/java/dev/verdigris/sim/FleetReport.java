@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param virtual the virtual duration of the run
 /// @param cpuTime the CPU time of the run
 /// @param events the number of inputs handled by all nodes
+/// @param connections the open connections of each running node at the end; empty for a baseline
 public record FleetReport(
     FleetConfig config,
     long seed,
@@ -44,7 +45,46 @@ public record FleetReport(
     @Nullable Duration recovery,
     Duration virtual,
     Duration cpuTime,
-    long events) {
+    long events,
+    Distribution connections) {
+  /// Creates the report of a run that does not model connections.
+  public FleetReport(
+      FleetConfig config,
+      long seed,
+      Distribution perNode,
+      Distribution allNodes,
+      double delivered,
+      double extraCopies,
+      double sendsPerDelivery,
+      double longHaulShare,
+      Map<Traffic.Kind, Traffic.Amount> traffic,
+      Duration measured,
+      MembershipStats.Report members,
+      QueueLengths queues,
+      @Nullable Duration recovery,
+      Duration virtual,
+      Duration cpuTime,
+      long events) {
+    this(
+        config,
+        seed,
+        perNode,
+        allNodes,
+        delivered,
+        extraCopies,
+        sendsPerDelivery,
+        longHaulShare,
+        traffic,
+        measured,
+        members,
+        queues,
+        recovery,
+        virtual,
+        cpuTime,
+        events,
+        Distribution.of(new double[0]));
+  }
+
   /// Returns the ratio of virtual time to CPU time.
   public double speed() {
     return (double) virtual.toNanos() / Math.max(1, cpuTime.toNanos());

@@ -57,6 +57,8 @@ final class InputCodes {
       case SwimBody.YouAreDown _ -> 10;
       case SwimBody.Pinging _ -> 11;
       case SwimBody.TooFarAhead _ -> 12;
+      case SwimBody.CompareMembers _ -> 13;
+      case SwimBody.MemberRange _ -> 14;
     };
   }
 

@@ -72,6 +72,12 @@ final class SimOutput {
                     "%d messages, about %d KiB".formatted(amount.messages(), amount.bytes() >> 10));
               }
             });
+    if (report.connections().count() > 0) {
+      row(
+          text,
+          "connections per node, median / p99",
+          "%.0f / %.0f".formatted(report.connections().median(), report.connections().p99()));
+    }
     if (report.config().load().messages() > 0) {
       row(
           text,
@@ -193,6 +199,7 @@ final class SimOutput {
                 sent.put(
                     name(kind), Map.of("messages", amount.messages(), "bytes", amount.bytes())));
     json.put("sent", sent);
+    json.put("connections", json(report.connections()));
     json.put("crash_detected_first_s", json(report.members().firstDetection()));
     json.put("crash_detected_s", json(report.members().detection()));
     json.put("false_suspicions", report.members().falseSuspicions());

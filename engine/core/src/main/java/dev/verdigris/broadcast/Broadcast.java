@@ -14,6 +14,7 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -86,7 +87,13 @@ public final class Broadcast {
   ///
   /// @param peers all active peers; returns the same list instance until any of them changes
   /// @param zone this node's latency zone
-  public record Roster(Supplier<List<Peer>> peers, IntSupplier zone) {}
+  /// @param supportsShares whether nearly all peers follow [RelayInstruction.Share]
+  public record Roster(
+      Supplier<List<Peer>> peers, IntSupplier zone, BooleanSupplier supportsShares) {
+    public Roster(Supplier<List<Peer>> peers, IntSupplier zone) {
+      this(peers, zone, () -> true);
+    }
+  }
 
   public Broadcast(
       BroadcastConfig config,
@@ -175,6 +182,9 @@ public final class Broadcast {
     if (config.mode() == BroadcastConfig.Mode.PLUMTREE) {
       cacheAndAdvertise(rumor.changeset(), find(sender), now);
       if (wasRequested) {
+        if (remoteLazyPeer != null && map.size() > Tree.HUBLESS_PEERS_MAX) {
+          sendQueues.advertise(remoteLazyPeer, id, false, now); // all hubs may have failed
+        }
         Tree.adjacentPeers(map, position)
             .forEach(peer -> sendQueues.advertise(peer, id, false, now));
       }
@@ -192,7 +202,8 @@ public final class Broadcast {
               now);
         }
       }
-      case RelayInstruction.Slice slice -> relay(rumor.changeset(), slice, 1, sender, now);
+      case RelayInstruction.Slice _, RelayInstruction.Share _ ->
+          relay(rumor.changeset(), rumor.instruction(), 1, sender, now);
     }
   }
 
@@ -246,7 +257,7 @@ public final class Broadcast {
     // Grows with the logarithm of the cluster size, so that a node is unlikely to be missed.
     int recipients = Math.max(READVERTISE_PEERS_MIN, (int) (Math.log(map.size()) - 1));
     for (int i = 0; i < recipients; i++) {
-      Peer peer = Tree.randomPeer(map, position, random);
+      Peer peer = Tree.readvertisePeer(map, position, random);
       if (peer != null) {
         idsToReadvertise.forEach(id -> sendQueues.advertise(peer, id, false, now));
       }
@@ -345,7 +356,10 @@ public final class Broadcast {
   private long send(BroadcastState state, Moment now) {
     return switch (state.instruction) {
       case RelayInstruction.Hops(int hopsRemaining) -> sendToRandomPeers(state, hopsRemaining, now);
-      case RelayInstruction.Slice slice -> sendAlongTree(state, slice, now);
+      case RelayInstruction.Slice slice ->
+          sendAlongTree(state, tree -> deliverToSlice(tree, slice), now);
+      case RelayInstruction.Share share ->
+          sendAlongTree(state, tree -> tree.deliverToShare(share), now);
     };
   }
 
@@ -366,13 +380,13 @@ public final class Broadcast {
     return targets.peers().size();
   }
 
-  private long sendAlongTree(BroadcastState state, RelayInstruction.Slice slice, Moment now) {
+  private long sendAlongTree(BroadcastState state, Consumer<Tree> delivery, Moment now) {
     ActorId writer = state.changeset.actor();
     boolean bulky = state.bytes >= config.tree().bulkyBytes();
     // Small rumors from one zone share a tree so that they are batched into few messages. Bulky
     // rumors use one tree per writer to spread the load.
     long salt = bulky ? writer.high() ^ writer.low() : zoneOf(writer);
-    int before = state.covered.size();
+    var copies = new int[1];
     var tree =
         new Tree(
             config.tree(),
@@ -381,14 +395,22 @@ public final class Broadcast {
             salt,
             bulky,
             state.covered,
-            (peer, instruction) ->
-                push(state, peer, new Message.Rumor(state.changeset, instruction), now));
-    if (slice == BroadcastState.WHOLE_CLUSTER) {
-      tree.deliverFromRoot();
-    } else {
+            (peer, instruction) -> {
+              copies[0]++;
+              push(state, peer, new Message.Rumor(state.changeset, instruction), now);
+            });
+    delivery.accept(tree);
+    return copies[0];
+  }
+
+  private void deliverToSlice(Tree tree, RelayInstruction.Slice slice) {
+    if (slice != BroadcastState.WHOLE_CLUSTER) {
       tree.deliverToSlice(slice);
+    } else if (roster.supportsShares().getAsBoolean()) {
+      tree.deliverThroughHubs();
+    } else {
+      tree.deliverFromRoot();
     }
-    return (long) state.covered.size() - before;
   }
 
   private int zoneOf(ActorId actor) {
@@ -401,7 +423,9 @@ public final class Broadcast {
 
   private void push(BroadcastState state, Peer peer, Message.Rumor rumor, Moment now) {
     state.covered.add(peer.actor());
-    sendQueues.push(peer, rumor, state.bytes, state.changeset.actor().equals(self), now);
+    boolean isAtOrigin =
+        state.changeset.actor().equals(self) || state.instruction instanceof RelayInstruction.Share;
+    sendQueues.push(peer, rumor, state.bytes, isAtOrigin, now);
   }
 
   private void reportDropped(Consumer<? super Effect> out) {

@@ -5,6 +5,7 @@ import static dev.verdigris.hash.SplitMix64.mix;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RelayInstruction;
+import dev.verdigris.protocol.RelayInstruction.Share;
 import dev.verdigris.protocol.RelayInstruction.Slice;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +23,25 @@ import org.jspecify.annotations.Nullable;
 /// reached by exactly one path, and a node that knows more members than its parent covers those
 /// too. A distant zone is entered through several sibling relays at once; the first to receive the
 /// rumor forwards it to the others.
+///
+/// In a large cluster, a writer first hands the rumor to a few *hubs* near it, each of which covers one
+/// part of every zone. Otherwise the relays at which a zone is entered would have a connection to every
+/// writer. Writers with adjacent positions form a *block*, and share their hubs.
 final class Tree {
   /// How many peers on each side count as [adjacent][#adjacentPeers].
   private static final int ADJACENT_PER_SIDE = 3;
+
+  /// Hubs are used in clusters with more peers than this.
+  static final int HUBLESS_PEERS_MAX = 256;
+
+  /// A zone is halved until its blocks have at most this many members on average.
+  private static final int BLOCK_SIZE_MAX = 64;
+
+  /// The number of peers among which [#readvertisePeer] chooses.
+  private static final int READVERTISE_CANDIDATES = 16;
+
+  /// Multiples of this fraction are spread evenly, and avoid the offsets of the lazy peers.
+  private static final double GOLDEN_RATIO_FRACTION = 0.618_033_988_75;
 
   private final TreeConfig config;
   private final ClusterMap map;
@@ -63,6 +80,90 @@ final class Tree {
   void deliverFromRoot() {
     isRoot = true;
     deliverToZones(0, map.zones().size());
+  }
+
+  /// Delivers the rumor to the whole cluster through hubs, if that saves connections. This node covers
+  /// the share of a missing hub itself.
+  void deliverThroughHubs() {
+    if (bulky
+        || map.size() <= HUBLESS_PEERS_MAX
+        || map.zones().size() > config.zonesDirectMax()
+        || ClusterMap.zoneOf(self) == 0) {
+      deliverFromRoot();
+      return;
+    }
+    isRoot = true;
+    var own = new ArrayList<Share>();
+    for (int part = 0; part < config.entries(); part++) {
+      var share = new Share(part, config.entries());
+      Peer hub = hubFor(share, self);
+      if (hub == null) {
+        own.add(share);
+      } else {
+        out.accept(hub, share);
+      }
+    }
+    own.forEach(this::deliverToZones);
+  }
+
+  /// Delivers the rumor to a share that its writer delegated to this node.
+  void deliverToShare(Share share) {
+    // A hub has seen the rumor, and would ignore an instruction to relay it.
+    for (int part = 0; part < share.parts(); part++) {
+      Peer hub = part == share.part() ? null : hubFor(new Share(part, share.parts()), self);
+      if (hub != null) {
+        covered.add(hub.actor());
+      }
+    }
+    deliverToZones(share);
+  }
+
+  /// Returns the hub for a share in the block of a position, or null if no member is suitable.
+  private @Nullable Peer hubFor(Share share, long position) {
+    ClusterMap.Zone zone = map.find(ClusterMap.zoneOf(position));
+    if (zone == null) {
+      return null;
+    }
+    int blocks = Integer.highestOneBit(2 * Math.ceilDiv(zone.size(), BLOCK_SIZE_MAX) - 1);
+    long width = (zone.last() - zone.first() + 1) / blocks;
+    long blockFirst = position - (position - zone.first()) % width;
+    Range range = Range.partOf(blockFirst, blockFirst + width - 1, share);
+    Peer hub =
+        choose(range.first, range.last, map.indexFrom(range.first), map.indexAfter(range.last));
+    return hub == null || hub.suspected() ? null : hub;
+  }
+
+  /// Other zones also get the next share from this node, because repair between zones is slow, and
+  /// the path through a hub has one more node that can fail.
+  private void deliverToZones(Share share) {
+    var next = new Share((share.part() + 1) % share.parts(), share.parts());
+    for (ClusterMap.Zone zone : map.zones()) {
+      if (zone.number() == ClusterMap.zoneOf(self)) {
+        Range range = Range.partOf(zone.first(), zone.last(), share);
+        deliverWithinZone(range.first, range.last);
+      } else {
+        enterZone(zone, share);
+        enterZone(zone, next);
+      }
+    }
+  }
+
+  private void enterZone(ClusterMap.Zone target, Share share) {
+    Range range = Range.partOf(target.first(), target.last(), share);
+    if (isPushedDirectly(target) || target.size() <= share.parts()) {
+      pushToEach(range.first, range.last);
+    } else {
+      delegate(range.first, range.last, isFar(target) ? share.parts() : 0);
+    }
+  }
+
+  private record Range(long first, long last) {
+    /// Returns a part of a range, with the boundaries of [Tree#split].
+    static Range partOf(long first, long last, Share share) {
+      long width = (last - first) / share.parts() + 1;
+      long begin = first + width * share.part();
+      return new Range(begin, Math.min(last, begin + width - 1));
+    }
   }
 
   /// Delivers the rumor to a slice that a peer delegated to this node.
@@ -120,24 +221,22 @@ final class Tree {
 
   private void enterZone(ClusterMap.Zone target) {
     int entries = bulky ? config.entriesBulky() : config.entries();
-    // A relay may already know the zones of members that have none here, and would then find no
-    // members in its slice.
-    boolean pushDirectly =
-        target.number() == 0 && !bulky && target.size() <= config.unzonedDirectMax();
-    if (pushDirectly || target.size() <= entries) {
-      pushToEach(target.first(), target.last());
-      return;
+    for (int part = 0; part < entries; part++) {
+      enterZone(target, new Share(part, entries));
     }
-    boolean far =
-        !bulky
-            && target.number() != 0
-            && target.rttMin() != null
-            && target.rttMin().compareTo(config.farRttMin()) >= 0;
-    split(
-        target.first(),
-        target.last(),
-        entries,
-        (first, last) -> delegate(first, last, far ? entries : 0));
+  }
+
+  /// A relay may already know the zones of members that have none here, and would then find no
+  /// members in its slice.
+  private boolean isPushedDirectly(ClusterMap.Zone zone) {
+    return zone.number() == 0 && !bulky && zone.size() <= config.unzonedDirectMax();
+  }
+
+  private boolean isFar(ClusterMap.Zone zone) {
+    return !bulky
+        && zone.number() != 0
+        && zone.rttMin() != null
+        && zone.rttMin().compareTo(config.farRttMin()) >= 0;
   }
 
   private void pushToSiblings(Slice slice) {
@@ -275,15 +374,20 @@ final class Tree {
         .toList();
   }
 
-  /// Returns a random peer in the local zone, or in the whole cluster if the zone has no peers.
-  static @Nullable Peer randomPeer(ClusterMap map, long self, RandomGenerator random) {
+  /// Returns a random peer in the local zone, or in the whole cluster if the zone has no peers. In a
+  /// large zone, it is one of a few at fixed offsets, so that their connections are reused.
+  static @Nullable Peer readvertisePeer(ClusterMap map, long self, RandomGenerator random) {
     ClusterMap.Zone localZone = map.find(ClusterMap.zoneOf(self));
     int from = localZone == null ? 0 : localZone.from();
     int count = localZone == null ? map.size() : localZone.size();
     if (count == 0) {
       return null;
     }
-    int index = from + random.nextInt(count);
+    int index = from + random.nextInt(Math.min(count, READVERTISE_CANDIDATES));
+    if (count > READVERTISE_CANDIDATES) {
+      double fraction = (index - from + 1) * GOLDEN_RATIO_FRACTION % 1;
+      index = from + (map.indexAfter(self) - from + (int) (fraction * count)) % count;
+    }
     Peer peer = map.peer(index);
     return map.position(index) == self || peer.suspected() ? null : peer;
   }

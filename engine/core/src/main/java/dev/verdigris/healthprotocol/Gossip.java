@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// *Efficient Reconciliation and Flow Control for Anti-Entropy Protocols*, 2008) repairs losses: any
 /// peer can supply what is missing, even after the source has died.
 final class Gossip {
-  private static final int FANOUT = 8;
-
   /// A node announces one datagram per interval on average, after a burst of one second's worth.
   /// Entries that wait replace each other, so a flapping check cannot cause more traffic.
   static final Duration DATAGRAM_INTERVAL = Duration.ofMillis(10);
@@ -108,15 +106,14 @@ final class Gossip {
     return null;
   }
 
-  /// Divides the ring from this node to `until` into equal parts, and delegates each to its first
-  /// node. That node may know members in its part that this one does not.
+  /// Divides the ring from this node to `until` into parts, and delegates each to its first node. That
+  /// node may know members in its part that this one does not.
   private void relay(List<Delta> deltas, ActorId until) {
     List<ActorId> targets = ring.between(own.source, until, Integer.MAX_VALUE);
-    int parts = Math.min(FANOUT, targets.size());
-    for (int i = 0; i < parts; i++) {
-      ActorId first = targets.get(i * targets.size() / parts);
-      ActorId end = i + 1 == parts ? until : targets.get((i + 1) * targets.size() / parts);
-      send(Objects.requireNonNull(ring.find(first)), new Updates(deltas, end));
+    int step = Ring.relayStep(targets.size());
+    for (int i = 0; i < targets.size(); i += step) {
+      ActorId end = i + step < targets.size() ? targets.get(i + step) : until;
+      send(Objects.requireNonNull(ring.find(targets.get(i))), new Updates(deltas, end));
     }
   }
 

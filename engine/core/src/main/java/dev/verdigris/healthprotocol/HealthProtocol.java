@@ -38,9 +38,6 @@ public final class HealthProtocol {
   /// How long a node without a ring asks a member in every round, after it has met one.
   private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
 
-  /// About this many nodes ask a returning owner itself for its log. The others ask each other.
-  private static final int DIRECT_REQUESTS = 8;
-
   /// @param unsupervisedMax how long peers keep the instances of an owner that is down; zero to drop
   ///     them with the owner
   /// @param isServing whether clients see this node's catalog
@@ -258,7 +255,7 @@ public final class HealthProtocol {
     nextTick = now.plus(TICK);
     gossip.expire(now);
     monitor.sweep(now);
-    gossip.sendDigest(ring.sample(random), now);
+    gossip.sendDigest(ring.nextRelay(), now);
     gossip.sendDigest(ring.sampleOffRing(random), now);
     if (!nextRepeat.isAfter(now)) {
       nextRepeat = now.plus(REPEAT_INTERVAL);
@@ -288,8 +285,8 @@ public final class HealthProtocol {
     gossip.requestMissing();
     ActorId awaited = monitor.nextAwaited();
     if (awaited != null) {
-      boolean isDirect = random.nextInt(ring.size()) < DIRECT_REQUESTS;
-      gossip.sendDigest(isDirect ? ring.find(awaited) : ring.sample(random), now);
+      gossip.sendDigest(
+          ring.asksDirectly(awaited) ? ring.find(awaited) : ring.sampleRelay(random), now);
     } else if (isSearching(now)) {
       gossip.sendDigest(ring.sampleOffRing(random), now);
     }

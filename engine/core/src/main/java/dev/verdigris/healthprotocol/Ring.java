@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The active members, and the ring of those that take part in the health protocol.
@@ -24,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class Ring {
   /// The number of peers that probe the instances of one owner.
   static final int PROBERS = 3;
+
+  /// The most nodes to which one node relays an announcement.
+  private static final int FANOUT = 8;
+
+  /// The number of nodes that ask a member itself for its log. The others ask each other.
+  private static final int ASKERS = 8;
 
   private record Member(Identity identity, boolean isSuspected) {}
 
@@ -36,6 +41,11 @@ final class Ring {
   private Identity self;
   private int suspects;
   private boolean hasChanged;
+
+  /// The cached result of [#relays]; null if the ring has changed since.
+  private @Nullable List<ActorId> relays;
+
+  private int relayTurn;
 
   Ring(Identity self, Moment now) {
     this.self = self;
@@ -60,7 +70,7 @@ final class Ring {
     Member before = members.remove(actor);
     suspects -= before != null && before.isSuspected ? 1 : 0;
     offRing.remove(actor);
-    hasChanged |= ring.remove(actor) != null;
+    markChangedIf(ring.remove(actor) != null);
   }
 
   /// Moves a member onto or off the ring.
@@ -68,10 +78,17 @@ final class Ring {
     Member member = members.get(actor);
     if (member != null && isPresent && !member.isSuspected) {
       offRing.remove(actor);
-      hasChanged |= ring.putIfAbsent(actor, now) == null;
+      markChangedIf(ring.putIfAbsent(actor, now) == null);
     } else if (member != null) {
       offRing.add(actor);
-      hasChanged |= ring.remove(actor) != null;
+      markChangedIf(ring.remove(actor) != null);
+    }
+  }
+
+  private void markChangedIf(boolean condition) {
+    if (condition) {
+      hasChanged = true;
+      relays = null;
     }
   }
 
@@ -125,18 +142,59 @@ final class Ring {
     return found;
   }
 
-  /// Returns a random other node on the ring, or null if there is none.
-  @Nullable Identity sample(RandomGenerator random) {
-    return pick(
-        ring.keySet().stream().filter(each -> !each.equals(self.actor())), ring.size() - 1, random);
+  /// Returns the size of the parts into which a relay divides `count` nodes. It is a power of
+  /// [#FANOUT], so that a node relays to the same few offsets in the tree of every source.
+  static int relayStep(int count) {
+    int step = 1;
+    while (step * FANOUT < count) {
+      step *= FANOUT;
+    }
+    return step;
   }
 
-  /// Returns a random active member that is not on the ring, or null if there is none.
+  /// Returns the nodes to which this node may relay an announcement.
+  List<ActorId> relays() {
+    if (relays == null) {
+      List<ActorId> others = between(self.actor(), self.actor(), Integer.MAX_VALUE);
+      var chosen = new ArrayList<ActorId>();
+      for (int i = 0; i < others.size(); i += relayStep(i + 1)) {
+        chosen.add(others.get(i));
+      }
+      relays = List.copyOf(chosen);
+    }
+    return relays;
+  }
+
+  /// Returns each of the [#relays] in turn, or null if there is none. Regular packets keep their
+  /// connections open, so that an announcement waits for no handshake.
+  @Nullable Identity nextRelay() {
+    List<ActorId> all = relays();
+    if (all.isEmpty()) {
+      return null;
+    }
+    relayTurn = (relayTurn + 1) % all.size();
+    return find(all.get(relayTurn));
+  }
+
+  /// Returns a random one of the [#relays], or null if there is none.
+  @Nullable Identity sampleRelay(RandomGenerator random) {
+    List<ActorId> all = relays();
+    return all.isEmpty() ? null : find(all.get(random.nextInt(all.size())));
+  }
+
+  /// Returns whether this node is one of the few that ask a member itself for its log.
+  boolean asksDirectly(ActorId member) {
+    return between(member, member, ASKERS).contains(self.actor());
+  }
+
+  /// Returns a random active member that is not on the ring. Returns null if there is none, or if
+  /// other nodes [ask][#asksDirectly] the chosen one.
   @Nullable Identity sampleOffRing(RandomGenerator random) {
-    return pick(offRing.stream(), offRing.size(), random);
-  }
-
-  private @Nullable Identity pick(Stream<ActorId> actors, int count, RandomGenerator random) {
-    return count == 0 ? null : find(actors.skip(random.nextInt(count)).findFirst().orElseThrow());
+    if (offRing.isEmpty()) {
+      return null;
+    }
+    ActorId chosen =
+        offRing.stream().skip(random.nextInt(offRing.size())).findFirst().orElseThrow();
+    return asksDirectly(chosen) ? find(chosen) : null;
   }
 }

@@ -18,6 +18,7 @@ public sealed interface Message {
   /// @param body the request or response
   /// @param updates piggybacked membership updates, as many as fit
   /// @param localityUpdates piggybacked zone assignments, as many as fit
+  /// @param protocolVersion the sender's [ProtocolVersion]
   record SwimPacket(
       Identity sender,
       long incarnation,
@@ -25,11 +26,32 @@ public sealed interface Message {
       NodeAddress toAddress,
       SwimBody body,
       List<MemberUpdate> updates,
-      List<LocalityUpdate> localityUpdates)
+      List<LocalityUpdate> localityUpdates,
+      int protocolVersion)
       implements Message {
     public SwimPacket {
       updates = List.copyOf(updates);
       localityUpdates = List.copyOf(localityUpdates);
+    }
+
+    /// Creates a packet that states no protocol version.
+    public SwimPacket(
+        Identity sender,
+        long incarnation,
+        ActorId to,
+        NodeAddress toAddress,
+        SwimBody body,
+        List<MemberUpdate> updates,
+        List<LocalityUpdate> localityUpdates) {
+      this(
+          sender,
+          incarnation,
+          to,
+          toAddress,
+          body,
+          updates,
+          localityUpdates,
+          ProtocolVersion.UNSTATED);
     }
 
     public SwimPacket(

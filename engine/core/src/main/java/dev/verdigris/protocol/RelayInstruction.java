@@ -11,6 +11,19 @@ public sealed interface RelayInstruction {
   /// @param remaining how many more times the rumor may be relayed; at least 0
   record Hops(int remaining) implements RelayInstruction {}
 
+  /// Relay the rumor to one of several equal parts of every zone. It needs
+  /// [ProtocolVersion#SHARES].
+  ///
+  /// @param part from 0
+  record Share(int part, int parts) implements RelayInstruction {
+    /// @throws IllegalArgumentException if the part does not exist, or there are too many
+    public Share {
+      if (part < 0 || part >= parts || parts > Slice.SIBLINGS_MAX) {
+        throw new IllegalArgumentException("invalid relay share: " + part + " of " + parts);
+      }
+    }
+  }
+
   /// Relay the rumor to every member whose position is between `first` and `last`. Positions are
   /// defined by `dev.verdigris.broadcast.ClusterMap`: the latency zone in the high 32 bits and a
   /// hash of the actor ID in the low 32. A slice therefore means the same to nodes with different

@@ -1,6 +1,7 @@
 package dev.verdigris.protocol;
 
 import dev.verdigris.model.Timestamp;
+import java.util.List;
 
 /// The request or response in a SWIM packet.
 ///
@@ -33,6 +34,27 @@ public sealed interface SwimBody {
 
   /// Carries a sample of the sender's member list in the packet's updates.
   record Feed() implements SwimBody {}
+
+  /// Starts a comparison of the member lists. The response is a [MemberRange] for each part that
+  /// differs. Release 0.4.0 reads this as an [Announce].
+  ///
+  /// @param digest a hash of the sender's active members in each equal part of the range of
+  ///     positions; their number is a power of two, up to [#BUCKETS_MAX]
+  record CompareMembers(List<Integer> digest) implements SwimBody {
+    public static final int BUCKETS_MAX = 128;
+
+    /// @throws IllegalArgumentException if the number of hashes is invalid
+    public CompareMembers {
+      if (Integer.bitCount(digest.size()) != 1 || digest.size() > BUCKETS_MAX) {
+        throw new IllegalArgumentException("invalid number of buckets: " + digest.size());
+      }
+      digest = List.copyOf(digest);
+    }
+  }
+
+  /// States that the packet's updates are all of the sender's active members whose position is
+  /// between `first` and `last`, inclusive.
+  record MemberRange(long first, long last) implements SwimBody {}
 
   /// Carries only the packet's updates.
   record Gossip() implements SwimBody {}

@@ -21,6 +21,7 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.ProgressBody;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncEnd;
@@ -109,7 +110,8 @@ public final class NodeStateMachine {
             config.broadcast(),
             self.actor(),
             self.cluster(),
-            new Broadcast.Roster(swim::peers, swim::zone),
+            new Broadcast.Roster(
+                swim::peers, swim::zone, () -> swim.doNeighborsSupport(ProtocolVersion.SHARES)),
             random);
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
     forks =
@@ -122,7 +124,16 @@ public final class NodeStateMachine {
         new CatchUpTracker(self.actor(), localState, config.catchUpTimeout(), persistedMembers);
 
     syncClient =
-        new SyncClient(config.sync(), self, localState, lag, shared, catchUp, clock, random);
+        new SyncClient(
+            config.sync(),
+            self,
+            localState,
+            lag,
+            shared,
+            catchUp,
+            _ -> swim.neighbors(),
+            clock,
+            random);
     syncServer =
         new SyncServer(
             config.sync(), self.actor(), self.cluster(), localState, shared.gate(), clock);

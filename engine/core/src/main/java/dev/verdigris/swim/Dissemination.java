@@ -6,19 +6,21 @@ import dev.verdigris.protocol.MemberUpdate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 
 /// The queue of membership updates to gossip, with at most one per member. The least-sent update
 /// goes first, and the longest-waiting one breaks ties.
 ///
-/// Urgent updates trigger gossip packets. Damped updates are only piggybacked on other packets, and
-/// are sent fewer times.
+/// Urgent updates trigger gossip packets. Damped updates are only piggybacked on other packets, in the
+/// space that urgent ones leave, and are sent fewer times.
 final class Dissemination {
   private final int entriesMax;
   private final LinkedHashMap<ActorId, Entry> byActor = new LinkedHashMap<>();
 
-  /// Element n contains the updates sent n times, longest-waiting first.
-  private final List<SequencedMap<ActorId, Entry>> bySent = new ArrayList<>();
+  /// The updates by [Entry#rank], longest-waiting first. A rank without updates is removed.
+  private final TreeMap<Integer, SequencedMap<ActorId, Entry>> byRank = new TreeMap<>();
 
   private int urgent;
   private long dropped;
@@ -61,19 +63,14 @@ final class Dissemination {
   private void add(Entry entry) {
     remove(entry.actor());
     if (byActor.size() >= entriesMax) {
-      remove(mostSent());
+      remove(lastInOrder());
       dropped++;
     }
     put(entry);
   }
 
-  private ActorId mostSent() {
-    return bySent.reversed().stream()
-        .filter(entries -> !entries.isEmpty())
-        .findFirst()
-        .orElseThrow()
-        .lastEntry()
-        .getKey();
+  private ActorId lastInOrder() {
+    return byRank.lastEntry().getValue().lastEntry().getKey();
   }
 
   /// Removes the queued updates that declare a member down.
@@ -86,7 +83,7 @@ final class Dissemination {
 
   void clear() {
     byActor.clear();
-    bySent.clear();
+    byRank.clear();
     urgent = 0;
   }
 
@@ -112,7 +109,7 @@ final class Dissemination {
   private List<Entry> entriesThatFit(int bytes) {
     int remainingBytes = bytes;
     var fitting = new ArrayList<Entry>();
-    for (SequencedMap<ActorId, Entry> entries : bySent) {
+    for (SequencedMap<ActorId, Entry> entries : byRank.values()) {
       for (Entry entry : entries.values()) {
         remainingBytes -= PacketSize.of(entry.update());
         if (remainingBytes < 0) {
@@ -126,10 +123,7 @@ final class Dissemination {
   }
 
   private void put(Entry entry) {
-    while (bySent.size() <= entry.sent()) {
-      bySent.add(new LinkedHashMap<>());
-    }
-    bySent.get(entry.sent()).put(entry.actor(), entry);
+    byRank.computeIfAbsent(entry.rank(), _ -> new LinkedHashMap<>()).put(entry.actor(), entry);
     byActor.put(entry.actor(), entry);
     urgent += entry.damped() ? 0 : 1;
   }
@@ -138,12 +132,23 @@ final class Dissemination {
   void remove(ActorId actor) {
     Entry entry = byActor.remove(actor);
     if (entry != null) {
-      bySent.get(entry.sent()).remove(actor);
+      SequencedMap<ActorId, Entry> equals = Objects.requireNonNull(byRank.get(entry.rank()));
+      equals.remove(actor);
+      if (equals.isEmpty()) {
+        byRank.remove(entry.rank());
+      }
       urgent -= entry.damped() ? 0 : 1;
     }
   }
 
   private record Entry(MemberUpdate update, int sent, boolean damped) {
+    private static final int FIRST_DAMPED_RANK = 1 << 16;
+
+    /// Updates with a lower rank are sent earlier.
+    int rank() {
+      return damped ? FIRST_DAMPED_RANK + sent : sent;
+    }
+
     ActorId actor() {
       return update.member().actor();
     }

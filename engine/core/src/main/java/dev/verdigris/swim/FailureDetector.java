@@ -12,6 +12,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -27,6 +28,7 @@ final class FailureDetector {
   private final LocalMember self;
   private final Members members;
   private final Probe probe;
+  private final StrangerProbes strangers;
   private final LocalHealthMultiplier health;
   private final SuspicionTimer suspicionTimer;
   private final MembershipUpdater updater;
@@ -53,6 +55,7 @@ final class FailureDetector {
       LocalMember self,
       Members members,
       Probe probe,
+      StrangerProbes strangers,
       LocalHealthMultiplier health,
       SuspicionTimer suspicionTimer,
       MembershipUpdater updater,
@@ -63,6 +66,7 @@ final class FailureDetector {
     this.self = self;
     this.members = members;
     this.probe = probe;
+    this.strangers = strangers;
     this.health = health;
     this.suspicionTimer = suspicionTimer;
     this.updater = updater;
@@ -122,11 +126,12 @@ final class FailureDetector {
     paused = false;
     periodStart = now;
     pingAccused(out);
-    updater.releaseSuppressedUpdates(now);
     // A node that hears nothing may be the last survivor, so a longer period must not slow its
     // search.
     int targets = config.probing().targets() * (isUnanswered ? health.score() + 1 : 1);
-    for (Member target : probe.nextTargets(targets, members)) {
+    var probed = new ArrayList<>(probe.nextTargets(targets, members.neighbors().all()));
+    probed.addAll(strangers.startPeriod(out));
+    for (Member target : probed) {
       sender.send(target, new SwimBody.Ping(probe.begin(target, now)), out);
     }
     Duration directTimeout = health.scale(config.probing().directTimeout());
@@ -144,7 +149,7 @@ final class FailureDetector {
       Member target = members.find(round.target());
       if (target != null && target.isActive()) {
         List<Member> helpers =
-            members.sampleActive(config.probing().helpers(), target.actor(), random);
+            members.neighbors().helpersFor(target, config.probing().helpers(), random);
         round.recordHelpers(helpers);
         for (Member helper : helpers) {
           sender.send(helper, new SwimBody.PingRequest(target.identity(), round.number), out);

@@ -1,45 +1,27 @@
 package dev.verdigris.swim;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 
-/// Prevents flapping members from filling every packet. Each member has an allowance of updates
-/// that may be gossiped, which refills over time. Updates beyond it are suppressed, and the
-/// member's then current state is gossiped once the allowance permits.
+/// Prevents flapping members from causing packets, and from delaying the updates about others. Each
+/// member has an allowance of urgent updates, which refills over time. Updates beyond it are damped;
+/// see [Dissemination].
 ///
-/// Damping affects only gossip. The local member list always has the latest known state.
+/// A damped update still spreads within seconds. Service discovery needs that, because other nodes
+/// probe a member's instances only once they know that it is suspected.
 final class FlapDamping {
   private final SwimConfig.Gossiping config;
-
-  /// At most one entry per member.
-  private final Set<ActorId> suppressed = new LinkedHashSet<>();
-
-  private long suppressedCount;
+  private long dampedCount;
 
   FlapDamping(SwimConfig.Gossiping config) {
     this.config = config;
   }
 
-  /// Spends one update from the member's allowance.
-  ///
-  /// @return false if the allowance is exhausted, in which case the update is suppressed
-  boolean tryAdmit(Member member, Moment now) {
-    if (trySpend(member, now)) {
-      suppressed.remove(member.actor());
-      return true;
-    }
-    suppressed.add(member.actor());
-    suppressedCount++;
-    return false;
-  }
-
-  boolean isSuppressed(ActorId actor) {
-    return suppressed.contains(actor);
+  /// Spends one update from the member's allowance, or else marks it as [damped][Member#isDamped]. It stays
+  /// damped while it is [unstable][#isUnstable].
+  void recordChange(Member member, Moment now) {
+    member.isDamped = !trySpend(member, now) || (member.isDamped && isUnstable(member, now));
+    dampedCount += member.isDamped ? 1 : 0;
   }
 
   /// Tracks the allowance as the time at which it will be full again. It is exhausted if one more
@@ -67,26 +49,8 @@ final class FlapDamping {
             > 0;
   }
 
-  /// Returns the suppressed members whose state may now be gossiped.
-  List<Member> release(Members members, Moment now) {
-    if (suppressed.isEmpty()) {
-      return List.of();
-    }
-    var released = new ArrayList<Member>();
-    suppressed.removeIf(
-        actor -> {
-          Member member = members.find(actor);
-          if (member != null && trySpend(member, now)) {
-            released.add(member);
-            return true;
-          }
-          return member == null;
-        });
-    return released;
-  }
-
-  /// Returns the total number of suppressed updates.
-  long suppressedCount() {
-    return suppressedCount;
+  /// Returns the total number of damped updates.
+  long dampedCount() {
+    return dampedCount;
   }
 }

@@ -5,7 +5,9 @@ import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,19 @@ final class Member {
   /// Maintained by [FlapDamping]; null if the allowance is full.
   @Nullable Moment allowanceFullAt;
 
+  /// Whether the last change of the member exceeded its allowance; maintained by [FlapDamping].
+  boolean isDamped;
+
+  /// Maintained by [Neighbors], which updates it lazily.
+  boolean isNeighbor;
+
+  /// The [dev.verdigris.protocol.ProtocolVersion] in the member's latest packet; null if its current
+  /// generation has sent this node none.
+  @Nullable Integer protocolVersion;
+
+  /// The round-trip time to the member's zone, if that stands in for its own; maintained by [Members].
+  @Nullable Duration zoneDistance;
+
   /// The remaining transmissions of the member's zone; maintained by [LocalityUpdateQueue].
   int zoneTransmissionsLeft;
 
@@ -93,6 +108,11 @@ final class Member {
     return new MemberUpdate(state.member(), state.incarnation(), Liveness.DOWN, List.of(accuser));
   }
 
+  Peer toPeer() {
+    return new Peer(
+        actor(), identity().address(), distance(), ring(), zone, liveness() == Liveness.SUSPECT);
+  }
+
   boolean isSameSuspicion(MemberUpdate update) {
     return isSameSuspicion(state, update);
   }
@@ -133,6 +153,16 @@ final class Member {
 
   Rtt rtt() {
     return rtt;
+  }
+
+  /// Returns the measured or estimated round-trip time, or null if there is neither.
+  @Nullable Duration distance() {
+    return zoneDistance != null ? zoneDistance : rtt.min();
+  }
+
+  /// Returns the distance class of [#distance].
+  @Nullable Integer ring() {
+    return zoneDistance != null ? Integer.valueOf(Rtt.ringOf(zoneDistance.toMillis())) : rtt.ring();
   }
 
   /// Records that this node failed to reach the member.
@@ -178,6 +208,9 @@ final class Member {
         "a member's generation and incarnation must not decrease");
     if (!update.member().address().equals(state.member().address())) {
       rtt = new Rtt();
+    }
+    if (!sameGeneration) {
+      protocolVersion = null;
     }
     if (!isSameSuspicion(state, update)) {
       accusedAt = null;

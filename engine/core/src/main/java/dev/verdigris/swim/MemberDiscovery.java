@@ -19,13 +19,24 @@ record MemberDiscovery(
     SwimConfig.Joining config,
     LocalMember self,
     Members members,
+    MemberComparison comparison,
     PacketSender sender,
     RandomGenerator random) {
 
   /// Announces this node to a random sample of the addresses, excluding its own.
+  ///
+  /// It also skips the members that have already responded and are not neighbors. All nodes have the
+  /// same bootstrap peers, so these would otherwise never stop getting connections.
   void announceToAddresses(List<NodeAddress> addresses, Consumer<? super Effect> out) {
     var others = new ArrayList<>(addresses);
     others.removeIf(self.identity().address()::equals);
+    for (Member member : members.active()) {
+      if (member.contactedDirectly
+          && !member.isUnreachable()
+          && !members.neighbors().contains(member)) {
+        others.remove(member.identity().address());
+      }
+    }
     Collections.shuffle(others, Random.from(random));
     for (NodeAddress address :
         others.subList(0, Math.min(config.bootstrapFanout(), others.size()))) {
@@ -33,9 +44,14 @@ record MemberDiscovery(
     }
   }
 
-  /// Announces this node to some of the active members restored from an earlier run.
+  /// Announces this node to some of the neighbors restored from an earlier run, and asks a few of
+  /// them what has changed since.
   void announceAfterStart(Consumer<? super Effect> out) {
-    announce(members.sampleActive(config.bootstrapFanout(), null, random), out);
+    List<Member> neighbors = members.neighbors().sample(config.bootstrapFanout(), random);
+    announce(neighbors, out);
+    if (members.activeCount() > Neighbors.ALL_MAX) { // otherwise the probes soon show it
+      comparison.request(members.neighbors().sample(config.announceFanout(), random), out);
+    }
   }
 
   /// Announces this node to some members of its previous cluster, which may have moved too.
@@ -46,13 +62,16 @@ record MemberDiscovery(
   /// Handles [TimerKey.AnnounceToActive].
   void announceToActive(Consumer<? super Effect> out) {
     out.accept(new StartTimer(new TimerKey.AnnounceToActive(), config.announcePeriod()));
-    announce(members.sampleActive(config.announceFanout(), null, random), out);
+    comparison.request(members.neighbors().sample(config.announceFanout(), random), out);
   }
 
-  /// Handles [TimerKey.AnnounceToDown].
+  /// Handles [TimerKey.AnnounceToDown]. A larger cluster sends a down member no more packets than one
+  /// in which all members are neighbors, so that a node that restarts is not met by hundreds.
   void announceToDown(Consumer<? super Effect> out) {
     out.accept(new StartTimer(new TimerKey.AnnounceToDown(), config.announceDownPeriod()));
-    announce(members.sampleDown(config.announceDownFanout(), random), out);
+    double share = (double) members.downCount() * Neighbors.ALL_MAX / (members.activeCount() + 1);
+    int count = (int) Math.min(config.announceDownFanout(), share + random.nextDouble());
+    announce(members.sampleDown(count, random), out);
   }
 
   /// Brings the next announcement forward, because a feed with new information suggests that more

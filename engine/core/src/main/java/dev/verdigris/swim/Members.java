@@ -33,6 +33,7 @@ final class Members {
 
   private final RandomAccessSet active = new RandomAccessSet();
   private final RandomAccessSet down = new RandomAccessSet();
+  private final Neighbors neighbors;
 
   /// The members of `down`, longest down first.
   private final LinkedHashSet<ActorId> downSince = new LinkedHashSet<>();
@@ -56,12 +57,16 @@ final class Members {
   /// Whether a member in the nearest ring has changed since the last [#computeZone].
   private boolean nearMembersChanged;
 
+  /// Whether any peer has changed since the last [#takePeersChanged].
+  private boolean peersChanged;
+
   private int suspected;
   private long rejected;
 
   Members(ActorId self, int membersMax) {
     this.self = self;
     this.membersMax = membersMax;
+    neighbors = new Neighbors(self, active);
   }
 
   /// Returns whether the update's fields are in range. Implausible updates are ignored.
@@ -120,6 +125,9 @@ final class Members {
             : update);
     member.setZone(zone);
     addToIndexes(member);
+    if (member.isActive() != current.liveness().isActive()) {
+      neighbors.onActivityChanged(member);
+    }
   }
 
   /// Records the zone of an active member.
@@ -188,10 +196,14 @@ final class Members {
       }
       Member leaving = Objects.requireNonNull(byActor.remove(evicted));
       removeFromIndexes(leaving, false);
+      neighbors.onActivityChanged(leaving);
     }
     var member = new Member(update);
     byActor.put(member.actor(), member);
     addToIndexes(member);
+    if (member.isActive()) {
+      neighbors.onActivityChanged(member);
+    }
     return new MemberChange(member, null, evicted);
   }
 
@@ -251,6 +263,21 @@ final class Members {
     }
   }
 
+  /// Sets the [Member#zoneDistance] of an active member.
+  void setZoneDistance(Member member, @Nullable Duration distance) {
+    if (!Objects.equals(member.zoneDistance, distance)) {
+      member.zoneDistance = distance;
+      markOutdated(member);
+    }
+  }
+
+  /// Returns whether any active member has changed since the last call.
+  boolean takePeersChanged() {
+    boolean changed = peersChanged;
+    peersChanged = false;
+    return changed;
+  }
+
   /// Updates whether an active member is in the nearest ring, and marks its peer entry as outdated.
   private void updateProximity(Member member) {
     Integer ring = member.rtt().ring();
@@ -276,6 +303,7 @@ final class Members {
       outdated.add(member);
     }
     peers = null;
+    peersChanged = true;
     nearMembersChanged |= member.isNear;
   }
 
@@ -283,6 +311,7 @@ final class Members {
     refreshPeerEntries();
     ordered.remove(indexOf(member));
     peers = null;
+    peersChanged = true;
     if (member.isNear) {
       setNear(member, false);
     }
@@ -292,14 +321,7 @@ final class Members {
   private void refreshPeerEntries() {
     for (Member member : outdated) {
       member.isPeerEntryOutdated = false;
-      var peer =
-          new Peer(
-              member.actor(),
-              member.identity().address(),
-              member.rtt().min(),
-              member.rtt().ring(),
-              member.zone(),
-              member.liveness() == Liveness.SUSPECT);
+      Peer peer = member.toPeer();
       int at = indexOf(member);
       if (at >= 0) {
         ordered.set(at, peer);
@@ -332,6 +354,15 @@ final class Members {
 
   @Nullable Member find(ActorId actor) {
     return byActor.get(actor);
+  }
+
+  Neighbors neighbors() {
+    return neighbors;
+  }
+
+  /// Returns a view of the active members, in no particular order.
+  List<Member> active() {
+    return active.members();
   }
 
   int activeCount() {
@@ -391,8 +422,13 @@ final class Members {
     return lowest;
   }
 
+  /// Makes the next [#computeZone] pass a lower zone of this node on to the nearest members.
+  void onOwnZoneChanged() {
+    nearMembersChanged = true;
+  }
+
   /// Returns the lower of two zone numbers, where 0 means no zone.
-  private static int lowerZone(int a, int b) {
+  static int lowerZone(int a, int b) {
     return a == 0 || b == 0 ? a + b : Math.min(a, b);
   }
 

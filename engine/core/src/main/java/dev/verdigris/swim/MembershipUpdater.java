@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies updates about other members to the member list, and keeps everything that depends on
-/// the list consistent: the gossip queue, the probe order, timers, events and counters.
+/// the list consistent: the gossip queue, timers, events and counters.
 final class MembershipUpdater {
   /// About as many updates as one packet carries.
   private static final int PROMPT_UPDATES_MAX = 16;
@@ -130,13 +130,6 @@ final class MembershipUpdater {
         && now.since(recoveredAt).compareTo(RECOVERY_WINDOW) < 0;
   }
 
-  /// Queues the current state of flapping members whose allowance has refilled.
-  void releaseSuppressedUpdates(Moment now) {
-    for (Member member : damping.release(members, now)) {
-      dissemination.addDamped(member.state());
-    }
-  }
-
   /// Discards all pending gossip and probes and marks every member as down, because this node is
   /// moving to another cluster.
   void abandonCluster(Consumer<? super Effect> out) {
@@ -151,9 +144,6 @@ final class MembershipUpdater {
   /// Handles `TimerKey.RemoveMember` by removing the member if it is still down.
   void expire(ActorId actor) {
     members.removeIfDown(actor);
-    if (members.find(actor) == null) {
-      probe.remove(actor);
-    }
   }
 
   /// Removes a known generation that would supersede `incoming` but lies implausibly far in the
@@ -167,7 +157,6 @@ final class MembershipUpdater {
     }
     markDownWithoutGossip(member, DownReason.REPORTED, out);
     members.removeIfDown(incoming.actor());
-    probe.remove(incoming.actor());
     dissemination.remove(incoming.actor());
   }
 
@@ -181,24 +170,19 @@ final class MembershipUpdater {
 
   private void queueForGossip(MemberChange change, Moment now) {
     Member member = change.member();
-    boolean admitted =
-        change.isConfirmation()
-            ? !damping.isSuppressed(member.actor())
-            : damping.tryAdmit(member, now);
-    if (admitted) {
+    if (!change.isConfirmation()) {
+      damping.recordChange(member, now);
+    }
+    if (!member.isDamped) {
       dissemination.add(member.state());
-    } else {
-      dissemination.remove(member.actor()); // Any queued update is now obsolete.
+    } else if (!change.isConfirmation()) { // confirmations do not count against such a member
+      dissemination.addDamped(member.state());
     }
   }
 
   private void onChanged(MemberChange change, DownReason reason, Consumer<? super Effect> out) {
     if (change.evicted() != null) {
-      probe.remove(change.evicted());
       dissemination.remove(change.evicted());
-    }
-    if (change.before() == null) {
-      probe.add(change.member().actor());
     }
     counters.ups += change.isUp() ? 1 : 0;
     counters.downs += change.isDown() ? 1 : 0;

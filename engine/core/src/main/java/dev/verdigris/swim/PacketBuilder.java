@@ -6,6 +6,7 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.SwimBody;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,11 @@ record PacketBuilder(
     }
     List<LocalityUpdate> zoneAssignments = List.of();
     switch (body) {
-      case SwimBody.Announce _, SwimBody.YouAreDown _, SwimBody.TooFarAhead _ -> {}
+      case SwimBody.Announce _,
+          SwimBody.CompareMembers _,
+          SwimBody.MemberRange _,
+          SwimBody.YouAreDown _,
+          SwimBody.TooFarAhead _ -> {}
       case SwimBody.Feed _ -> addRandomMembers(actor, remainingBytes, updates);
       case SwimBody.Ping _,
           SwimBody.Ack _,
@@ -54,8 +59,25 @@ record PacketBuilder(
         zoneAssignments = localityUpdates.take(remainingBytes);
       }
     }
+    return buildExactly(actor, address, body, updates, zoneAssignments);
+  }
+
+  /// Builds a packet with the given content only.
+  SwimPacket buildExactly(
+      ActorId actor,
+      NodeAddress address,
+      SwimBody body,
+      List<MemberUpdate> updates,
+      List<LocalityUpdate> zoneAssignments) {
     return new SwimPacket(
-        self.identity(), self.incarnation(), actor, address, body, updates, zoneAssignments);
+        self.identity(),
+        self.incarnation(),
+        actor,
+        address,
+        body,
+        updates,
+        zoneAssignments,
+        ProtocolVersion.CURRENT);
   }
 
   private boolean mustNotifyRecipient(Liveness liveness) {
@@ -68,13 +90,8 @@ record PacketBuilder(
 
   /// Builds a packet that carries only this node's leave notification.
   SwimPacket buildLeave(ActorId actor, NodeAddress address) {
-    return new SwimPacket(
-        self.identity(),
-        self.incarnation(),
-        actor,
-        address,
-        new SwimBody.Gossip(),
-        List.of(self.toUpdate(Liveness.DOWN)));
+    return buildExactly(
+        actor, address, new SwimBody.Gossip(), List.of(self.toUpdate(Liveness.DOWN)), List.of());
   }
 
   /// Adds randomly chosen active members until the packet is full.

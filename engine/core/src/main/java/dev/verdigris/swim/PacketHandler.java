@@ -67,6 +67,9 @@ record PacketHandler(
           && checkPlausible(update)
           && checkCluster(update.member())) {
         refuter.onUpdateAboutSelf(update, now, out);
+        if (update.member().equals(self.identity())) {
+          zones.assign(update.member().actor(), update.zone());
+        }
       }
     }
     updater.apply(senderState, true, DownReason.REPORTED, now, out);
@@ -75,6 +78,7 @@ record PacketHandler(
     if (member == null || member.isActive() && member.identity().equals(packet.sender())) {
       if (member != null) {
         members.markContactedDirectly(member);
+        member.protocolVersion = packet.protocolVersion();
       }
       boolean changed = applyUpdatesAboutOthers(packet.updates(), now, out);
       for (LocalityUpdate update : packet.localityUpdates()) {
@@ -88,7 +92,7 @@ record PacketHandler(
     }
   }
 
-  /// @return whether any update changed a member's state
+  /// @return whether any update changed the state of a member that is not flapping
   private boolean applyUpdatesAboutOthers(
       List<MemberUpdate> updates, Moment now, Consumer<? super Effect> out) {
     boolean changed = false;
@@ -96,10 +100,15 @@ record PacketHandler(
       if (!self.hasActorId(update.member().actor())
           && checkPlausible(update)
           && checkCluster(update.member())) {
-        changed |= detector.applyReported(update, now, out);
+        changed |= detector.applyReported(update, now, out) && !isDamped(update);
       }
     }
     return changed;
+  }
+
+  private boolean isDamped(MemberUpdate update) {
+    Member member = members.find(update.member().actor());
+    return member != null && member.isDamped;
   }
 
   private static boolean isLeave(SwimPacket packet) {

@@ -16,6 +16,8 @@ record PacketResponder(
     Probe probe,
     FailureDetector detector,
     MemberDiscovery discovery,
+    MemberComparison comparison,
+    StrangerProbes strangers,
     PacketSender sender) {
 
   /// @param membersChanged whether the packet's updates changed the member list
@@ -27,6 +29,9 @@ record PacketResponder(
       case SwimBody.Ack(long number) -> {
         Duration roundTrip = probe.onAck(peer.actor(), number, now);
         Member member = members.find(peer.actor());
+        if (member != null) {
+          strangers.onAck(member);
+        }
         if (roundTrip != null && member != null) {
           members.recordRoundTrip(member, roundTrip);
           detector.onProbeAnswered(now, out);
@@ -51,6 +56,13 @@ record PacketResponder(
           discovery.announceAgainSoon(out);
         }
       }
+      case SwimBody.CompareMembers(var digest) -> comparison.respond(peer, digest, out);
+      case SwimBody.MemberRange range -> {
+        comparison.onRange(range, packet.updates());
+        if (membersChanged) {
+          discovery.announceAgainSoon(out);
+        }
+      }
       case SwimBody.YouAreDown _ -> {
         if (packet.updates().stream()
             .anyMatch(known -> self.identity().supersedes(known.member()))) {
@@ -64,13 +76,18 @@ record PacketResponder(
   /// Responds to any request with a leave notification, which the peer has evidently missed.
   void respondAfterLeaving(SwimPacket packet, Consumer<? super Effect> out) {
     switch (packet.body()) {
-      case SwimBody.Ping _, SwimBody.IndirectPing _, SwimBody.PingRequest _, SwimBody.Announce _ ->
+      case SwimBody.Ping _,
+          SwimBody.IndirectPing _,
+          SwimBody.PingRequest _,
+          SwimBody.Announce _,
+          SwimBody.CompareMembers _ ->
           sender.sendLeave(packet.sender(), out);
       case SwimBody.Ack _,
           SwimBody.Pinging _,
           SwimBody.IndirectAck _,
           SwimBody.ForwardedAck _,
           SwimBody.Feed _,
+          SwimBody.MemberRange _,
           SwimBody.Gossip _,
           SwimBody.YouAreDown _,
           SwimBody.TooFarAhead _ -> {}

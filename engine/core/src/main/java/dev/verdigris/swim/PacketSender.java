@@ -6,8 +6,10 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Effect.Send;
 import dev.verdigris.protocol.Effect.StartTimer;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -50,6 +52,15 @@ final class PacketSender {
     out.accept(new Send(address, packets.build(to, address, body)));
   }
 
+  /// Sends a packet that carries the given updates instead of pending ones.
+  void sendExactly(
+      Identity to, SwimBody body, List<MemberUpdate> updates, Consumer<? super Effect> out) {
+    out.accept(
+        new Send(
+            to.address(),
+            packets.buildExactly(to.actor(), to.address(), body, updates, List.of())));
+  }
+
   /// Gossips urgent updates immediately, unless a round was already sent in the current period.
   void gossipIfDue(Consumer<? super Effect> out) {
     if (gossipScheduled
@@ -60,7 +71,7 @@ final class PacketSender {
     }
     gossipScheduled = true;
     out.accept(new StartTimer(new TimerKey.GossipNext(), config.gossiping().period()));
-    for (Member member : members.sampleActive(config.gossiping().fanout(), null, random)) {
+    for (Member member : members.neighbors().sample(config.gossiping().fanout(), random)) {
       if (!dissemination.isEmpty()) {
         send(member, new SwimBody.Gossip(), out);
       }
@@ -72,9 +83,9 @@ final class PacketSender {
     gossipScheduled = false;
   }
 
-  /// Notifies some random active members that this node is leaving.
+  /// Notifies some random neighbors that this node is leaving.
   void sendLeaveToSample(Consumer<? super Effect> out) {
-    for (Member member : members.sampleActive(config.joining().leaveFanout(), null, random)) {
+    for (Member member : members.neighbors().sample(config.joining().leaveFanout(), random)) {
       sendLeave(member.identity(), out);
     }
   }

@@ -71,6 +71,8 @@ public final class PacketSize {
       case SwimBody.IndirectPing(var origin, _) -> of(origin) + VARINT_MAX;
       case SwimBody.IndirectAck(var origin, _) -> of(origin) + VARINT_MAX;
       case SwimBody.ForwardedAck(var target, _) -> of(target) + VARINT_MAX;
+      case SwimBody.CompareMembers(var digest) -> SHORT_MAX + Integer.BYTES * digest.size();
+      case SwimBody.MemberRange _ -> 2 * Long.BYTES;
       case SwimBody.Announce _, SwimBody.Feed _, SwimBody.Gossip _, SwimBody.YouAreDown _ -> 0;
     };
   }

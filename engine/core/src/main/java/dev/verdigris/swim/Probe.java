@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects the members to probe and tracks the probes of the current period.
 ///
-/// Targets are taken in order from a list that is shuffled after each pass. Every member is thus
+/// Targets are taken in order from a list of the [Neighbors] that is shuffled after each pass. Each is thus
 /// pinged within two passes, and no two nodes keep the same order for long.
 final class Probe {
   private final RandomGenerator random;
-  private final List<ActorId> order = new ArrayList<>();
+  private final List<Member> order = new ArrayList<>();
+
+  /// The neighbors of which `order` is a permutation.
+  private List<Member> candidates = List.of();
+
   private int cursor;
   private long number;
   private final List<Round> rounds = new ArrayList<>();
@@ -28,37 +32,28 @@ final class Probe {
     this.number = random.nextInt(1 << 16);
   }
 
-  /// Adds a new member at a random position in the probe order.
-  void add(ActorId member) {
-    order.add(member);
-    int position = random.nextInt(order.size());
-    order.set(order.size() - 1, order.set(position, member));
-  }
-
-  void remove(ActorId member) {
-    int position = order.indexOf(member);
-    if (position >= 0) {
-      order.remove(position);
-      if (position < cursor) {
-        cursor--;
+  /// Keeps the order of the remaining candidates, and adds new ones at random positions in this pass.
+  private void setCandidates(List<Member> next) {
+    candidates = next;
+    for (int i = order.size() - 1; i >= 0; i--) {
+      if (!next.contains(order.get(i))) {
+        order.remove(i);
+        cursor -= i < cursor ? 1 : 0;
+      }
+    }
+    for (Member member : next) {
+      if (!order.contains(member)) {
+        order.add(cursor + random.nextInt(order.size() - cursor + 1), member);
       }
     }
   }
 
-  /// @return null if no member is active
-  @Nullable Member nextTarget(Members members) {
-    // Covers the rest of this pass and, after a shuffle, the whole next pass.
-    for (int tried = 0; tried < 2 * order.size(); tried++) {
-      if (cursor >= order.size()) {
-        shuffle();
-        cursor = 0;
-      }
-      Member member = members.find(order.get(cursor++));
-      if (member != null && member.isActive()) {
-        return member;
-      }
+  private Member nextTarget() {
+    if (cursor >= order.size()) {
+      shuffle();
+      cursor = 0;
     }
-    return null;
+    return order.get(cursor++);
   }
 
   private void shuffle() {
@@ -68,15 +63,14 @@ final class Probe {
     }
   }
 
-  /// Returns up to `count` distinct active members.
-  List<Member> nextTargets(int count, Members members) {
+  /// Returns up to `count` distinct neighbors.
+  List<Member> nextTargets(int count, List<Member> neighbors) {
+    if (!neighbors.equals(candidates)) {
+      setCandidates(neighbors);
+    }
     var targets = new ArrayList<Member>(count);
-    int wanted = Math.min(count, members.activeCount());
-    for (int tried = 0; targets.size() < wanted && tried < 2 * wanted; tried++) {
-      Member next = nextTarget(members);
-      if (next == null) {
-        break;
-      }
+    while (targets.size() < Math.min(count, order.size())) {
+      Member next = nextTarget();
       if (!targets.contains(next)) { // A new pass may begin with a target of the last.
         targets.add(next);
       }

@@ -2,6 +2,7 @@ package dev.verdigris.swim;
 
 import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,11 @@ final class RandomAccessSet {
 
   int size() {
     return members.size();
+  }
+
+  /// Returns a view of the members, in an order that sampling changes.
+  List<Member> members() {
+    return Collections.unmodifiableList(members);
   }
 
   /// Returns the number of members that should be running.

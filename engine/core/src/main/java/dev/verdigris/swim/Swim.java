@@ -38,7 +38,8 @@ import java.util.random.RandomGenerator;
 /// ```
 ///
 /// Each probe period sends a fixed number of pings and, while updates are pending, each gossip
-/// period sends [SwimConfig.Gossiping#fanout] packets, regardless of the cluster size.
+/// period sends [SwimConfig.Gossiping#fanout] packets, regardless of the cluster size. Both go to the
+/// node's [Neighbors].
 ///
 /// There are three differences from foca, which Corrosion uses. A node that has left responds to
 /// requests with its leave notification. A node that is declared down always rejoins, with a
@@ -81,7 +82,11 @@ public final class Swim {
     var probe = new Probe(random);
     var suspicionTimer = new SuspicionTimer(config.suspecting(), self, members, damping);
     sender = new PacketSender(config, self, members, dissemination, packets, random);
-    discovery = new MemberDiscovery(config.joining(), self, members, sender, random);
+    var strangers = new StrangerProbes(config.probing().targets(), members, probe, sender, random);
+    var comparison =
+        new MemberComparison(
+            config.limits().packetBytesMax(), self, members, strangers, sender, random);
+    discovery = new MemberDiscovery(config.joining(), self, members, comparison, sender, random);
     reconnector = new Reconnector(members, sender, random);
     zones = new LatencyZones(self, members, localityUpdates);
     updater =
@@ -102,6 +107,7 @@ public final class Swim {
             self,
             members,
             probe,
+            strangers,
             health,
             suspicionTimer,
             updater,
@@ -110,7 +116,9 @@ public final class Swim {
             random);
     refuter =
         new Refuter(config, self, dissemination, health, detector, reconnector, sender, counters);
-    var responder = new PacketResponder(self, members, probe, detector, discovery, sender);
+    var responder =
+        new PacketResponder(
+            self, members, probe, detector, discovery, comparison, strangers, sender);
     var skewedPeers = new SkewedPeers(self, packets);
     handler =
         new PacketHandler(
@@ -255,6 +263,27 @@ public final class Swim {
     return members.peers();
   }
 
+  /// Returns the [#peers] with which this node exchanges packets anyway. Other protocols prefer them,
+  /// because they need no further connection.
+  public List<Peer> neighbors() {
+    return members.neighbors().all().stream().map(Member::toPeer).toList();
+  }
+
+  /// Returns whether every neighbor that has sent a packet has at least this
+  /// [dev.verdigris.protocol.ProtocolVersion], and one has. The neighbors are a random sample, so
+  /// nearly all members then have that version.
+  public boolean doNeighborsSupport(int protocolVersion) {
+    boolean isAnyKnown = false;
+    for (Member member : members.neighbors().all()) {
+      Integer stated = member.protocolVersion;
+      if (stated != null && stated < protocolVersion) {
+        return false;
+      }
+      isAnyKnown |= stated != null;
+    }
+    return isAnyKnown;
+  }
+
   /// Returns the number of [#peers].
   public int peerCount() {
     return members.activeCount();
@@ -294,7 +323,8 @@ public final class Swim {
                     member.state().incarnation(),
                     member.liveness(),
                     member.rtt().newestFirst(),
-                    member.rtt().ring()))
+                    member.ring(),
+                    member.zoneDistance))
         .toList();
   }
 

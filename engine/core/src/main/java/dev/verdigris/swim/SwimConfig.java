@@ -128,10 +128,10 @@ public record SwimConfig(
   ///     the member count. Without packet loss, about one update in e^extra fails to reach every
   ///     node by gossip alone; higher values compensate for loss. Recommended: 4 to 12. Default 7
   /// @param flapAllowance how many updates about one member are gossiped without delay. One cycle
-  ///     of suspected, down and up uses three. Further updates are suppressed, and only the latest
-  ///     state is gossiped later. Default 9
-  /// @param flapRefillPeriod the time after which the allowance permits one more update, which is
-  ///     only piggybacked on other packets. Default 30 s
+  ///     of suspected, down and up uses three. Further updates are only piggybacked on other
+  ///     packets. Default 9
+  /// @param flapRefillPeriod the time after which the allowance permits one more update. Default
+  ///     30 s
   /// @param unstableAbove a member that has used more than this much of its allowance gets the
   ///     maximum suspicion timeout regardless of confirmations. Default 4
   public record Gossiping(
@@ -143,7 +143,7 @@ public record SwimConfig(
       int unstableAbove) {
     /// Damped updates are sent this many times less often, because they need to spread only
     /// eventually.
-    static final int DAMPED_DIVISOR = 3;
+    static final int DAMPED_DIVISOR = 4;
 
     static final Gossiping DEFAULT =
         new Gossiping(Duration.ofMillis(200), 4, 7, 9, Duration.ofSeconds(30), 4);
@@ -167,11 +167,11 @@ public record SwimConfig(
 
   /// Configures how members discover, rediscover and remove each other.
   ///
-  /// @param announcePeriod how often some active members are asked for their member lists, which
-  ///     repairs missed updates. Default 30 s
+  /// @param announcePeriod how often the member list is compared with those of some neighbors,
+  ///     which repairs missed updates. Default 30 s
   /// @param learningPeriod the same interval while the responses contain unknown members. It must
   ///     not exceed `announcePeriod`. Default 500 ms
-  /// @param announceFanout how many active members are asked. Default 2
+  /// @param announceFanout how many neighbors are asked. Default 2
   /// @param announceDownPeriod how often some down members are notified of their state, so that any
   ///     that are running rejoin. It includes those that left, unlike the faster [Reconnector].
   ///     Default 15 s

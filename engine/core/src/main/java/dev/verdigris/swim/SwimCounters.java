@@ -48,7 +48,7 @@ final class SwimCounters {
         health.score(),
         dissemination.size(),
         dissemination.dropped(),
-        damping.suppressedCount(),
+        damping.dampedCount(),
         members.rejected(),
         otherCluster,
         implausible);

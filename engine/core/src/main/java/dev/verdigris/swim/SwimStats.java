@@ -18,7 +18,7 @@ package dev.verdigris.swim;
 /// @param health the local health score; 0 is healthy
 /// @param updatesPending membership updates waiting to be gossiped
 /// @param updatesDropped updates evicted because the queue was full
-/// @param updatesSuppressed updates about flapping members that were not gossiped immediately
+/// @param updatesSuppressed updates about flapping members that were only piggybacked on other packets
 /// @param membersRejected members rejected because the member list was full
 /// @param otherCluster packets and updates ignored because they belong to another cluster
 /// @param implausible packets and updates ignored as invalid, mostly because their generation is

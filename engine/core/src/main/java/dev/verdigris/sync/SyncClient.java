@@ -34,6 +34,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,7 @@ public final class SyncClient {
   private final HybridClock clock;
   private final RoundBackoff backoff;
   private final SyncPeerSelector peerSelector;
+  private final UnaryOperator<List<Peer>> candidates;
   private final TreeMap<SyncId, ClientSession> sessions = new TreeMap<>();
 
   /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges
@@ -108,6 +110,7 @@ public final class SyncClient {
   private long malformed;
 
   /// @param self this node's identity at startup
+  /// @param candidates chooses the peers for ordinary rounds among all peers
   public SyncClient(
       SyncConfig config,
       Identity self,
@@ -115,6 +118,7 @@ public final class SyncClient {
       LagTracker lag,
       SharedState shared,
       CatchUpTracker catchUp,
+      UnaryOperator<List<Peer>> candidates,
       HybridClock clock,
       RandomGenerator random) {
     this.config = config;
@@ -126,6 +130,7 @@ public final class SyncClient {
     this.lag = lag;
     this.shared = shared;
     this.catchUp = catchUp;
+    this.candidates = candidates;
     this.clock = clock;
     backoff = new RoundBackoff(config.roundMin(), config.roundMax(), random);
     peerSelector = new SyncPeerSelector(random);
@@ -279,7 +284,7 @@ public final class SyncClient {
     if (catchUp.isWaitingForStates()) {
       backoff.reset();
     }
-    for (Peer peer : peerSelector.pick(peers, busy, free, lag, now)) {
+    for (Peer peer : peerSelector.pick(candidates.apply(peers), busy, free, lag, now)) {
       open(peer, now, out);
     }
     scheduleRound(now, out);

@@ -29,6 +29,7 @@ public final class MessageCodec {
 
   private static final int RUMOR_WITH_HOPS = 1;
   private static final int RUMOR_WITH_SLICE = 2;
+  private static final int RUMOR_WITH_SHARE = 3;
 
   private MessageCodec() {}
 
@@ -132,6 +133,7 @@ public final class MessageCodec {
         switch (rumor.instruction()) {
           case RelayInstruction.Hops _ -> RUMOR_WITH_HOPS;
           case RelayInstruction.Slice _ -> RUMOR_WITH_SLICE;
+          case RelayInstruction.Share _ -> RUMOR_WITH_SHARE;
         });
     int section = out.beginSection();
     switch (rumor.instruction()) {
@@ -140,6 +142,10 @@ public final class MessageCodec {
         out.counter(first, "slice start");
         out.counter(last - first, "slice length");
         out.varint(siblings);
+      }
+      case RelayInstruction.Share(int part, int parts) -> {
+        out.u8(part);
+        out.u8(parts);
       }
     }
     out.varint(actors.numberOf(rumor.changeset().actor()));
@@ -195,6 +201,7 @@ public final class MessageCodec {
         switch (kind) {
           case RUMOR_WITH_HOPS -> readHops(in);
           case RUMOR_WITH_SLICE -> readSlice(in);
+          case RUMOR_WITH_SHARE -> readShare(in);
           default -> null;
         };
     Rumor rumor = null;
@@ -225,6 +232,15 @@ public final class MessageCodec {
           "invalid relay slice: last=" + last + " siblings=" + siblings);
     }
     return new RelayInstruction.Slice(first, last, (int) siblings);
+  }
+
+  private static RelayInstruction readShare(WireReader in) throws MalformedMessageException {
+    int part = in.u8("part");
+    int parts = in.u8("parts");
+    if (part >= parts || parts > RelayInstruction.Slice.SIBLINGS_MAX) {
+      throw new MalformedMessageException("invalid relay share: " + part + " of " + parts);
+    }
+    return new RelayInstruction.Share(part, parts);
   }
 
   private static List<RumorId> readIds(WireReader in, ActorId[] actors)

@@ -10,6 +10,7 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.SwimBody;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,9 @@ final class SwimCodec {
       writeActor(out, localityUpdate.member());
       out.varint(localityUpdate.zone());
     }
+    if (packet.protocolVersion() != ProtocolVersion.UNSTATED) {
+      out.u8(packet.protocolVersion());
+    }
   }
 
   static SwimPacket readPacket(WireReader in) throws MalformedMessageException {
@@ -75,8 +79,10 @@ final class SwimCodec {
         updates.add(update);
       }
     }
+    List<LocalityUpdate> localityUpdates = readLocalityUpdates(in);
+    int version = in.remaining() > 0 ? in.u8("protocol version") : ProtocolVersion.UNSTATED;
     return new SwimPacket(
-        sender, incarnation, to, toAddress, body, updates, readLocalityUpdates(in));
+        sender, incarnation, to, toAddress, body, updates, localityUpdates, version);
   }
 
   private static List<LocalityUpdate> readLocalityUpdates(WireReader in)
@@ -110,6 +116,23 @@ final class SwimCodec {
           writeBody(out, FORWARDED_ACK, target, probe);
       case SwimBody.Announce() -> writeEmptyBody(out, ANNOUNCE);
       case SwimBody.Feed() -> writeEmptyBody(out, FEED);
+      case SwimBody.CompareMembers(var digest) -> {
+        out.u8(ANNOUNCE);
+        int section = out.beginSection();
+        out.varint(digest.size());
+        for (int hash : digest) {
+          out.u16(hash >>> Short.SIZE);
+          out.u16(hash & 0xffff);
+        }
+        out.endSection(section);
+      }
+      case SwimBody.MemberRange(var first, var last) -> {
+        out.u8(FEED);
+        int section = out.beginSection();
+        out.fixed64(first);
+        out.fixed64(last);
+        out.endSection(section);
+      }
       case SwimBody.Gossip() -> writeEmptyBody(out, GOSSIP);
       case SwimBody.YouAreDown() -> writeEmptyBody(out, YOU_ARE_DOWN);
       case SwimBody.TooFarAhead(var clock) -> {
@@ -149,8 +172,11 @@ final class SwimCodec {
             long probe = in.varint("probe");
             yield readRelayed(kind, readIdentity(in), probe);
           }
-          case ANNOUNCE -> new SwimBody.Announce();
-          case FEED -> new SwimBody.Feed();
+          case ANNOUNCE -> in.remaining() == 0 ? new SwimBody.Announce() : readDigest(in);
+          case FEED ->
+              in.remaining() == 0
+                  ? new SwimBody.Feed()
+                  : new SwimBody.MemberRange(in.fixed64("position"), in.fixed64("position"));
           case GOSSIP -> new SwimBody.Gossip();
           case YOU_ARE_DOWN -> new SwimBody.YouAreDown();
           case TOO_FAR_AHEAD -> new SwimBody.TooFarAhead(new Timestamp(in.fixed64("clock")));
@@ -161,6 +187,18 @@ final class SwimCodec {
         };
     in.leaveSection(outer);
     return body;
+  }
+
+  private static SwimBody readDigest(WireReader in) throws MalformedMessageException {
+    int buckets = in.count(SwimBody.CompareMembers.BUCKETS_MAX, Integer.BYTES, "buckets");
+    if (Integer.bitCount(buckets) != 1) {
+      throw new MalformedMessageException("number of buckets", buckets);
+    }
+    var digest = new ArrayList<Integer>(buckets);
+    for (int i = 0; i < buckets; i++) {
+      digest.add((in.u16("hash") << Short.SIZE) | in.u16("hash"));
+    }
+    return new SwimBody.CompareMembers(digest);
   }
 
   private static SwimBody readRelayed(int kind, Identity other, long probe) {
@@ -261,7 +299,8 @@ final class SwimCodec {
             + sizeOf(packet.toAddress())
             + sizeOf(packet.body())
             + WireWriter.sizeOf(packet.updates().size())
-            + WireWriter.sizeOf(packet.localityUpdates().size());
+            + WireWriter.sizeOf(packet.localityUpdates().size())
+            + (packet.protocolVersion() == ProtocolVersion.UNSTATED ? 0 : 1);
     for (MemberUpdate update : packet.updates()) {
       size += sizeOf(update);
     }
@@ -286,6 +325,9 @@ final class SwimCodec {
           case SwimBody.ForwardedAck(var target, var probe) ->
               WireWriter.sizeOf(probe) + sizeOf(target);
           case SwimBody.TooFarAhead _ -> Long.BYTES;
+          case SwimBody.CompareMembers(var digest) ->
+              WireWriter.sizeOf(digest.size()) + Integer.BYTES * digest.size();
+          case SwimBody.MemberRange _ -> 2 * Long.BYTES;
           case SwimBody.Announce _, SwimBody.Feed _, SwimBody.Gossip _, SwimBody.YouAreDown _ -> 0;
         };
     return 1 + WireWriter.sizeOf(section) + section;

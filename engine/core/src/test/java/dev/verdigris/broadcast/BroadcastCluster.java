@@ -157,6 +157,10 @@ class BroadcastCluster {
     final NodeAddress address;
     final Broadcast broadcast;
     final BitSet seen = new BitSet();
+
+    /// The hosts with which this one has exchanged a message.
+    final BitSet contacts = new BitSet();
+
     boolean down;
     long version;
     final Map<RumorId, Integer> localWrites = new HashMap<>();
@@ -212,6 +216,8 @@ class BroadcastCluster {
     }
 
     private void send(Host to, Message.Push push) {
+      contacts.set(to.index);
+      to.contacts.set(index);
       double rtt = rtt(index, to.index);
       messages++;
       payloads += push.rumors().size();

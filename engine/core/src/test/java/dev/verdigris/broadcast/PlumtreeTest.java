@@ -417,12 +417,35 @@ class PlumtreeTest {
     }
   }
 
+  @Test
+  @Tag("long")
+  void nodesOfALargeClusterExchangeMessagesWithFewPeersWhileAllWrite() {
+    var oneRegion = new BroadcastCluster.Topology(new int[600], new double[][] {{1}}, false);
+    for (var topology : List.of(GeoTopology.create(600), oneRegion)) {
+      var cluster =
+          new BroadcastCluster(
+              topology, BroadcastConfig.DEFAULT, 0, BroadcastCluster.Loss.DROPPED, 1);
+      cluster.write(600, 200);
+      cluster.run(4);
+      BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
+      assertThat(statistics.delivered()).isEqualTo(1);
+      assertThat(statistics.p99()).isLessThan(150);
+      assertThat(statistics.extra()).isLessThan(0.3);
+      assertThat(
+              cluster.hosts.stream()
+                  .mapToInt(host -> host.contacts.cardinality())
+                  .max()
+                  .orElseThrow())
+          .isLessThan(200);
+    }
+  }
+
   /// The slices that the writer and its relays delegate cover every member exactly once.
   @Test
   void slicesPartitionTheCluster() {
     for (long seed = 0; seed < 40; seed++) {
       var random = new SplittableRandom(seed);
-      int hosts = 1 + random.nextInt(300);
+      int hosts = 1 + random.nextInt(Tree.HUBLESS_PEERS_MAX);
       int regions = 1 + random.nextInt(50);
       var rtt = new double[regions][regions];
       for (double[] row : rtt) {

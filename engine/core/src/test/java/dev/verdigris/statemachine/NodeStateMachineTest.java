@@ -209,7 +209,7 @@ class NodeStateMachineTest {
 
   @Test
   void syncFetchesOnlyMissingChunksOfLargeTransaction() {
-    TestCluster cluster = joined(2, 9);
+    TestCluster cluster = joined(2, 10);
     Host writer = cluster.hosts.get(0);
     Host reader = cluster.hosts.get(1);
     cluster.run(Duration.ofSeconds(20));

@@ -19,29 +19,22 @@ class ProbeTest {
   private final Probe probe = new Probe(new SplittableRandom(1));
 
   private void addMember(int actor, Liveness liveness) {
-    MemberChange change =
-        members.apply(
-            new MemberUpdate(
-                new Identity(
-                    SwimCluster.actor(actor),
-                    SwimCluster.address(actor),
-                    new Timestamp(1),
-                    ClusterId.DEFAULT),
-                0,
-                liveness),
-            false);
-    if (change != null && change.before() == null) {
-      probe.add(SwimCluster.actor(actor));
-    }
+    members.apply(
+        new MemberUpdate(
+            new Identity(
+                SwimCluster.actor(actor),
+                SwimCluster.address(actor),
+                new Timestamp(1),
+                ClusterId.DEFAULT),
+            0,
+            liveness),
+        false);
   }
 
   private List<ActorId> targets(int count) {
     var targets = new ArrayList<ActorId>();
     for (int i = 0; i < count; i++) {
-      Member target = probe.nextTarget(members);
-      if (target != null) {
-        targets.add(target.actor());
-      }
+      probe.nextTargets(1, members.neighbors().all()).forEach(each -> targets.add(each.actor()));
     }
     return targets;
   }
@@ -83,7 +76,7 @@ class ProbeTest {
       addMember(i, Liveness.ALIVE);
     }
     List<ActorId> visited = targets(4);
-    probe.remove(visited.getFirst());
+    addMember(SwimCluster.indexOf(visited.getFirst()), Liveness.DOWN);
     List<ActorId> rest = targets(6);
 
     assertThat(rest).doesNotContainAnyElementsOf(visited).doesNotHaveDuplicates();
@@ -91,8 +84,8 @@ class ProbeTest {
 
   @Test
   void withoutActiveMembersThereIsNoTarget() {
-    assertThat(probe.nextTarget(members)).isNull();
+    assertThat(targets(1)).isEmpty();
     addMember(1, Liveness.DOWN);
-    assertThat(probe.nextTarget(members)).isNull();
+    assertThat(targets(1)).isEmpty();
   }
 }

@@ -54,6 +54,10 @@ final class SwimCluster {
   /// is random up to `latencyMax`.
   @Nullable Duration planeSide;
 
+  /// If positive, hosts are dealt into this many regions. A packet takes 1 ms within a region, and 20 ms
+  /// for each step between region numbers.
+  int regions;
+
   BiPredicate<Integer, Integer> reachable = (_, _) -> true;
 
   /// Receives events instead of `events` if it is set.
@@ -333,6 +337,9 @@ final class SwimCluster {
   }
 
   private Duration delay(Host from, Host to) {
+    if (regions > 0) {
+      return Duration.ofMillis(1 + 20L * Math.abs(from.index % regions - to.index % regions));
+    }
     if (planeSide == null) {
       return randomUpTo(latencyMax).plusNanos(100_000);
     }

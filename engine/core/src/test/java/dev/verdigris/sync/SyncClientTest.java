@@ -62,6 +62,7 @@ class SyncClientTest {
           new SharedState(
               IDENTITY, TombstoneGcState.NEW, Duration.ZERO, _ -> RangeSet.EMPTY, clock),
           new CatchUpTracker(IDENTITY.actor(), new CachedSyncState(view), Duration.ZERO, List.of()),
+          peers -> peers,
           clock,
           new SplittableRandom(1));
   private final List<Effect> effects = new ArrayList<>();

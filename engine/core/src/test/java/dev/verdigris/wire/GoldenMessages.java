@@ -104,6 +104,14 @@ final class GoldenMessages {
             new SwimBody.Gossip(),
             List.of(),
             List.of(new LocalityUpdate(A, 77), new LocalityUpdate(B, MemberUpdate.ZONE_MAX))));
+    cases.put("swim-packet/compare-members", packet(new SwimBody.CompareMembers(List.of(7, -2))));
+    cases.put(
+        "swim-packet/member-range",
+        packet(new SwimBody.MemberRange(0, -1), new MemberUpdate(NODE_A, 2, Liveness.ALIVE)));
+    cases.put(
+        "swim-packet/protocol-version",
+        new Message.SwimPacket(
+            NODE_A, 2, B, NODE_B.address(), new SwimBody.Gossip(), List.of(), List.of(), 1));
     cases.put("swim-packet/you-are-down", packet(new SwimBody.YouAreDown()));
     cases.put("swim-packet/too-far-ahead", packet(new SwimBody.TooFarAhead(CLOCK)));
     cases.put("push/empty", new Message.Push(A, ClusterId.DEFAULT, List.of()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.SyncMessage;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -95,6 +96,7 @@ class HostileBytesTest {
       for (int length = 0; length < sample.bytes().length; length++) {
         byte[] truncated = Arrays.copyOf(sample.bytes(), length);
         if (omitsOnlyWatermarkOrEpochs(truncated, sample.bytes())
+            || omitsOnlyProtocolVersion(truncated, sample.bytes())
             || omitsOnlyEpochDigest(truncated, sample.bytes())
             || omitsOnlySnapshotSize(truncated, sample.bytes())) {
           continue;
@@ -221,6 +223,17 @@ class HostileBytesTest {
       assertThat(e).as(context).hasMessageMatching("[^\\n]+");
     } catch (RuntimeException | Error e) {
       throw new AssertionError(context, e);
+    }
+  }
+
+  private static boolean omitsOnlyProtocolVersion(byte[] truncated, byte[] whole) {
+    try {
+      return truncated.length == whole.length - 1
+          && MessageCodec.decode(whole)
+              instanceof Decoded.Known<Message>(Message.SwimPacket packet, _)
+          && packet.protocolVersion() != ProtocolVersion.UNSTATED;
+    } catch (MalformedMessageException _) {
+      return false;
     }
   }
 }

@@ -56,9 +56,20 @@ class NewerSenderTest {
 
   /// A later release writes all optional fields before it appends its own.
   private static Message withAllFields(Message message) {
-    return message instanceof Message.Push push
-        ? push.withEpochs(List.of(new Epoch(push.sender(), 1, 2, 3)))
-        : message;
+    return switch (message) {
+      case Message.Push push -> push.withEpochs(List.of(new Epoch(push.sender(), 1, 2, 3)));
+      case Message.SwimPacket packet ->
+          new Message.SwimPacket(
+              packet.sender(),
+              packet.incarnation(),
+              packet.to(),
+              packet.toAddress(),
+              packet.body(),
+              packet.updates(),
+              packet.localityUpdates(),
+              1);
+      case Message.Progress _ -> message;
+    };
   }
 
   private static SyncMessage withAllFields(SyncMessage message) {

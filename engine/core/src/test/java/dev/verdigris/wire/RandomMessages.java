@@ -67,12 +67,13 @@ final class RandomMessages {
         random.nextInt(5) == 0 ? ActorId.NIL : actor(),
         address(),
         swimBody(),
-        listOf(12, this::update),
-        listOf(12, () -> new LocalityUpdate(actor(), 1 + random.nextInt(MemberUpdate.ZONE_MAX))));
+        listOf(10, this::update),
+        listOf(12, () -> new LocalityUpdate(actor(), 1 + random.nextInt(MemberUpdate.ZONE_MAX))),
+        random.nextInt(256));
   }
 
   SwimBody swimBody() {
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(14)) {
       case 0 -> new SwimBody.Ping(random.nextLong());
       case 1 -> new SwimBody.Ack(random.nextInt(200));
       case 2 -> new SwimBody.PingRequest(identity(), random.nextLong());
@@ -84,6 +85,8 @@ final class RandomMessages {
       case 8 -> new SwimBody.Gossip();
       case 9 -> new SwimBody.Pinging(identity(), random.nextLong());
       case 10 -> new SwimBody.TooFarAhead(new Timestamp(random.nextLong()));
+      case 11 -> new SwimBody.CompareMembers(random.ints(1L << random.nextInt(4)).boxed().toList());
+      case 12 -> new SwimBody.MemberRange(random.nextLong(), random.nextLong());
       default -> new SwimBody.YouAreDown();
     };
   }
@@ -112,6 +115,9 @@ final class RandomMessages {
   private RelayInstruction instruction() {
     if (random.nextBoolean()) {
       return new RelayInstruction.Hops(random.nextInt(300));
+    }
+    if (random.nextInt(4) == 0) {
+      return new RelayInstruction.Share(random.nextInt(4), 4);
     }
     long first = random.nextLong(RelayInstruction.Slice.POSITION_MAX);
     return new RelayInstruction.Slice(

@@ -59,7 +59,8 @@ class RoundTripTest {
               packet.toAddress(),
               packet.body(),
               List.of(),
-              packet.localityUpdates());
+              packet.localityUpdates(),
+              packet.protocolVersion());
       int updates = packet.updates().stream().mapToInt(MessageCodec::sizeOf).sum();
       assertThat(MessageCodec.encode(packet))
           .as("seed %d", seed)

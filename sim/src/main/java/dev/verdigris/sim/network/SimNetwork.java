@@ -30,6 +30,9 @@ public final class SimNetwork {
   /// The maximum acknowledgment delay, which a sender waits for before retransmitting.
   private static final long ACK_DELAY_NANOS = Duration.ofMillis(25).toNanos();
 
+  /// A lost packet of a handshake is repeated after this time, because no round trip has been measured.
+  private static final long FIRST_RETRANSMISSION_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final Schedule schedule;
   private final RandomGenerator latency;
   private final RandomGenerator losses;
@@ -45,6 +48,9 @@ public final class SimNetwork {
   private final LinkedHashSet<SimStream> streams = new LinkedHashSet<>();
   private NetworkConditions conditions = NetworkConditions.PERFECT;
   private long packets;
+
+  /// Null while connections cost nothing.
+  private @Nullable Connections connections;
 
   /// A stalled directed link and the deliveries that it has buffered.
   private static final class Clog {
@@ -68,6 +74,32 @@ public final class SimNetwork {
 
   public NetworkConditions conditions() {
     return conditions;
+  }
+
+  /// Makes all further messages use a connection.
+  public Connections modelConnections() {
+    connections = new Connections(latencyModel.hosts());
+    return connections;
+  }
+
+  /// Returns how long a message must wait for its connection.
+  long connectNanos(int from, int to) {
+    return connections == null || from == to || isCut(from, to)
+        ? 0
+        : connections.use(from, to, schedule.elapsedNanos(), () -> handshakeNanos(from, to));
+  }
+
+  /// A connection is ready after the TLS handshake and the server's greeting: two round trips.
+  private long handshakeNanos(int from, int to) {
+    long nanos = travelNanos(from, to) + travelNanos(to, from);
+    for (int lost = 0; lost < RETRANSMISSIONS_MAX && isRoundTripLost(); lost++) {
+      nanos += FIRST_RETRANSMISSION_NANOS << lost;
+    }
+    return nanos + Math.max(0, reliableNanos(from, to)) + Math.max(0, reliableNanos(to, from));
+  }
+
+  private boolean isRoundTripLost() {
+    return losses.nextDouble() < conditions.loss() || losses.nextDouble() < conditions.loss();
   }
 
   /// Returns the number of packets sent so far.
@@ -153,6 +185,9 @@ public final class SimNetwork {
 
   /// Breaks all connections of a crashed host. Its peers notice after [#IDLE_TIMEOUT].
   public void hostDown(int host) {
+    if (connections != null) {
+      connections.closeAllOf(host);
+    }
     for (SimStream stream : List.copyOf(streams)) {
       if (stream.touches(host)) {
         stream.stopDelivery();
@@ -165,12 +200,13 @@ public final class SimNetwork {
   /// @param afterNanos the delay before it leaves the sender
   public void datagram(int from, int to, long afterNanos, Runnable deliver) {
     packets++;
+    long departure = afterNanos + connectNanos(from, to);
     if (isCut(from, to) || losses.nextDouble() < conditions.loss()) {
       return;
     }
-    arrive(from, to, afterNanos + travelNanos(from, to), deliver);
+    arrive(from, to, departure + travelNanos(from, to), deliver);
     if (duplicates.nextDouble() < conditions.duplication()) {
-      arrive(from, to, afterNanos + travelNanos(from, to), deliver);
+      arrive(from, to, departure + travelNanos(from, to), deliver);
     }
   }
 
@@ -182,7 +218,7 @@ public final class SimNetwork {
     packets++;
     long nanos = reliableNanos(from, to);
     if (!isCut(from, to) && nanos >= 0) {
-      arrive(from, to, afterNanos + nanos, deliver);
+      arrive(from, to, afterNanos + connectNanos(from, to) + nanos, deliver);
     }
   }
 

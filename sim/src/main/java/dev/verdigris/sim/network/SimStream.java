@@ -172,7 +172,8 @@ public final class SimStream {
         stopDelivery();
         return;
       }
-      lastArrivalNanos = Math.max(lastArrivalNanos, schedule.elapsedNanos() + nanos);
+      long departure = schedule.elapsedNanos() + network.connectNanos(host, to);
+      lastArrivalNanos = Math.max(lastArrivalNanos, departure + nanos);
       schedule.at(
           lastArrivalNanos,
           () -> {

@@ -4,7 +4,6 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.wire.MessageCodec;
 import dev.verdigris.wire.SyncCodec;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -21,7 +20,7 @@ public final class Traffic {
     CONTROL,
     /// Anti-entropy, including the changes that it transfers.
     SYNC,
-    /// QUIC's acknowledgments and keep-alives.
+    /// QUIC's acknowledgments, handshakes and keep-alives.
     TRANSPORT
   }
 
@@ -42,14 +41,10 @@ public final class Traffic {
   /// An acknowledgment or a keep-alive is about as large.
   private static final int HEADER_BYTES = 72;
 
-  /// The default of `gossip.idle_timeout`. A connection gets a keep-alive after half of it.
-  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+  /// The packets of a handshake with certificates, the greeting and the close, and their total size.
+  private static final int HANDSHAKE_PACKETS = 10;
 
-  /// The transport keeps a connection alive for this long after its last message.
-  private static final double KEPT_ALIVE_SECONDS = 600;
-
-  /// The messages that an idle node sends per second, each to a random peer.
-  private static final double IDLE_MESSAGES_PER_SECOND = 8;
+  private static final int HANDSHAKE_BYTES = 6_000;
 
   /// The size of one version vector entry in a sync state.
   private static final int VECTOR_ENTRY_BYTES = 24;
@@ -57,8 +52,6 @@ public final class Traffic {
   private static final int NEED_BYTES = 24;
 
   private final EnumMap<Kind, Amount> amounts = new EnumMap<>(Kind.class);
-
-  private double keepAlivesOwed;
 
   public Traffic() {
     for (Kind kind : Kind.values()) {
@@ -116,20 +109,13 @@ public final class Traffic {
         (before, _) -> before.plus(HEADER_BYTES + contentBytes));
   }
 
-  /// Adds the keep-alives that a long-running cluster sends during `time`, and their
-  /// acknowledgments. The estimate treats the messages on a connection as a Poisson process at the
-  /// idle rate, so it is too high for a busy cluster.
-  public void addKeepAlives(int nodes, Duration time) {
-    double messagesPerSecond = IDLE_MESSAGES_PER_SECOND / (nodes - 1);
-    double silent = StrictMath.exp(-messagesPerSecond * IDLE_TIMEOUT.toMillis() / 2_000);
-    double abandoned = StrictMath.exp(-messagesPerSecond * KEPT_ALIVE_SECONDS);
-    double perMessage = Math.max(0, silent - abandoned) / (1 - silent);
-    keepAlivesOwed += nodes * IDLE_MESSAGES_PER_SECOND * perMessage * time.toNanos() / 1e9;
-    long packets = 2 * (long) keepAlivesOwed;
-    keepAlivesOwed %= 1;
+  /// Adds the packets of handshakes, and of keep-alives with their acknowledgments.
+  public void addConnectionCosts(long handshakes, long keepAlives) {
     amounts.merge(
         Kind.TRANSPORT,
-        new Amount(packets, packets * HEADER_BYTES),
+        new Amount(
+            handshakes * HANDSHAKE_PACKETS + 2 * keepAlives,
+            handshakes * HANDSHAKE_BYTES + 2 * keepAlives * HEADER_BYTES),
         (sum, more) -> new Amount(sum.messages + more.messages, sum.bytes + more.bytes));
   }
 

@@ -22,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -329,9 +328,9 @@ public final class CatalogLoader implements AutoCloseable {
     owners.forEach(
         (name, actor) -> {
           MemberView member = members.get(actor);
-          if (member != null && !member.roundTrips().isEmpty()) {
-            // Queuing only adds to a sample, so the minimum is the best measure of distance.
-            roundTrips.put(name, Math.max(1, Collections.min(member.roundTrips()).toNanos()));
+          Duration distance = member == null ? null : member.distance();
+          if (distance != null) {
+            roundTrips.put(name, Math.max(1, distance.toNanos()));
           }
         });
     catalog.setRoundTrips(roundTrips);

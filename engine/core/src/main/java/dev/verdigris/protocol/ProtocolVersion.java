@@ -1,0 +1,18 @@
+package dev.verdigris.protocol;
+
+/// The version that a node states in its membership packets. It rises when a node can be sent
+/// something that earlier releases would skip.
+public final class ProtocolVersion {
+  /// Releases up to 0.4.0 state no version.
+  public static final int UNSTATED = 0;
+
+  /// The node follows [RelayInstruction.Share].
+  public static final int SHARES = 1;
+
+  public static final int CURRENT = SHARES;
+
+  /// The version travels in one byte.
+  public static final int MAX = 255;
+
+  private ProtocolVersion() {}
+}

@@ -1,0 +1,162 @@
+package dev.verdigris.swim;
+
+import static dev.verdigris.hash.SplitMix64.mix;
+
+import dev.verdigris.model.ActorId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// The bounded, stable set of members that this node probes, gossips to and syncs with.
+///
+/// As in Rapid (Suresh et al., 2018), each of a few hash functions orders the members on a ring. A
+/// node's neighbors are the nearest members on both sides in each ring. Nodes with the same member
+/// list are thus each other's neighbors, every member has about as many as any other, and a change of
+/// one member affects few nodes. Two neighbors also have at least three neighbors in common, through
+/// which one can probe the other without opening a connection.
+final class Neighbors {
+  /// With up to this many active members, all of them are neighbors.
+  static final int ALL_MAX = 48;
+
+  private static final int RINGS = 3;
+  private static final int PER_SIDE = 4;
+
+  private final ActorId self;
+  private final RandomAccessSet active;
+
+  /// The two sides of each ring; empty while all members are neighbors.
+  private final List<Side> sides = new ArrayList<>();
+
+  private List<Member> neighbors = List.of();
+  private boolean isOutdated;
+
+  /// The nearest members in one direction on one ring, nearest first.
+  private final class Side {
+    private final int ring;
+    private final boolean isClockwise;
+    private final long origin;
+    private final List<Member> members = new ArrayList<>();
+    private final long[] distances = new long[PER_SIDE];
+
+    Side(int ring, boolean isClockwise) {
+      this.ring = ring;
+      this.isClockwise = isClockwise;
+      origin = positionOf(self, ring);
+      Arrays.fill(distances, -1);
+    }
+
+    private long distanceTo(Member member) {
+      long position = positionOf(member.actor(), ring);
+      return isClockwise ? position - origin : origin - position;
+    }
+
+    boolean wouldAdmit(Member member) {
+      return Long.compareUnsigned(distanceTo(member), distances[PER_SIDE - 1]) < 0;
+    }
+
+    void offer(Member member) {
+      long distance = distanceTo(member);
+      int at = members.size();
+      while (at > 0 && Long.compareUnsigned(distance, distances[at - 1]) < 0) {
+        at--;
+      }
+      if (at < PER_SIDE) {
+        System.arraycopy(distances, at, distances, at + 1, PER_SIDE - at - 1);
+        distances[at] = distance;
+        members.add(at, member);
+        if (members.size() > PER_SIDE) {
+          members.removeLast();
+        }
+      }
+    }
+  }
+
+  Neighbors(ActorId self, RandomAccessSet active) {
+    this.self = self;
+    this.active = active;
+  }
+
+  /// Returns an actor's unsigned position on a ring. All nodes must compute the same.
+  static long positionOf(ActorId actor, int ring) {
+    return mix(actor.high(), mix(actor.low(), mix(ring)));
+  }
+
+  /// Must be called after a member has become active, or has ceased to be.
+  void onActivityChanged(Member member) {
+    isOutdated =
+        isOutdated
+            || member.isNeighbor
+            || sides.isEmpty()
+            || active.size() <= ALL_MAX
+            || sides.stream().anyMatch(side -> side.wouldAdmit(member));
+  }
+
+  /// Returns the neighbors, which may be suspected. The same list instance is returned until they
+  /// change.
+  List<Member> all() {
+    if (isOutdated) {
+      isOutdated = false;
+      neighbors.forEach(member -> member.isNeighbor = false);
+      neighbors = choose();
+      neighbors.forEach(member -> member.isNeighbor = true);
+    }
+    return neighbors;
+  }
+
+  private List<Member> choose() {
+    sides.clear();
+    if (active.size() <= ALL_MAX) {
+      return List.copyOf(active.members());
+    }
+    var chosen = new LinkedHashSet<Member>();
+    for (int i = 0; i < 2 * RINGS; i++) {
+      var side = new Side(i / 2, i % 2 == 0);
+      active.members().forEach(side::offer);
+      sides.add(side);
+      chosen.addAll(side.members);
+    }
+    return List.copyOf(chosen);
+  }
+
+  boolean contains(Member member) {
+    return !all().isEmpty() && member.isNeighbor;
+  }
+
+  /// Returns up to `count` random neighbors. Those that are not suspected come first.
+  List<Member> sample(int count, RandomGenerator random) {
+    return sample(new ArrayList<>(all()), count, random);
+  }
+
+  /// Returns up to `count` random neighbors that can probe a target for this node. If the target is a
+  /// neighbor, so is each of them to the target.
+  List<Member> helpersFor(Member target, int count, RandomGenerator random) {
+    var candidates = new ArrayList<>(contains(target) ? commonWith(target) : all());
+    candidates.remove(target);
+    return sample(candidates, count, random);
+  }
+
+  private List<Member> commonWith(Member neighbor) {
+    if (sides.isEmpty()) {
+      return neighbors;
+    }
+    var common = new LinkedHashSet<Member>();
+    for (int i = 0; i < sides.size(); i++) {
+      int index = sides.get(i).members.indexOf(neighbor);
+      if (index >= 0) {
+        common.addAll(sides.get(i).members);
+        common.addAll(sides.get(i ^ 1).members.subList(0, PER_SIDE - 1 - index));
+      }
+    }
+    return List.copyOf(common);
+  }
+
+  private static List<Member> sample(List<Member> candidates, int count, RandomGenerator random) {
+    Collections.shuffle(candidates, random);
+    candidates.sort(Comparator.comparing(Member::isUnreachable));
+    return candidates.subList(0, Math.min(count, candidates.size()));
+  }
+}
