@@ -157,12 +157,14 @@ public final class Fleet {
 
   private FleetReport report(
       Map<Traffic.Kind, Traffic.Amount> before, Duration measured, Duration cpuTime) {
+    int[] counts = connections.countOpen(world.schedule.elapsedNanos());
     double[] open =
         world.hosts.stream()
             .filter(SimHost::isUp)
-            .mapToDouble(host -> connections.countOpen(host.index, world.schedule.elapsedNanos()))
+            .mapToDouble(host -> counts[host.index])
             .toArray();
-    traffic.addConnectionCosts(connections.handshakes(), connections.keepAlives());
+    traffic.addConnectionCosts(
+        connections.handshakes(), connections.keepAlives(world.schedule.elapsedNanos()));
     return new FleetReport(
         config,
         seed,

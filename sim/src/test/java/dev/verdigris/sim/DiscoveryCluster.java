@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// Hosts with applications, whose nodes run the production code of discovery, replication and
 /// membership. It holds the truth, and has the operations from which faults are built.
 final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable {
+  /// The longest time for which the transport waits for a response over UDP on a local network.
+  private static final Duration TCP_FALLBACK_TIME = Duration.ofMillis(400);
+
   /// How long a stopping agent waits for its last rows.
   private static final Duration STOP_WAIT = Duration.ofSeconds(2);
 
@@ -260,7 +263,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   /// Drops the packets from each host of one group to each of the other.
   ///
-  /// @param includesTcp false to drop only UDP, which carries all traffic between nodes
+  /// @param includesTcp false to block only the gossip port, which carries all traffic between nodes
   /// @return an action that ends the cut
   Runnable cut(
       List<DiscoveryHost> from, List<DiscoveryHost> to, boolean isTwoWay, boolean includesTcp) {
@@ -268,7 +271,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     String name =
         "the cut of %s from %s %s %s"
             .formatted(
-                includesTcp ? "all traffic" : "UDP", from, isTwoWay ? "to and from" : "to", to);
+                includesTcp ? "all traffic" : "gossip", from, isTwoWay ? "to and from" : "to", to);
     note(null, name + " begins");
     cutChanges++;
     var undo = new ArrayList<Runnable>();
@@ -291,6 +294,24 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
       cutChanges++;
       undo.forEach(Runnable::run);
     };
+  }
+
+  /// Blocks UDP between two groups. The transport then continues over TCP, and repeats the packets
+  /// that were lost, so the protocols see only a delay. The return to UDP costs nothing.
+  void blockUdp(List<DiscoveryHost> one, List<DiscoveryHost> other) {
+    note(null, "UDP is blocked between " + one + " and " + other);
+    for (DiscoveryHost from : one) {
+      for (DiscoveryHost to : other) {
+        world.network.clog(from.index, to.index);
+        world.network.clog(to.index, from.index);
+        after(
+            TCP_FALLBACK_TIME,
+            () -> {
+              world.network.unclog(from.index, to.index);
+              world.network.unclog(to.index, from.index);
+            });
+      }
+    }
   }
 
   boolean isTcpCut(DiscoveryHost one, DiscoveryHost other) {

@@ -43,6 +43,8 @@ final class DiscoveryFaults {
     PAUSE,
     POWER_FAILS,
     PARTITION,
+    UDP_BLOCKED,
+    LINK_FLAPS,
     PACKET_LOSS,
     STORE_STALLS,
     DISK_FULL,
@@ -209,6 +211,9 @@ final class DiscoveryFaults {
               .forEach(each -> reboot(each, duration));
       case PARTITION ->
           claim("partition " + random.nextInt(2), done -> end(duration, partition(host), done));
+      case UDP_BLOCKED ->
+          cluster.blockUdp(random.nextBoolean() ? List.of(host) : cluster.hosts, cluster.hosts);
+      case LINK_FLAPS -> claim("partition 0", done -> flapLink(host, random.nextInt(2, 6), done));
       case PACKET_LOSS ->
           claim(
               "loss",
@@ -258,6 +263,17 @@ final class DiscoveryFaults {
           cluster.setState(instance, State.HEALTHY);
           cluster.after(between(0.3, 2), times == 1 ? done : () -> flap(instance, times - 1, done));
         });
+  }
+
+  private void flapLink(DiscoveryHost host, int times, Runnable done) {
+    var others = new ArrayList<>(cluster.hosts);
+    others.remove(host);
+    end(
+        between(1, 5),
+        cluster.cut(List.of(host), others, true, true),
+        () ->
+            cluster.after(
+                between(1, 5), times == 1 ? done : () -> flapLink(host, times - 1, done)));
   }
 
   private void crashLoop(DiscoveryHost host, int times, Runnable done) {

@@ -86,7 +86,7 @@ final class DiscoveryTimeline {
 
   /// The facts about an owner from the position of a host that asks.
   final class PairFacts {
-    /// UDP works in both directions.
+    /// Gossip works in both directions.
     final Streak linked = new Streak();
 
     /// Both agents have served and been linked for [#SETTLE], in an orderly network.
@@ -95,7 +95,7 @@ final class DiscoveryTimeline {
     /// The owner does not run, or is on the other side of a partition.
     final Streak unheard = new Streak();
 
-    /// Neither UDP nor TCP works, and no cut has begun or ended.
+    /// Neither gossip nor other traffic works, and no cut has begun or ended.
     final Streak severed = new Streak();
   }
 
@@ -150,7 +150,7 @@ final class DiscoveryTimeline {
   /// No link is cut, and no host loses many packets.
   final Streak clean = new Streak();
 
-  /// No host loses many packets, and UDP is cut, if at all, between whole groups in both directions.
+  /// No host loses many packets, and gossip is cut, if at all, between whole groups in both directions.
   final Streak orderly = new Streak();
 
   private final DiscoveryCluster cluster;

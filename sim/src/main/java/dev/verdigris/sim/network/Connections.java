@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Models the transport's connections: one per pair of hosts, which the first message opens, and which
+/// Models the transport's connections: one per direction, which the first message opens, and which
 /// closes when it has been idle. A message waits until its connection is established.
 public final class Connections {
   /// The transport closes a connection that has carried no message for this long.
@@ -16,12 +16,15 @@ public final class Connections {
   /// Until then, it sends a keep-alive after this much silence.
   private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(15).toNanos();
 
+  /// For this long after a message, a datagram can return on its connection.
+  private static final long RESPONSE_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final class Connection {
     long readyNanos;
     long usedNanos;
   }
 
-  /// The connections of each host, by peer. Both hosts share an entry. The order is irrelevant.
+  /// The connections that each host has opened, by peer. The order is irrelevant.
   private final List<Map<Integer, Connection>> byHost = new ArrayList<>();
 
   private boolean areHandshakesCharged;
@@ -46,12 +49,11 @@ public final class Connections {
   long use(int from, int to, long nowNanos, LongSupplier handshakeNanos) {
     Connection connection = byHost.get(from).get(to);
     if (connection != null) {
-      countKeepAlives(connection, nowNanos);
+      keepAlives += keepAlivesSinceLastUse(connection, nowNanos);
     }
     if (connection == null || isClosed(connection, nowNanos)) {
       connection = new Connection();
       byHost.get(from).put(to, connection);
-      byHost.get(to).put(from, connection);
       if (areHandshakesCharged) {
         handshakes++;
         connection.readyNanos = nowNanos + handshakeNanos.getAsLong();
@@ -61,42 +63,52 @@ public final class Connections {
     return Math.max(0, connection.readyNanos - nowNanos);
   }
 
+  /// Returns whether a datagram would be a response on the recipient's connection.
+  boolean canRespond(int from, int to, long nowNanos) {
+    Connection reverse = byHost.get(to).get(from);
+    return reverse != null
+        && reverse.readyNanos <= nowNanos
+        && nowNanos - Math.max(reverse.usedNanos, reverse.readyNanos) < RESPONSE_NANOS;
+  }
+
   private static boolean isClosed(Connection connection, long nowNanos) {
     return nowNanos - connection.usedNanos >= IDLE_NANOS;
   }
 
-  private void countKeepAlives(Connection connection, long nowNanos) {
-    keepAlives += Math.min(nowNanos - connection.usedNanos, IDLE_NANOS - 1) / KEEP_ALIVE_NANOS;
+  private static long keepAlivesSinceLastUse(Connection connection, long nowNanos) {
+    return Math.min(nowNanos - connection.usedNanos, IDLE_NANOS - 1) / KEEP_ALIVE_NANOS;
   }
 
   void closeAllOf(int host) {
-    byHost.get(host).keySet().forEach(peer -> byHost.get(peer).remove(host));
+    byHost.forEach(connections -> connections.remove(host));
     byHost.get(host).clear();
   }
 
-  /// Returns the number of open connections of a host, and forgets its closed ones.
-  public int countOpen(int host, long nowNanos) {
-    byHost
-        .get(host)
-        .entrySet()
-        .removeIf(
-            entry -> {
-              boolean isClosed = isClosed(entry.getValue(), nowNanos);
-              if (isClosed) {
-                countKeepAlives(entry.getValue(), nowNanos);
-                byHost.get(entry.getKey()).remove(host);
-              }
-              return isClosed;
-            });
-    return byHost.get(host).size();
+  /// Returns the number of open connections of each host, incoming and outgoing.
+  public int[] countOpen(long nowNanos) {
+    var counts = new int[byHost.size()];
+    for (int host = 0; host < counts.length; host++) {
+      for (Map.Entry<Integer, Connection> entry : byHost.get(host).entrySet()) {
+        if (!isClosed(entry.getValue(), nowNanos)) {
+          counts[host]++;
+          counts[entry.getKey()]++;
+        }
+      }
+    }
+    return counts;
   }
 
   public long handshakes() {
     return handshakes;
   }
 
-  /// Returns the number of keep-alives in the silences that have ended.
-  public long keepAlives() {
-    return keepAlives;
+  /// Returns the number of keep-alives so far.
+  public long keepAlives(long nowNanos) {
+    long sinceLastUse =
+        byHost.stream()
+            .flatMap(connections -> connections.values().stream())
+            .mapToLong(connection -> keepAlivesSinceLastUse(connection, nowNanos))
+            .sum();
+    return keepAlives + sinceLastUse;
   }
 }

@@ -200,7 +200,9 @@ public final class SimNetwork {
   /// @param afterNanos the delay before it leaves the sender
   public void datagram(int from, int to, long afterNanos, Runnable deliver) {
     packets++;
-    long departure = afterNanos + connectNanos(from, to);
+    boolean isResponse =
+        connections != null && connections.canRespond(from, to, schedule.elapsedNanos());
+    long departure = afterNanos + (isResponse ? 0 : connectNanos(from, to));
     if (isCut(from, to) || losses.nextDouble() < conditions.loss()) {
       return;
     }

@@ -172,7 +172,8 @@ public final class SimStream {
         stopDelivery();
         return;
       }
-      long departure = schedule.elapsedNanos() + network.connectNanos(host, to);
+      long departure =
+          schedule.elapsedNanos() + (this == opener ? network.connectNanos(host, to) : 0);
       lastArrivalNanos = Math.max(lastArrivalNanos, departure + nanos);
       schedule.at(
           lastArrivalNanos,
