@@ -2,7 +2,8 @@
 /// different transactions, and recovers the transactions of both. Start with [ForkDetector].
 /// [EpochHistory] finds the contested versions, and [Reissuer] gives them new numbers.
 ///
-/// The classes perform no I/O. All except [Reissuer] are confined to the event loop. See ADR 64.
+/// The classes perform no I/O. All except [Reissuer] are confined to the event loop. See
+/// `docs/design/forks.md#epochs`.
 @NullMarked
 package dev.verdigris.fork;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The writes that a transaction replaced, directly or through earlier transactions. A write that
 /// the transaction overrides in a merge, and that its context does not cover, was concurrent with
-/// it. See `docs/adr/0097-record-discarded-writes.md`.
+/// it. See `docs/design/crdt-engine.md#discarded-writes`.
 ///
 /// @param floor writes up to this time may have been replaced although no entry covers them; zero
 ///     if the entries are complete

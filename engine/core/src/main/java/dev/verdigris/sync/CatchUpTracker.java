@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 ///    node started without data, that peer must be caught up: the missing contacts may have the
 ///    cluster's only copies.
 ///
-/// If the timeout elapses without such a peer, the node reports that and keeps trying. A
-/// node that is caught up stays so; [LagTracker] measures later lag. See ADR 67.
+/// If the timeout elapses without such a peer, the node reports that and keeps trying. A node that
+/// is caught up stays so; [LagTracker] measures later lag. See `docs/design/sync.md#catching-up`.
 public final class CatchUpTracker {
   /// How many contacts must be covered in addition to a caught-up peer's claim, which may be wrong.
   static final int CONFIRMING_CONTACTS = 3;

@@ -4,7 +4,7 @@
 ///
 /// The classes are deterministic and perform no I/O of their own: every request and every wait goes
 /// through [ReplicaAccess], which the node and the simulator implement. An object is confined to the
-/// thread that runs it. See `docs/adr/0066-verify-and-repair-by-range-digests.md`.
+/// thread that runs it. See `docs/design/forks.md#verification`.
 @NullMarked
 package dev.verdigris.verify;
 

@@ -4,7 +4,7 @@
 ///
 /// Start with `Engine`, then read `Alterations` for schema changes on tables that have rows. Every
 /// object is confined to the thread that owns its connection. See the cr-sqlite documentation,
-/// `docs/adr/0006-one-clock-row-per-row.md` and ADR 0016.
+/// `docs/design/crdt-engine.md`.
 @NullMarked
 package dev.verdigris.crr;
 

@@ -3,9 +3,7 @@
 /// `plan` decides how the changes of a query are computed.
 ///
 /// `LiveQueries` and its streams may be used from any thread. The other classes document their own
-/// threading rules. Sources: `docs/guides/live-queries.md`,
-/// `docs/adr/0025-live-queries-from-two-snapshots.md` and
-/// `docs/adr/0086-publish-from-a-journal-on-the-committing-thread.md`.
+/// threading rules. Sources: `docs/guides/live-queries.md`, `docs/design/live-queries.md`.
 @NullMarked
 package dev.verdigris.live;
 

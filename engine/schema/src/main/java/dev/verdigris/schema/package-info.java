@@ -4,7 +4,7 @@
 /// Start with `SchemaChange.apply`, then read `SchemaBuilder`. For tables that clients create with
 /// DDL, start with `ClusterSchema`. Every object is confined to the thread that owns its
 /// connection. The rules follow cr-sqlite's conditions for a replicated table; see also
-/// `docs/guides/schema.md` and ADRs 0016 and 0047.
+/// `docs/guides/schema.md` and `docs/design/schema.md`.
 @NullMarked
 package dev.verdigris.schema;
 

@@ -1,7 +1,7 @@
 /// Divides the memory of the process among its components and nodes. Start with `MemoryPlan`. All
 /// classes are thread-safe.
 ///
-/// Sources: `docs/operations/limits.md` and `docs/adr/0098-one-memory-plan.md`.
+/// Sources: `docs/operations/limits.md` and `docs/design/memory.md`.
 @NullMarked
 package dev.verdigris.memory;
 

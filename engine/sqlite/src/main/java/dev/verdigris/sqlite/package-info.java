@@ -2,8 +2,8 @@
 /// and user-defined functions. Start with `Connection.open`, then `Statement`. `SqliteLibrary`
 /// describes how the native library is located.
 ///
-/// A `Connection` may be used by one platform thread at a time.
-/// Sources: sqlite.org/c3ref, sqlite.org/loadext.html and `docs/adr/0002-sqlite-through-ffm.md`.
+/// A `Connection` may be used by one platform thread at a time. Sources: sqlite.org/c3ref,
+/// sqlite.org/loadext.html and `docs/design/store.md#the-sqlite-binding`.
 @NullMarked
 package dev.verdigris.sqlite;
 

@@ -24,7 +24,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Carries protected records that withdraw access, such as revocations, past a database that cannot
-/// be written. See `docs/adr/0106-revocation-without-a-disk.md`.
+/// be written. See `docs/design/security.md#revocation`.
 ///
 /// While a node cannot apply changes, it asks a random peer for the records that it lacks, and keeps
 /// them in memory. Deletions are not relayed, so a followed space must only ever withdraw access.

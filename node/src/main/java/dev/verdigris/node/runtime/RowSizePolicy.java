@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /// Limits the rows that clients write to what every member can hold. A small node says so in a
-/// protected record under its actor ID; other nodes write nothing. See ADR 110. Confined to the
-/// task that polls.
+/// protected record under its actor ID; other nodes write nothing. See
+/// `docs/design/memory.md#large-rows`. Confined to the task that polls.
 final class RowSizePolicy {
   private static final String SPACE = "small-nodes";
 

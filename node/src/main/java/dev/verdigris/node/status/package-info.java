@@ -2,7 +2,8 @@
 /// peers. Start with [ProblemRegistry] and [CatchUpStatus].
 ///
 /// Both are thread-safe, and reading them never waits for the event loop or the writer, so they can
-/// report that either has stalled. The design is described in ADR 67.
+/// report that either has stalled. See `docs/design/node.md#components` and
+/// `docs/design/sync.md#catching-up`.
 @NullMarked
 package dev.verdigris.node.status;
 

@@ -3,7 +3,7 @@
 /// or may be wrong, which decides the node's `divergence` problem and what it withholds from peers.
 ///
 /// Start with [ReplicaVerifier]. Every run has a virtual thread and its own streams; the state that
-/// runs share is thread-safe. See `docs/adr/0066-verify-and-repair-by-range-digests.md`.
+/// runs share is thread-safe. See `docs/design/forks.md#verification`.
 @NullMarked
 package dev.verdigris.node.verify;
 

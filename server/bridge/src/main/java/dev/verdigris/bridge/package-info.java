@@ -1,5 +1,6 @@
-/// Copies the results of live queries between a region and the global cluster (ADR 100). This
-/// package does the I/O, and `dev.verdigris.discovery.bridge` makes the decisions.
+/// Copies the results of live queries between a region and the global cluster
+/// (`docs/design/regions.md`). This package does the I/O, and `dev.verdigris.discovery.bridge`
+/// makes the decisions.
 ///
 /// Start with [Gateway], which runs a [Bridge] for each query. The gateway and each bridge own their
 /// state on one thread, and publish immutable values.

@@ -5,7 +5,7 @@
 ///
 /// Each request runs on a virtual thread, except for small transactions and queries, which the
 /// Netty event loops handle inline. An idle event stream has no thread. Sources:
-/// `docs/reference/http.md`, `docs/adr/0007-http-on-netty.md`, RFC 9110, RFC 9112 and RFC 9113.
+/// `docs/reference/http.md`, `docs/design/http.md`, RFC 9110, RFC 9112 and RFC 9113.
 @NullMarked
 package dev.verdigris.http;
 

@@ -2,7 +2,7 @@
 /// connection limit, the idle timeout and shutdown. Start with [HttpListener]. Each user supplies a
 /// [Protocol], which decodes and answers the requests.
 ///
-/// Netty event loops perform the I/O and must not block. See `docs/adr/0096-one-http-server.md`.
+/// Netty event loops perform the I/O and must not block. See `docs/design/http.md#listeners`.
 @NullMarked
 package dev.verdigris.listener;
 

@@ -4,7 +4,7 @@
 /// two.
 ///
 /// Each scrape runs on a virtual thread, one scrape at a time. `Timings` is thread-safe. See
-/// `docs/adr/0042-micrometer-for-metrics.md` and the Prometheus text format 0.0.4.
+/// `docs/design/node.md#logs-metrics-and-traces` and the Prometheus text format 0.0.4.
 @NullMarked
 package dev.verdigris.metrics;
 

@@ -3,8 +3,8 @@
 /// `VersionContext`, which explains how nodes agree on a trace ID.
 ///
 /// The classes are thread-safe, and the SDK exports spans on its own thread. See
-/// `docs/operations/traces.md`, `docs/adr/0043-derive-trace-ids-from-versions.md` and W3C
-/// Trace Context.
+/// `docs/operations/traces.md`, `docs/design/node.md#logs-metrics-and-traces` and W3C Trace
+/// Context.
 @NullMarked
 package dev.verdigris.traces;
 

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Decides how long certificates and revocations last. See ADR 93.
+/// Decides how long certificates and revocations last. See `docs/design/security.md`.
 ///
 /// A host that joins with an unlimited token is *unattended*, and gets short-lived certificates so
 /// that its revocation can be discarded soon. Its ID records that, because a node can alter its

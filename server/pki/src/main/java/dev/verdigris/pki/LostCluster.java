@@ -14,7 +14,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The CA of a cluster of which only a backup and the CA's key remain. See ADR 110. Immutable.
+/// The CA of a cluster of which only a backup and the CA's key remain. See
+/// `docs/design/security.md#the-identity-of-a-cluster`. Immutable.
 public final class LostCluster {
   private final CertificateAuthority authority;
   private final List<String> rotations;

@@ -4,7 +4,7 @@
 /// Start with [Enrollment] for those commands, and with `ManagedNode` for a running node. Some nodes
 /// run a `Signer`, which the others reach through `SignerClient`. `RecordSync` spreads revocations, CA
 /// rotations and the list of nodes through replicated records. Each class states its threading rule,
-/// and the public types are immutable. See `docs/adr/0093-several-signers-and-ca-rotation.md`.
+/// and the public types are immutable. See `docs/design/security.md`.
 @NullMarked
 package dev.verdigris.pki;
 

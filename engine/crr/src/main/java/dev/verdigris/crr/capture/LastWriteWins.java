@@ -15,7 +15,7 @@ import dev.verdigris.sqlite.Statement;
 
 /// Makes the later write to a row of the KV table win. Each local write gets a causal length that
 /// is derived from its hybrid time, so the ordinary merge rule selects it, also on nodes of older
-/// releases. See `docs/adr/0091-last-write-wins-for-kv.md`.
+/// releases. See `docs/design/crdt-engine.md#last-write-wins-for-the-kv-store`.
 public final class LastWriteWins {
   private static final String TABLE = "discovery_kv";
 

@@ -2,7 +2,7 @@
 /// their clocks. The trigger SQL is in `dev.verdigris.crr.tables`.
 ///
 /// Start with `Capture`, then read `ClockWriter`. Every object is confined to the thread that owns
-/// its connection. See `docs/adr/0013-capture-writes-with-triggers.md` and ADR 0027.
+/// its connection. See `docs/design/crdt-engine.md#capturing-local-writes`.
 @NullMarked
 package dev.verdigris.crr.capture;
 

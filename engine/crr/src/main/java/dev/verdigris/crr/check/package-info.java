@@ -3,7 +3,7 @@
 /// repair.
 ///
 /// Start with `Checker`. Every object is confined to the thread that owns its connection. See
-/// `docs/adr/0006-one-clock-row-per-row.md`.
+/// `docs/design/crdt-engine.md`.
 @NullMarked
 package dev.verdigris.crr.check;
 

@@ -3,8 +3,7 @@
 /// `dev.verdigris.crdt`.
 ///
 /// Start with `Conflict`, then read `Conflicts` and `MergedConstraint`. Every object is confined
-/// to the thread that owns its connection. See
-/// `docs/adr/0048-resolve-unique-conflicts-by-first-write.md`.
+/// to the thread that owns its connection. See `docs/design/constraints.md`.
 @NullMarked
 package dev.verdigris.crr.conflicts;
 

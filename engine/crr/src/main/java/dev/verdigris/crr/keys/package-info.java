@@ -2,8 +2,7 @@
 /// `dev.verdigris.sql.KeylessInserts` finds the inserts that need a key.
 ///
 /// Start with `KeyGenerator`, then read `KeySlots`. Every object is confined to the thread that
-/// owns its connection. See `docs/adr/0034-generate-keys-from-per-node-slots.md` and
-/// `docs/adr/0079-sequences-and-tables-without-keys.md`.
+/// owns its connection. See `docs/design/keys.md`.
 @NullMarked
 package dev.verdigris.crr.keys;
 

@@ -2,7 +2,7 @@
 /// merged yet. The conflict resolution rules are in `dev.verdigris.crdt`.
 ///
 /// Start with `RemoteWrites`, then read `Merger` and `TableRows`. Every object is confined to the
-/// thread that owns its connection. See `docs/adr/0014-merge-without-savepoints.md` and ADR 0033.
+/// thread that owns its connection. See `docs/design/crdt-engine.md#merging`.
 @NullMarked
 package dev.verdigris.crr.merge;
 

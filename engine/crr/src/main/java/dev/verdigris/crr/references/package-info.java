@@ -2,8 +2,7 @@
 /// actions. SQLite itself checks the writes of clients.
 ///
 /// Start with `Reference`, then read `Orphans`. Every object is confined to the thread that owns
-/// its connection. See `docs/adr/0049-resolve-orphans-after-merging.md` and
-/// sqlite.org/foreignkeys.html.
+/// its connection. See `docs/design/constraints.md#foreign-keys` and sqlite.org/foreignkeys.html.
 @NullMarked
 package dev.verdigris.crr.references;
 

@@ -3,8 +3,7 @@
 /// clocks.
 ///
 /// Start with `TableSql`, then read `Tables`, `Layout` and `PackedCells`. Every object is confined
-/// to the thread that owns its connection. See `docs/adr/0006-one-clock-row-per-row.md` and
-/// `docs/adr/0023-normalize-collated-keys.md`.
+/// to the thread that owns its connection. See `docs/design/crdt-engine.md`.
 @NullMarked
 package dev.verdigris.crr.tables;
 

@@ -2,7 +2,7 @@
 /// rows, and writes repairs.
 ///
 /// Start with `ContentReader`, then read `RowRepairs`. Every object is confined to the thread that
-/// owns its connection. See `docs/adr/0066-verify-and-repair-by-range-digests.md`.
+/// owns its connection. See `docs/design/forks.md#verification`.
 @NullMarked
 package dev.verdigris.crr.verify;
 

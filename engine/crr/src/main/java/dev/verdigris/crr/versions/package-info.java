@@ -3,8 +3,8 @@
 /// pruning, and `dev.verdigris.sync` decides what to request.
 ///
 /// Start with `VersionLog`, then read `ChangesReader` and `VersionVectorTables`. Every object is
-/// confined to the thread that owns its connection. See `docs/adr/0006-one-clock-row-per-row.md`
-/// and ADR 0030.
+/// confined to the thread that owns its connection. See `docs/design/crdt-engine.md` and
+/// `docs/design/forks.md#lost-commits`.
 @NullMarked
 package dev.verdigris.crr.versions;
 

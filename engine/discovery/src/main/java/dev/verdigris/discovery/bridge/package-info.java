@@ -1,5 +1,5 @@
-/// The decisions of a gateway and its bridges (ADR 100), without I/O. The server and the simulator
-/// supply the rows and the time, and perform the writes.
+/// The decisions of a gateway and its bridges (`docs/design/regions.md`), without I/O. The server
+/// and the simulator supply the rows and the time, and perform the writes.
 ///
 /// Start with [Coordinator], which decides whether a gateway may write, and [Reconciler], which
 /// decides what one bridge writes. Each is confined to one thread. The transition tables of both are

@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Parses HCL 1, the syntax of Consul's configuration files, into maps, lists and scalars (ADR 95).
-/// A block becomes a list of objects, because it may be repeated. Nothing is evaluated.
+/// Parses HCL 1, the syntax of Consul's configuration files, into maps, lists and scalars
+/// (`docs/design/dependencies.md#hcl-and-filters`). A block becomes a list of objects, because it
+/// may be repeated. Nothing is evaluated.
 final class Hcl {
   private static final int DEPTH_MAX = 14;
 

@@ -1,4 +1,5 @@
-/// Consul's prepared queries (ADR 108), which the Consul API and DNS execute.
+/// Consul's prepared queries (`docs/design/discovery.md#prepared-queries`), which the Consul API
+/// and DNS execute.
 ///
 /// Start with [QueryStore], whose thread `discovery-queries` follows the table and publishes an
 /// immutable [QueryIndex].

@@ -5,7 +5,7 @@
 /// Netty event loops perform the I/O and must not block. A request that may block gets a virtual
 /// thread. An idle event stream has no thread.
 ///
-/// Sources: RFC 9110, RFC 9112 and RFC 9113; `docs/adr/0007-http-on-netty.md`.
+/// Sources: RFC 9110, RFC 9112 and RFC 9113; `docs/design/http.md`.
 @NullMarked
 package dev.verdigris.http.transport;
 
