@@ -17,6 +17,8 @@ import dev.verdigris.sim.stats.Distribution;
 import dev.verdigris.sim.stats.MembershipStats;
 import dev.verdigris.sim.stats.QueueLengths;
 import dev.verdigris.sim.stats.Traffic;
+import dev.verdigris.statemachine.ProtocolConfig;
+import dev.verdigris.swim.SwimConfig;
 import dev.verdigris.time.HybridClock;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -99,7 +101,7 @@ public final class Fleet {
     var worldConfig =
         new WorldConfig(
             latencyModel,
-            config.node(),
+            withMemberLimit(config),
             ServiceTimes.MEASURED,
             (_, actor) -> new ModelStore(actor, archive, List.of()),
             observer,
@@ -109,6 +111,18 @@ public final class Fleet {
     connections = world.network.modelConnections();
     world.network.setConditions(world.network.conditions().withLoss(config.faultConfig().loss()));
     rows = Collections.nCopies(config.load().rows(), Workload.Sql.of("INSERT"));
+  }
+
+  /// Keeps the nodes of a very large cluster from learning all members from each other.
+  private static ProtocolConfig withMemberLimit(FleetConfig config) {
+    if (config.nodes() <= MEMBERS_KNOWN_MAX) {
+      return config.node();
+    }
+    SwimConfig swim = config.node().swim();
+    var limits =
+        new SwimConfig.Limits(
+            MEMBERS_KNOWN_MAX, swim.limits().backlogMax(), swim.limits().packetBytesMax());
+    return config.node().with(swim.with(limits));
   }
 
   private FleetReport run() {

@@ -5,8 +5,7 @@
 /// instances from those logs and the membership, [PeerProber] runs this node's share of the probes,
 /// and [LocalProber] tests what only this node cannot reach. The classes are deterministic, perform no
 /// I/O, and belong to one thread. [OwnerMonitor], [Outage] and [PeerProber] have the transition tables of
-/// an owner, an instance and a finding. See `docs/adr/0102-return-instances-on-evidence.md` and
-/// `docs/adr/0089-announce-health-and-probe-from-peers.md`.
+/// an owner, an instance and a finding. See `docs/design/health.md`.
 @NullMarked
 package dev.verdigris.healthprotocol;
 

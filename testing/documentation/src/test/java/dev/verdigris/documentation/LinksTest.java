@@ -25,7 +25,7 @@ class LinksTest {
     Path docs = Repository.ROOT.resolve("docs");
     String index = Files.readString(docs.resolve("README.md"));
     assertThat(Repository.files(docs, ".md"))
-        .filteredOn(page -> !page.startsWith("adr") && !page.endsWith("README.md"))
+        .filteredOn(page -> !page.endsWith("README.md"))
         .isNotEmpty()
         .filteredOn(page -> !index.contains("](" + page + ")"))
         .as("pages that docs/README.md does not list")
