@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -67,8 +68,10 @@ final class LiveEngine implements AutoCloseable {
   private final QueryRegistry registry;
   private final WorkerPool<QueryRunner> runners;
   private final ResultWriter results;
+  private final SubscriptionIds subscriptionIds;
   private final WorkerPool<ResultCheckpointer> checkpointer;
   private final List<Runnable> afterCommit = new ArrayList<>();
+  private final long openedNanos;
   private final TemplateIndex templates = new TemplateIndex();
   private final ChangePublisher publisher;
 
@@ -117,23 +120,24 @@ final class LiveEngine implements AutoCloseable {
     this.before = snapshot(store);
     this.after = snapshot(store);
     this.results = new ResultWriter(config.directory());
+    this.subscriptionIds = new SubscriptionIds(results, registry);
     this.history = new ChangeHistory(results, registry, config.historyBytesMax());
     this.publisher = new ChangePublisher(results, history);
     this.tables = new TableSubscriptions(registry.bufferedBytes(), publisher, afterCommit::add);
     this.checkpointer =
         new WorkerPool<>("live-log", 1, () -> new ResultCheckpointer(config.directory()));
-    this.lastMaintenanceNanos = now();
+    this.openedNanos = now();
+    this.lastMaintenanceNanos = openedNanos;
     this.lastPruneNanos = lastMaintenanceNanos;
     for (ResultWriter.StoredQuery stored : results.load()) {
       var query = new LiveQuery(stored, registry.bufferedBytes());
       query.setIdleSince(now());
-      if (results.syncsChanges()) {
-        query.markDurable();
-      }
       registry.add(query);
+      subscriptionIds.load(query);
       history.count(query, stored.historyBytes());
       start(query);
     }
+    results.commit();
     updateSyncing();
   }
 
@@ -195,11 +199,22 @@ final class LiveEngine implements AutoCloseable {
     results.commit();
   }
 
-  /// Starts syncing changes to disk, because a query has become [durable][LiveQuery#isDurable].
-  void startSyncing() {
+  SubscriptionIds subscriptionIds() {
+    return subscriptionIds;
+  }
+
+  /// Makes the query of a subscription durable, and starts syncing changes to disk.
+  ///
+  /// @return false if a checkpoint or a reader is delaying that. It is tried again periodically
+  boolean makeDurable(LiveQuery query, UUID id) {
+    if (!registry.contains(query)) {
+      return true;
+    }
+    subscriptionIds.markDurable(query, id);
     if (!results.syncsChanges()) {
       results.setSyncsChanges(true);
     }
+    return results.isSynced();
   }
 
   /// All queries share one file, so all are synced while any is durable.
@@ -305,6 +320,7 @@ final class LiveEngine implements AutoCloseable {
     }
     if (query.number() == 0) {
       query.admit(results.create(query.id(), query.sql(), compiled.columns()), compiled.columns());
+      subscriptionIds.create(query);
     } else if (!Arrays.equals(query.columns(), compiled.columns())) {
       query.setFailure(EventStream.Failure.CHANGES_LOST);
       end(query, "a schema change altered the columns of the result: subscribe again");
@@ -707,6 +723,9 @@ final class LiveEngine implements AutoCloseable {
       query.channel().updateBufferedBytes();
       if (query.expireChanges(pruneByAge)) {
         history.addExpired(query);
+      }
+      if (now - openedNanos >= config.idleTimeout().toNanos()) {
+        subscriptionIds.expire(query);
       }
       if (query.channel().subscriberCount() > 0) {
         query.setIdleSince(now);

@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -52,6 +54,12 @@ public final class LiveQueries implements AutoCloseable {
 
   /// How long a client's query may wait to be compiled.
   private static final Duration COMPILE_WAIT_MAX = Duration.ofSeconds(30);
+
+  /// How long a subscriber may wait for syncing to start.
+  private static final Duration SYNC_WAIT_MAX = Duration.ofSeconds(30);
+
+  /// The interval at which it checks whether syncing has started.
+  private static final Duration SYNC_POLL = Duration.ofMillis(20);
 
   /// The delay before live queries are reopened after a failure.
   static final Duration REOPEN_AFTER = Duration.ofSeconds(1);
@@ -230,7 +238,19 @@ public final class LiveQueries implements AutoCloseable {
       var stream = new QueryStream(query, current.live, current.readers, start);
       if (current.registry.addSubscriber(query, stream)) {
         awaitAccepted(current, query, stream, start, isDisconnected);
-        return new Subscription(query.id(), query.hash(), stream, query::columns);
+        UUID id =
+            query.isRestored()
+                ? admit(current, stream, ids -> ids.admitByText(query, start))
+                : query.id();
+        if (id == null) {
+          throw new SubscriptionRejectedException(
+              Reason.NOT_FOUND,
+              "change "
+                  + start.after()
+                  + " may have been lost with an earlier state of the disk: subscribe again without"
+                  + " `from`");
+        }
+        return new Subscription(id, query.hash(), stream, query::columns);
       }
       if (current.live.isEnded()) {
         throw unavailable();
@@ -262,6 +282,21 @@ public final class LiveQueries implements AutoCloseable {
             current.registry.bufferedBytes());
     current.live.submit(engine -> engine.start(query));
     return query;
+  }
+
+  /// Returns the subscription ID of a stream, once it is stored. If there is none, closes the stream
+  /// and returns null.
+  private static @Nullable UUID admit(
+      Session current, QueryStream stream, Function<SubscriptionIds, Optional<UUID>> admission) {
+    UUID id = null;
+    try {
+      id = call(current, engine -> admission.apply(engine.subscriptionIds())).orElse(null);
+      return id;
+    } finally {
+      if (id == null) {
+        stream.close();
+      }
+    }
   }
 
   private static SubscriptionRejectedException unavailable() {
@@ -316,19 +351,20 @@ public final class LiveQueries implements AutoCloseable {
         });
   }
 
-  /// Subscribes to an existing query by its ID. Returns null if there is no such query.
+  /// Subscribes to an existing query by a subscription ID. Returns null if there is no such ID, or
+  /// if the subscriber has received a change that the disk has lost; see [SubscriptionIds].
   public @Nullable Subscription subscribeExisting(UUID id, Start start) {
     Session current = session;
     LiveQuery query = current.registry.find(id);
-    return query == null ? null : subscribeExisting(current, query, start);
-  }
-
-  private static @Nullable Subscription subscribeExisting(
-      Session current, LiveQuery query, Start start) {
+    if (query == null) {
+      return null;
+    }
     var stream = new QueryStream(query, current.live, current.readers, start);
-    return current.registry.addSubscriber(query, stream)
-        ? new Subscription(query.id(), query.hash(), stream, query::columns)
-        : null;
+    boolean isAdmitted =
+        current.registry.addSubscriber(query, stream)
+            && (!query.isRestored()
+                || admit(current, stream, ids -> ids.admitById(query, id, start)) != null);
+    return isAdmitted ? new Subscription(id, query.hash(), stream, query::columns) : null;
   }
 
   /// @throws SubscriptionRejectedException if live queries have stopped, so that a stored query may
@@ -340,25 +376,35 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  /// Makes a query survive a power failure, for a subscriber that cannot start over. Does nothing if
-  /// there is no such query.
+  /// Blocks until a subscription would survive a power failure, for a subscriber that cannot start
+  /// over. Does nothing if there is no such subscription.
   ///
   /// Once a client has received a change that the disk then loses, no later change can correct its
   /// result. While a durable query exists, changes are therefore synced before they are published.
-  public void makeDurable(UUID id) {
+  ///
+  /// @param shouldStop polled while this method waits
+  /// @throws SubscriptionRejectedException if the wait was stopped or took too long
+  public void makeDurable(UUID id, BooleanSupplier shouldStop) {
     Session current = session;
     LiveQuery query = current.registry.find(id);
-    if (query != null && !query.isDurable()) {
-      query.markDurable();
-      current.live.submit(LiveEngine::startSyncing);
+    if (query == null || query.isSynced(id)) {
+      return;
     }
+    Deadline deadline = Deadline.after(SYNC_WAIT_MAX);
+    while (!call(current, engine -> engine.makeDurable(query, id))) {
+      if (shouldStop.getAsBoolean() || deadline.hasPassed()) {
+        throw unavailable();
+      }
+      LockSupport.parkNanos(SYNC_POLL.toNanos());
+    }
+    query.markSynced(id);
   }
 
   /// Subscribes to the updates of a replicated table.
   ///
   /// @throws SubscriptionRejectedException if there is no such table
   public Subscription updates(String table) {
-    return call(engine -> engine.subscribeToTable(table));
+    return call(session, engine -> engine.subscribeToTable(table));
   }
 
   /// Opens a feed of the keys that later transactions write in these replicated tables.
@@ -367,12 +413,12 @@ public final class LiveQueries implements AutoCloseable {
   ///     block nor throw
   /// @throws SubscriptionRejectedException if a table does not exist
   public KeyFeed follow(Collection<String> tables, Runnable wake) {
-    return call(engine -> engine.follow(tables, wake));
+    return call(session, engine -> engine.follow(tables, wake));
   }
 
-  private <T> T call(Function<LiveEngine, T> task) {
+  private static <T> T call(Session current, Function<LiveEngine, T> task) {
     try {
-      return session.live.call(task);
+      return current.live.call(task);
     } catch (BlockingReply.StoppedException _) {
       throw unavailable();
     }
@@ -386,10 +432,17 @@ public final class LiveQueries implements AutoCloseable {
         .toList();
   }
 
-  /// Returns the query with this ID, or null if there is none.
+  /// Returns the query with this subscription ID, or null if there is none.
   public @Nullable LiveInfo info(UUID id) {
     LiveQuery query = session.registry.find(id);
     return query == null ? null : query.info();
+  }
+
+  /// Returns whether two subscription IDs belong to the same existing query.
+  public boolean isSameQuery(UUID one, UUID other) {
+    QueryRegistry registry = session.registry;
+    LiveQuery query = registry.find(one);
+    return query != null && query == registry.find(other);
   }
 
   /// Returns the query whose text has this hash, or null if there is none.

@@ -7,7 +7,9 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.StatementOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class LiveQuery {
   private final String sql;
   private final EventChannel channel;
   private final BlockingReply<Boolean> accepted = new BlockingReply<>();
+  private final boolean isRestored;
+  private volatile UUID subscriptionId;
+  private volatile @Nullable UUID syncedId;
   private volatile long number;
   private volatile byte[] columns = new byte[0];
   private volatile @Nullable QueryTemplate template;
@@ -39,8 +44,9 @@ final class LiveQuery {
   private volatile long pauseNanos;
   private volatile double cost;
   private volatile boolean hasUnpublishedMoves;
-  private volatile boolean isDurable;
 
+  private final SequencedMap<UUID, Long> subscriptionIds = LinkedHashMap.newLinkedHashMap(1);
+  private boolean isDurable;
   private List<SqlValue> routingValues = List.of();
   private long lastRow;
   private volatile boolean open;
@@ -61,6 +67,8 @@ final class LiveQuery {
       UUID id, String sql, StatementOrigin origin, long nowNanos, MemoryAccount bufferedBytes) {
     this.origin = origin;
     this.id = id;
+    this.subscriptionId = id;
+    this.isRestored = false;
     this.sql = sql;
     this.channel = new EventChannel(0, false, EventChannel.LAG_BYTES_MAX, bufferedBytes);
     this.idleSinceNanos = nowNanos;
@@ -69,6 +77,8 @@ final class LiveQuery {
   /// Restores a query that was loaded from disk at startup.
   LiveQuery(ResultWriter.StoredQuery stored, MemoryAccount bufferedBytes) {
     this.id = stored.id();
+    this.subscriptionId = id;
+    this.isRestored = true;
     this.origin = NO_CLIENT;
     this.sql = stored.sql();
     this.channel =
@@ -86,8 +96,28 @@ final class LiveQuery {
 
   // Thread-safe members.
 
+  /// Returns the permanent ID, which is also the first [subscription ID][SubscriptionIds].
   UUID id() {
     return id;
+  }
+
+  /// Returns the newest subscription ID.
+  UUID subscriptionId() {
+    return subscriptionId;
+  }
+
+  /// Returns whether the query was loaded from disk. Otherwise it has only one subscription ID.
+  boolean isRestored() {
+    return isRestored;
+  }
+
+  /// Returns whether this ID is known to survive a power failure.
+  boolean isSynced(UUID subscription) {
+    return subscription.equals(syncedId);
+  }
+
+  void markSynced(UUID subscription) {
+    syncedId = subscription;
   }
 
   /// Returns the SQL text with its parameters expanded.
@@ -102,15 +132,6 @@ final class LiveQuery {
   /// Returns whether a stored row has ever moved without a change being published.
   boolean hasUnpublishedMoves() {
     return hasUnpublishedMoves;
-  }
-
-  /// Returns whether the query must survive a power failure.
-  boolean isDurable() {
-    return isDurable;
-  }
-
-  void markDurable() {
-    isDurable = true;
   }
 
   /// Returns the client that created the query.
@@ -146,7 +167,7 @@ final class LiveQuery {
           case Plan.Full _ -> LiveInfo.Strategy.WHOLE;
         };
     return new LiveInfo(
-        id,
+        subscriptionId,
         hash(),
         sql,
         plan == null ? List.of() : List.copyOf(plan.tableProbes().keySet()),
@@ -188,6 +209,25 @@ final class LiveQuery {
   }
 
   // Members guarded by the engine's lock.
+
+  /// Returns the subscription IDs, oldest first, each with the change at which it is suspended.
+  SequencedMap<UUID, Long> subscriptionIds() {
+    return subscriptionIds;
+  }
+
+  void addSubscriptionId(UUID newest, long suspendedAt) {
+    subscriptionIds.put(newest, suspendedAt);
+    subscriptionId = newest;
+  }
+
+  /// Returns whether the query must survive a power failure.
+  boolean isDurable() {
+    return isDurable;
+  }
+
+  void markDurable() {
+    isDurable = true;
+  }
 
   void admit(long newNumber, byte[] newColumns) {
     number = newNumber;

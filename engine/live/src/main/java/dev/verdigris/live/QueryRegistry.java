@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// All live queries, indexed by SQL text and by ID. Thread-safe.
+/// All live queries, indexed by SQL text and by [subscription ID][SubscriptionIds]. Thread-safe.
 final class QueryRegistry {
   private final Map<String, LiveQuery> bySql = new HashMap<>();
   private final Map<UUID, LiveQuery> byId = new HashMap<>();
@@ -32,7 +32,14 @@ final class QueryRegistry {
   synchronized void add(LiveQuery query) {
     textChars += query.sql().length();
     bySql.put(query.sql(), query);
-    byId.put(query.id(), query);
+  }
+
+  synchronized void addId(UUID id, LiveQuery query) {
+    byId.put(id, query);
+  }
+
+  synchronized void removeId(UUID id) {
+    byId.remove(id);
   }
 
   /// Returns the query with this text, creating it if it does not exist.
@@ -41,6 +48,7 @@ final class QueryRegistry {
     if (query == null) {
       query = factory.get();
       add(query);
+      addId(query.id(), query);
     }
     return query;
   }
@@ -50,13 +58,15 @@ final class QueryRegistry {
   }
 
   synchronized boolean contains(LiveQuery query) {
-    return byId.get(query.id()) == query;
+    return bySql.get(query.sql()) == query;
   }
 
+  /// The caller must hold the engine's lock.
   synchronized void remove(LiveQuery query) {
-    if (byId.remove(query.id(), query)) {
+    if (bySql.remove(query.sql(), query)) {
       textChars -= query.sql().length();
-      bySql.remove(query.sql(), query);
+      byId.remove(query.id());
+      query.subscriptionIds().keySet().forEach(byId::remove);
     }
   }
 
@@ -77,10 +87,10 @@ final class QueryRegistry {
   }
 
   synchronized int size() {
-    return byId.size();
+    return bySql.size();
   }
 
   synchronized Collection<LiveQuery> all() {
-    return List.copyOf(new ArrayList<>(byId.values()));
+    return List.copyOf(new ArrayList<>(bySql.values()));
   }
 }

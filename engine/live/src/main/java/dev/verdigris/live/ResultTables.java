@@ -43,6 +43,14 @@ final class ResultTables {
           row INTEGER NOT NULL, cells BLOB NOT NULL, PRIMARY KEY (query, id)) WITHOUT ROWID;
       """;
 
+  /// The table of [SubscriptionIds]. Releases up to 0.4.0 ignore it, so it needs no other format.
+  private static final String CREATE_SUBSCRIPTIONS =
+      """
+      CREATE TABLE IF NOT EXISTS subscription(uuid TEXT NOT NULL UNIQUE, query INTEGER NOT NULL,
+          suspended_at INTEGER NOT NULL, durable INTEGER NOT NULL);
+      CREATE INDEX IF NOT EXISTS subscription_query ON subscription(query);
+      """;
+
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
   private static final int CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(16 * 1024);
   private static final int READER_CACHE_KIB = MemoryPlan.PROCESS.scaleCacheKib(2 * 1024);
@@ -60,7 +68,7 @@ final class ResultTables {
   /// from [#BOOT], so that version 0.1.0 discards such a file instead of reusing change IDs.
   private static final int OPEN = BOOT == CLOSED ? CLOSED : BOOT ^ 2;
 
-  /// The `application_id` while the file is open, the journal is unused and every commit is synced.
+  /// The `application_id` while the journal is unused and every commit is synced.
   /// Such a file is valid after any crash. Values derived from a boot ID are odd.
   private static final int SYNCED = 4;
 
@@ -104,6 +112,7 @@ final class ResultTables {
           || state == OPEN && ChangeJournal.isIntact(directory)) {
         ChangeJournal.prepare(directory);
         mark(connection, state == SYNCED ? SYNCED : OPEN);
+        connection.exec(CREATE_SUBSCRIPTIONS);
         connection.exec(
             "SELECT (SELECT count(*) FROM query), "
                 + "(SELECT max(query) FROM row), (SELECT max(query) FROM change)");
@@ -161,10 +170,11 @@ final class ResultTables {
         ChangeJournal.file(directory));
   }
 
-  /// Syncs the database to disk and marks it as closed cleanly. Must be called last.
+  /// Syncs the database to disk and marks it as closed cleanly. Must be called last. A synced
+  /// file keeps its mark, so that it survives a power failure at any point of the next start.
   static void close(Path directory) {
     try (Connection connection = writer(directory)) {
-      mark(connection, CLOSED);
+      mark(connection, syncsChanges(connection) ? SYNCED : CLOSED);
     }
   }
 
@@ -233,7 +243,8 @@ final class ResultTables {
     connection.exec("BEGIN IMMEDIATE");
     if (dropExisting) {
       connection.exec(
-          "DROP TABLE IF EXISTS query;" + "DROP TABLE IF EXISTS row; DROP TABLE IF EXISTS change");
+          "DROP TABLE IF EXISTS query; DROP TABLE IF EXISTS subscription;"
+              + "DROP TABLE IF EXISTS row; DROP TABLE IF EXISTS change");
     }
     connection.exec(CREATE);
     connection.exec("PRAGMA user_version = " + FORMAT);

@@ -85,9 +85,11 @@ final class ResultWriter implements AutoCloseable {
       long historyBytes) {}
 
   /// Commits the changes that a crash has left in the journal, and loads the complete queries. The
-  /// remains of incomplete ones are left for cleanup.
+  /// rows of incomplete ones are left for cleanup.
   List<StoredQuery> load() {
     journal.entries().forEach(this::replay);
+    write("DELETE FROM query WHERE NOT complete").run();
+    write("DELETE FROM subscription WHERE query NOT IN (SELECT id FROM query)").run();
     commit();
     journal.clear();
     Statement row =
@@ -276,6 +278,7 @@ final class ResultWriter implements AutoCloseable {
   /// Deletes a query. Its rows are left for [#deleteOrphans].
   void drop(long query) {
     write("DELETE FROM query WHERE id = ?1").bindLong(1, query).run();
+    write("DELETE FROM subscription WHERE query = ?1").bindLong(1, query).run();
   }
 
   /// Deletes a batch of the rows and changes that belong to no query.
@@ -318,7 +321,8 @@ final class ResultWriter implements AutoCloseable {
     return true;
   }
 
-  private Statement write(String text) {
+  /// Returns a statement that runs in the current transaction.
+  Statement write(String text) {
     applyBuffers();
     return sql.get(text);
   }
@@ -347,6 +351,11 @@ final class ResultWriter implements AutoCloseable {
   /// survive a power failure.
   boolean syncsChanges() {
     return syncsChanges;
+  }
+
+  /// Returns whether the file survives a power failure with everything that is committed.
+  boolean isSynced() {
+    return syncsChanges && !isSwitching;
   }
 
   /// Starts or stops syncing, and commits pending writes if it does. A checkpoint or a reader can

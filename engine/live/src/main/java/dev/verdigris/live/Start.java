@@ -7,6 +7,15 @@ public sealed interface Start {
   /// Returns whether the live query must already exist. Otherwise it is created if needed.
   boolean isResume();
 
+  /// Returns the last change that the client has received, or 0 if the stream does not depend on it.
+  default long after() {
+    return switch (this) {
+      case After(long change) -> change;
+      case InBatches(var start) -> start.after();
+      case Rows _, Changes _ -> 0;
+    };
+  }
+
   /// Starts with the columns, all rows and the ID of the last change, followed by every later
   /// change.
   record Rows(boolean isResume) implements Start {

@@ -1,6 +1,7 @@
 package dev.verdigris.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.database.Store;
@@ -125,7 +126,7 @@ class LiveLifecycleTest {
   void durableQuerySurvivesHostCrashAndContinuesItsChangeIds() throws IOException {
     UUID id = subscribeAndWriteTwoChanges();
     var subscriber = node.subscribeExisting(id, new Start.After(2));
-    node.live().makeDurable(id);
+    node.live().makeDurable(id, () -> false);
     node.write("INSERT INTO tests VALUES (4, 'd')");
     assertThat(subscriber.lines()).hasSize(1);
     Path copy = copyAsIfKilled();
@@ -144,10 +145,12 @@ class LiveLifecycleTest {
   @Test
   void syncingStartsOnceReadersAllowItAndEndsWithTheLastDurableQuery() {
     var subscriber = node.subscribe(ALL);
+    UUID id = subscriber.subscription().id();
     subscriber.lines();
     try (Connection reader = ResultTables.reader(node.results())) {
       reader.exec("BEGIN; SELECT * FROM query");
-      node.live().makeDurable(subscriber.subscription().id());
+      assertThatThrownBy(() -> node.live().makeDurable(id, () -> true))
+          .isInstanceOf(SubscriptionRejectedException.class);
       node.live().awaitPublished();
       assertThat(syncsChanges(node)).as("while pages may be unsynced").isFalse();
     }
@@ -159,6 +162,19 @@ class LiveLifecycleTest {
     node.advanceClock(LiveConfig.IDLE_TIMEOUT_DEFAULT);
     node.live().awaitPublished();
     assertThat(syncsChanges(node)).isFalse();
+  }
+
+  @Test
+  void durableSubscriptionIsSyncedAtOnceAndAfterCleanRestart() {
+    UUID id = subscribeAndWriteTwoChanges();
+    node.live().makeDurable(id, () -> false);
+    assertThat(syncsChanges(node)).as("when the client gets the ID").isTrue();
+
+    node.close();
+    ResultTables.prepare(node.results());
+    assertThat(syncsChanges(node)).as("during the start").isTrue();
+    node = open(directory);
+    assertThat(syncsChanges(node)).as("before the client has resumed").isTrue();
   }
 
   private static boolean syncsChanges(LiveNode node) {

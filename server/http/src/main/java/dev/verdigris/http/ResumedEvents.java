@@ -4,6 +4,7 @@ import dev.verdigris.live.EventStream;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// longer stored, the stream starts again with all rows, because an `EventSource` would only repeat
 /// the same request.
 final class ResumedEvents implements EventStream {
-  private static final Pattern EVENT_ID = Pattern.compile("([0-9a-f-]{36}):([0-9]{1,18})");
+  private static final Pattern EVENT_ID =
+      Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}):([0-9]{1,18})");
 
   private final EventStream fromStart;
   private volatile EventStream current;
@@ -27,16 +29,26 @@ final class ResumedEvents implements EventStream {
   static Subscription resume(
       LiveQueries live, Subscription fromStart, String lastEventId, boolean inBatches) {
     Matcher id = EVENT_ID.matcher(lastEventId);
-    if (!id.matches() || !id.group(1).equals(fromStart.id().toString())) {
+    if (!id.matches()) {
+      return fromStart;
+    }
+    // After a restart, the query may have given `fromStart` a newer ID.
+    UUID earlier = UUID.fromString(id.group(1));
+    if (!live.isSameQuery(earlier, fromStart.id())) {
       return fromStart;
     }
     Start after = new Start.After(Long.parseLong(id.group(2)));
-    Subscription resumed =
-        live.subscribeExisting(fromStart.id(), inBatches ? new Start.InBatches(after) : after);
+    Subscription resumed;
+    try {
+      resumed = live.subscribeExisting(earlier, inBatches ? new Start.InBatches(after) : after);
+    } catch (RuntimeException failure) {
+      fromStart.events().close();
+      throw failure;
+    }
     return resumed == null
         ? fromStart
         : new Subscription(
-            resumed.id(),
+            fromStart.id(),
             resumed.hash(),
             new ResumedEvents(resumed.events(), fromStart.events()),
             resumed.columns());

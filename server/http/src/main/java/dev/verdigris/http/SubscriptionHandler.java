@@ -248,7 +248,7 @@ final class SubscriptionHandler {
       Subscription subscription = opener.get();
       // A heartbeat marks Verdigris's clients and browsers. Unlike Corrosion's, they start over.
       if (heartbeat.isZero()) {
-        live.makeDurable(subscription.id());
+        makeDurable(subscription, exchange);
       }
       if (!ReplicationWaits.after(exchange.head()).isEmpty()) {
         permit.close();
@@ -277,6 +277,15 @@ final class SubscriptionHandler {
       if (!isStreaming) {
         streamPermits.release();
       }
+    }
+  }
+
+  private void makeDurable(Subscription subscription, Exchange exchange) {
+    try {
+      live.makeDurable(subscription.id(), exchange::isDisconnected);
+    } catch (RuntimeException failure) {
+      subscription.events().close();
+      throw failure;
     }
   }
 

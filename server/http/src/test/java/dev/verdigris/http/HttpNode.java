@@ -72,7 +72,17 @@ final class HttpNode implements AutoCloseable {
   private HttpNode(
       @Nullable String endpointName, Identities identities, HttpLimits limits, int readers)
       throws IOException {
-    directory = Files.createTempDirectory("verdigris-http");
+    this(Files.createTempDirectory("verdigris-http"), endpointName, identities, limits, readers);
+  }
+
+  private HttpNode(
+      Path directory,
+      @Nullable String endpointName,
+      Identities identities,
+      HttpLimits limits,
+      int readers)
+      throws IOException {
+    this.directory = directory;
     var config =
         TestStores.config(
             directory.resolve("db.sqlite"),
@@ -112,6 +122,11 @@ final class HttpNode implements AutoCloseable {
 
   static HttpNode start(HttpLimits limits) throws IOException {
     return new HttpNode(null, NO_USERS, limits, StoreConfig.READERS_DEFAULT);
+  }
+
+  /// Starts a node on the files in a directory, which it deletes when it is closed.
+  static HttpNode in(Path directory) throws IOException {
+    return new HttpNode(directory, null, NO_USERS, HttpLimits.DEFAULT, StoreConfig.READERS_DEFAULT);
   }
 
   /// Starts a node that runs one query at a time.

@@ -70,13 +70,9 @@ class SubscriptionsTest {
     Path file = node.directory.resolve("subscriptions/live.db");
     try (StreamClient client = subscribe(options, ALL);
         Connection results = Connection.open(file, OpenMode.READ_ONLY)) {
-      client.next(3);
-      HttpNode.await()
-          .until(
-              () -> {
-                node.live.awaitPublished();
-                return isSynced == (results.query("PRAGMA application_id").number() == SYNCED_FILE);
-              });
+      assertThat(client.header("corro-query-id")).isNotNull();
+      assertThat(results.query("PRAGMA application_id").number() == SYNCED_FILE)
+          .isEqualTo(isSynced);
     }
   }
 
