@@ -1,6 +1,7 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ServicePorts;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.model.Check;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Makes the registrations of a Consul agent or a node equal to those of the other, through the agent API.
 ///
@@ -96,7 +98,8 @@ record AgentCopy(AgentState wanted, AgentState present, ConsulHttp target) {
         checks.add(json);
       }
     }
-    Map<String, Object> request = DefinitionWriter.service(service);
+    Map<String, @Nullable Object> request =
+        ServicePorts.withOneField(DefinitionWriter.service(service));
     request.put("Checks", checks);
     target.put("agent/service/register", request);
   }

@@ -9,6 +9,7 @@ import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.consul.PublishedNodes;
+import dev.verdigris.consul.ServicePorts;
 import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.jsontree.JsonTree;
@@ -140,7 +141,7 @@ final class Comparison {
         .formatted(
             text(service, "Service"),
             address,
-            number(service, "Port"),
+            ServicePorts.portOf(service),
             status.label(),
             texts(service, "Tags"),
             ApiEntries.strings(at(service, "Meta")),

@@ -21,8 +21,10 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// Computes what Consul's tokens may do, from their policies, roles and identities. Not thread-safe.
 final class ConsulAcls {
   static final String ANONYMOUS_SECRET = "anonymous";
+
+  /// Replaces a secret in the responses to a token without `acl = "write"`.
+  static final String HIDDEN_SECRET = "<hidden>";
 
   private static final String MANAGEMENT_POLICY = "00000000-0000-0000-0000-000000000001";
 
@@ -61,14 +66,20 @@ final class ConsulAcls {
             consul.datacenter(),
             consul.allowsByDefault() && serversAllowByDefault(consul.api()));
     try {
-      var own =
-          new Identity(
-              "consul", Role.READ, false, null, acls.policyOf(consul.api().get("acl/token/self")));
+      Object token = consul.api().get("acl/token/self");
+      var own = new Identity("consul", Role.READ, false, null, acls.policyOf(token));
       for (Resource each : List.of(Resource.KEY, Resource.SERVICE, Resource.NODE, Resource.QUERY)) {
         if (!own.allowsAll(Access.READ, each, "")) {
           throw new CommandFailedException(
               "the Consul token cannot read every " + each.label() + advice);
         }
+      }
+      // No release says that it has omitted these queries.
+      Object listed = consul.api().get("acl/token/" + ConsulHttp.encode(text(token, "AccessorID")));
+      if (text(listed, "SecretID").equals(HIDDEN_SECRET)) {
+        throw new CommandFailedException(
+            "the Consul token cannot read the secrets of tokens, or queries without a name"
+                + advice);
       }
     } catch (ConsulException | InvalidDefinitionException failure) {
       throw new CommandFailedException(
@@ -99,11 +110,16 @@ final class ConsulAcls {
     if (flag(token, "Legacy") || !text(token, "Rules").isEmpty()) {
       throw new InvalidDefinitionException("it is a legacy token; give it policies");
     }
-    var rules = new ArrayList<Policy.Rule>();
-    addRules(token, rules);
+    var holders = new ArrayList<Map<String, @Nullable Object>>();
+    holders.add(entries(token));
     for (Map<?, ?> role : objects(at(token, "Roles"))) {
-      addRules(read("acl/role/", role), rules);
+      holders.add(read("acl/role/", role));
     }
+    var rules = new ArrayList<Policy.Rule>();
+    addPolicies(collect(holders, "Policies"), rules);
+    addServiceIdentities(collect(holders, "ServiceIdentities"), rules);
+    addNodeIdentities(collect(holders, "NodeIdentities"), rules);
+    addTemplatedPolicies(collect(holders, "TemplatedPolicies"), rules);
     for (Resource each : allowsByDefault ? List.of(Resource.values()) : List.<Resource>of()) {
       if (rules.stream()
           .noneMatch(rule -> rule.resource() == each && rule.isPrefix() && rule.name().isEmpty())) {
@@ -117,36 +133,62 @@ final class ConsulAcls {
     }
   }
 
-  /// @param holder a token or a role
-  private void addRules(@Nullable Object holder, List<Policy.Rule> rules)
+  /// Concatenates a list of the token and of each of its roles.
+  private static List<Map<?, ?>> collect(
+      List<Map<String, @Nullable Object>> holders, String field) {
+    var all = new ArrayList<Map<?, ?>>();
+    holders.forEach(each -> all.addAll(objects(each.get(field))));
+    return all;
+  }
+
+  private void addPolicies(List<Map<?, ?>> links, List<Policy.Rule> rules)
       throws IOException, InvalidDefinitionException {
-    for (Map<?, ?> link : objects(at(holder, "Policies"))) {
+    for (Map<?, ?> link : links) {
       if (text(link, "ID").equals(MANAGEMENT_POLICY)) {
         Stream.of(Resource.values()).forEach(each -> rules.add(all(each, Access.WRITE)));
       } else if (appliesHere(read("acl/policy/", link))) {
         rules.addAll(parse(read("acl/policy/", link)));
       }
     }
-    for (Map<?, ?> identity : objects(at(holder, "ServiceIdentities"))) {
-      if (appliesHere(identity)) {
-        String name = text(identity, "ServiceName");
-        rules.add(new Policy.Rule(Resource.SERVICE, false, name, Access.WRITE));
-        rules.add(all(Resource.SERVICE, Access.READ));
-        rules.add(all(Resource.NODE, Access.READ));
-      }
+  }
+
+  /// Consul merges the datacenters of equal names, so one that lists some limits one that lists none.
+  private void addServiceIdentities(List<Map<?, ?>> identities, List<Policy.Rule> rules) {
+    var datacenters = new TreeMap<String, List<String>>();
+    for (Map<?, ?> identity : identities) {
+      datacenters
+          .computeIfAbsent(text(identity, "ServiceName"), _ -> new ArrayList<>())
+          .addAll(texts(identity, "Datacenters"));
     }
-    for (Map<?, ?> identity : objects(at(holder, "NodeIdentities"))) {
+    datacenters.forEach(
+        (name, listed) -> {
+          if (listed.isEmpty() || listed.contains(datacenter)) {
+            rules.add(new Policy.Rule(Resource.SERVICE, false, name, Access.WRITE));
+            rules.add(all(Resource.SERVICE, Access.READ));
+            rules.add(all(Resource.NODE, Access.READ));
+          }
+        });
+  }
+
+  private void addNodeIdentities(List<Map<?, ?>> identities, List<Policy.Rule> rules) {
+    for (Map<?, ?> identity : identities) {
       if (text(identity, "Datacenter").equals(datacenter)) {
         rules.add(new Policy.Rule(Resource.NODE, false, text(identity, "NodeName"), Access.WRITE));
         rules.add(all(Resource.SERVICE, Access.READ));
       }
     }
-    for (Map<?, ?> template : objects(at(holder, "TemplatedPolicies"))) {
-      if (appliesHere(template)) {
-        String path =
-            "acl/templated-policy/preview/"
-                + ConsulHttp.encode(text(template, "TemplateName")).replace("%2F", "/");
-        rules.addAll(parse(api.send("POST", path, entries(template.get("TemplateVariables")))));
+  }
+
+  /// Of those with the same name and variables, Consul uses only the first, whatever its datacenters.
+  private void addTemplatedPolicies(List<Map<?, ?>> templates, List<Policy.Rule> rules)
+      throws IOException, InvalidDefinitionException {
+    var seen = new HashSet<List<Object>>();
+    for (Map<?, ?> template : templates) {
+      String name = text(template, "TemplateName");
+      Map<String, @Nullable Object> variables = entries(template.get("TemplateVariables"));
+      if (seen.add(List.of(name, variables)) && appliesHere(template)) {
+        String path = "acl/templated-policy/preview/" + ConsulHttp.encode(name).replace("%2F", "/");
+        rules.addAll(parse(api.send("POST", path, variables)));
       }
     }
   }

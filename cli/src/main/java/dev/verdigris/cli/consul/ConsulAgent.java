@@ -32,7 +32,7 @@ record ConsulAgent(ConsulHttp api, Map<String, @Nullable Object> self, List<Map<
       throw new CommandFailedException(
           api + " is a Verdigris node; run this command on a host that has not moved");
     }
-    var agent = new ConsulAgent(api, self, objects(api.get("agent/members")));
+    var agent = new ConsulAgent(api, self, objects(api.get("agent/members?segment=_all")));
     if (!agent.hasAcls()
         && agent.members.stream()
             .anyMatch(each -> isServer(each) && text(each.get("Tags"), "acls").equals("1"))) {

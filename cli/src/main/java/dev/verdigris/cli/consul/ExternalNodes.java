@@ -80,6 +80,12 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
       entry.services.put(service.id(), DefinitionWriter.service(service));
     }
     for (Map<?, ?> json : checks) {
+      if (text(json, "Type").equals("session")) {
+        throw new InvalidDefinitionException(
+            "its check "
+                + text(json, "CheckID")
+                + " follows a session, so nothing would update it; use an HTTP, TCP or gRPC check");
+      }
       Map<String, @Nullable Object> check = new TreeMap<>(entries(json));
       check.keySet().retainAll(List.of("CheckID", "Name", "ServiceID", "Status", "Notes"));
       check.put("Name", text(json, text(json, "Name").isEmpty() ? "CheckID" : "Name"));

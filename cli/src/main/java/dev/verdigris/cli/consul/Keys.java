@@ -6,10 +6,12 @@ import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.client.Statement;
+import dev.verdigris.consul.ConsulException;
 import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,9 @@ record Keys(
   private static final int BATCH_CHARS = 1 << 20;
   private static final String ALL = "kv/?recurse&consistent";
   private static final String SELECT = "SELECT key, lower(hex(value)), flags FROM discovery_kv";
+
+  /// Matches an empty, `.` or `..` segment, which Consul removes from a key.
+  private static final Pattern UNCLEAN_PATH = Pattern.compile("(^|/)(/|\\.\\.?(/|\\z))");
 
   /// @param hex the value
   private record Entry(String key, String hex, long flags) {
@@ -186,6 +192,24 @@ record Keys(
 
   /// Copies the node's value or deletion of a key to Consul, unless Consul's has changed meanwhile.
   void writeBack(LocalNode node, String key, Outcomes outcomes) throws IOException {
+    if (UNCLEAN_PATH.matcher(key).find()) {
+      outcomes.conflicted(key, "Consul would store it under another name; rename it");
+      return;
+    }
+    try {
+      copyToConsul(node, key, outcomes);
+    } catch (ConsulException rejected) {
+      // Consul reports an invalid name with status 500.
+      String message = String.valueOf(rejected.getMessage());
+      if (rejected.status() != HttpURLConnection.HTTP_ENTITY_TOO_LARGE
+          && !message.contains("invalid key name")) {
+        throw rejected;
+      }
+      outcomes.conflicted(key, message);
+    }
+  }
+
+  private void copyToConsul(LocalNode node, String key, Outcomes outcomes) throws IOException {
     String path = "kv/" + ConsulHttp.encode(key);
     List<Map<?, ?>> theirs = objects(consul.find(path + "?consistent"));
     var ours = new ArrayList<Entry>();

@@ -273,6 +273,20 @@ final class MoveCheck {
     if (texts(settings, "HTTPAddrs").stream().anyMatch(each -> each.startsWith("unix:"))) {
       losses.add("the Unix socket of the HTTP API; point its clients at a port");
     }
+    if (!texts(settings, "AllowWriteHTTPFrom").isEmpty()) {
+      losses.add("http_config.allow_write_http_from; limit writes with tokens or a firewall");
+    }
+    if (!texts(settings, "HTTPBlockEndpoints").isEmpty()) {
+      losses.add("http_config.block_endpoints; limit access with policies");
+    }
+    if (!entries(settings.get("HTTPResponseHeaders")).isEmpty()) {
+      losses.add("http_config.response_headers; add them in a proxy");
+    }
+    if (flag(settings, "EnableAgentTLSForChecks")) {
+      losses.add(
+          "enable_agent_tls_for_checks; use a script check for a service that needs the agent's"
+              + " certificate or CA");
+    }
     if (!text(settings, "DNSAltDomain").isEmpty()) {
       losses.add("alt_domain; use one domain");
     }

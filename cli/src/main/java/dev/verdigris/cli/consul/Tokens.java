@@ -69,7 +69,7 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
             ? listed
             : api.get("acl/token/" + ConsulHttp.encode(text(listed, "AccessorID")));
     String secret = text(token, "SecretID");
-    if (secret.equals("<hidden>")) {
+    if (secret.equals(ConsulAcls.HIDDEN_SECRET)) {
       throw new CommandFailedException(
           "the Consul token cannot read the secrets of tokens, which needs acl = \"write\"; set"
               + " CONSUL_HTTP_TOKEN to a management token");

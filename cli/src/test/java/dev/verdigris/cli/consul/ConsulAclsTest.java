@@ -28,6 +28,9 @@ class ConsulAclsTest {
     consul.responses.put("acl/policy/reader", "{'Rules':'key_prefix \\'\\' {policy=\\'read\\'}'}");
     consul.responses.put(
         "acl/policy/odd", "{'Name':'odd','Rules':'kye \\'a\\' {policy=\\'deny\\'}'}");
+    consul.responses.put("acl/role/dns", "{'TemplatedPolicies':[{'TemplateName':'builtin/dns'}]}");
+    consul.responses.put(
+        "acl/role/web", "{'ServiceIdentities':[{'ServiceName':'web','Datacenters':['staging']}]}");
     consul.responses.put("acl/role/r", "{'Policies':[{'ID':'here'},{'ID':'staging'}]}");
     consul.responses.put(
         "acl/templated-policy/preview/builtin/dns",
@@ -64,6 +67,9 @@ class ConsulAclsTest {
           {'NodeIdentities':[{'NodeName':'n','Datacenter':'staging'}]} | ``
           {'TemplatedPolicies':[{'TemplateName':'builtin/dns'}]} | query_prefix read
           {'TemplatedPolicies':[{'TemplateName':'builtin/dns','Datacenters':['staging']}]} | ``
+          {'TemplatedPolicies':[{'TemplateName':'builtin/dns','Datacenters':['staging']}],'Roles':[{'ID':'dns'}]} | ``
+          {'ServiceIdentities':[{'ServiceName':'web'}],'Roles':[{'ID':'web'}]} | ``
+          {'ServiceIdentities':[{'ServiceName':'web','Datacenters':['dc1']}],'Roles':[{'ID':'web'}]} | service write web;service_prefix read;node_prefix read
           """)
   void tokenGetsOnlyTheRulesOfThisDatacenter(String token, String expected) throws Exception {
     assertThat(String.join(";", rulesOf(token, false))).isEqualTo(expected);

@@ -12,12 +12,15 @@ import dev.verdigris.consul.ConsulHttp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Imports into a real node. `testing/discovery/test_consul_import.py` has the cases with a real Consul.
+/// Runs a real node beside a [CurrentConsul]. `testing/discovery/test_consul_import.py` has the cases with a real Consul.
 @Tag("long")
 @Timeout(120)
 class ConsulImportTest {
@@ -50,7 +53,7 @@ class ConsulImportTest {
         admin.uds_path = '%1$s/admin.sock'
         api = { bind_addr = '127.0.0.1:%2$d', authorization = { bearer-token = 'admin' } }
         gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
-        consul = { node = 'a', migration = 'moved', client = { address = '%3$s' } }
+        consul = { node = 'a', migration = 'publish', client = { address = '%3$s' } }
         discovery = { node_name = 'a', dns_addr = [], consul_api_addr = '127.0.0.1:%4$d' }
         """;
     config =
@@ -79,8 +82,14 @@ class ConsulImportTest {
   }
 
   private int runImport() {
+    return run("import");
+  }
+
+  private int run(String... arguments) {
     cli = new Cli();
-    return cli.execute("-c", config.toString(), "consul", "import");
+    return cli.execute(
+        Stream.concat(Stream.of("-c", config.toString(), "consul"), Stream.of(arguments))
+            .toArray(String[]::new));
   }
 
   private List<String> keys() throws IOException {
@@ -120,6 +129,57 @@ class ConsulImportTest {
     assertThat(cli.out())
         .contains("conflict in key a: it was imported from another Consul cluster");
     assertThat(keys()).containsExactly("a=MQ==/0", "b=null/18446744073709551615");
+  }
+
+  @Test
+  void keyThatConsulRejectsOrWouldRenameDoesNotStopTheWriteBack() {
+    for (String key : List.of("c ", "d//e", "f/../g", "h/")) {
+      String insert = "INSERT INTO discovery_kv (key, value) VALUES ('" + key + "', x'31')";
+      assertThat(cli.execute("-c", config.toString(), "exec", insert)).as(cli.err()).isZero();
+    }
+
+    assertThat(run("import", "--write-back")).isOne();
+
+    assertThat(cli.out())
+        .contains("conflict in key c :", "conflict in key d//e:", "conflict in key f/../g:");
+    assertThat(consul.writes).filteredOn(each -> each.startsWith("kv/")).containsExactly("kv/h/ 1");
+  }
+
+  @Test
+  void comparisonRejectsTokenThatCannotSeeUnnamedQueries() {
+    consul.responses.put("acl/token/self", "{'AccessorID':'1','Policies':[{'ID':'reader'}]}");
+    consul.responses.put("acl/token/1", "{'SecretID':'<hidden>'}");
+    consul.responses.put(
+        "acl/policy/reader",
+        Stream.of("key", "service", "node", "query")
+            .map(each -> each + "_prefix \\'\\' {policy=\\'read\\'}")
+            .collect(Collectors.joining(" ", "{'Rules':'", "'}")));
+
+    assertThat(run("compare")).isOne();
+
+    assertThat(cli.err()).contains("queries without a name");
+  }
+
+  @Test
+  void serviceWithSeveralPortsIsPublishedAndComparesAsEqual() throws IOException {
+    String service =
+        "{'ID':'web','%s':'web','Address':'10.0.0.1','Weights':{'Passing':1,'Warning':1},"
+            + CurrentConsul.PORTS
+            + "}";
+    api.put(
+        "agent/service/register",
+        service.formatted("Name").replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> consul.writes.stream().anyMatch(each -> each.contains("admin")));
+
+    consul.responses.put("catalog/services", "{'web':[]}");
+    consul.responses.put(
+        "health/service/web",
+        "[{'Node':{'Node':'a'},'Service':" + service.formatted("Service") + "}]");
+    run("compare");
+    assertThat(cli.out()).contains("differences").doesNotContain("instance a/web");
   }
 
   @Test

@@ -2,18 +2,29 @@ package dev.verdigris.cli.consul;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A server with fixed responses in the form of current releases of Consul, which CI cannot install.
+/// A server with fixed responses in the form of Consul 1.22, which CI cannot install. It rejects the
+/// writes and keys that this release does.
 final class CurrentConsul implements AutoCloseable {
-  /// Bodies by path below `/v1/`, with single quotes for double ones. Any other path is an empty list.
+  static final String PORTS =
+      "'Ports':[{'Name':'http','Port':80,'Default':true},{'Name':'admin','Port':81,'Default':false}]";
+
+  /// The path and body of each accepted write.
+  final List<String> writes = new CopyOnWriteArrayList<>();
+
+  /// Bodies by path below `/v1/`, which may include the query, with single quotes for double ones. Any other path is an empty list.
   final Map<String, String> responses = new ConcurrentHashMap<>();
 
   /// The paths whose responses say that ACLs have hidden entries.
@@ -29,6 +40,8 @@ final class CurrentConsul implements AutoCloseable {
         "agent/self",
         "{'Config':{'Datacenter':'dc1','NodeName':'a'},'DebugConfig':{'ACLsEnabled':true,'ACLResolverSettings':{'ACLDefaultPolicy':'deny'}}}");
     responses.put("acl/token/self", "{'Policies':[{'ID':'00000000-0000-0000-0000-000000000001'}]}");
+    responses.put("agent/services", "{}");
+    responses.put("agent/checks", "{}");
     responses.put("catalog/service/consul", "[{'ID':'aaaa-1'}]");
     server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     server.createContext("/v1/", this::respond);
@@ -41,8 +54,43 @@ final class CurrentConsul implements AutoCloseable {
 
   private void respond(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath().substring("/v1/".length());
+    if (path.startsWith("kv/") && path.endsWith(" ")) {
+      send(exchange, 500, "invalid key name, leading/trailing spaces are not allowed");
+    } else if (exchange.getRequestMethod().equals("PUT")) {
+      write(exchange, path);
+    } else {
+      read(exchange, path);
+    }
+  }
+
+  private void write(HttpExchange exchange, String path) throws IOException {
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    if (path.endsWith("/register")) {
+      Object json = JsonTree.parse(body);
+      Object service = path.startsWith("catalog/") ? JsonFields.at(json, "Service") : json;
+      if (JsonFields.number(service, "Port") != 0 && JsonFields.at(service, "Ports") != null) {
+        send(exchange, 500, "Cannot set both Port and Ports");
+        return;
+      }
+    }
+    writes.add(path + " " + new String(body, StandardCharsets.UTF_8));
+    send(exchange, 200, "true");
+  }
+
+  private static void send(HttpExchange exchange, int status, String text) throws IOException {
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(status, body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
+  }
+
+  private void read(HttpExchange exchange, String path) throws IOException {
+    String target = path + "?" + exchange.getRequestURI().getQuery();
     byte[] body =
-        responses.getOrDefault(path, "[]").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        responses
+            .getOrDefault(target, responses.getOrDefault(path, "[]"))
+            .replace('\'', '"')
+            .getBytes(StandardCharsets.UTF_8);
     if (filtered.contains(path)) {
       exchange.getResponseHeaders().add("X-Consul-Results-Filtered-By-ACLs", "true");
     }

@@ -139,13 +139,23 @@ public final class CatalogPublisher {
                 String.valueOf(row.get(2)),
                 "Notes",
                 hash));
-        write("catalog/register", request);
+        register(request);
       }
     }
     for (Key each : published.keySet()) {
       write("catalog/deregister", Map.of("Node", each.node, "ServiceID", each.id));
     }
     return names;
+  }
+
+  /// Consul before 1.22 ignores `Ports` and needs `Port`. Later releases reject the two together.
+  private void register(Map<String, @Nullable Object> request) throws IOException {
+    ConsulException earlier = rejection;
+    if (!write("catalog/register", request) && at(request, "Service", "Ports") != null) {
+      rejection = earlier;
+      request.put("Service", ServicePorts.withOneField(request.get("Service")));
+      write("catalog/register", request);
+    }
   }
 
   /// Gives each host without an agent a node of its own name, so that `HOST.node.consul` resolves.
@@ -186,11 +196,14 @@ public final class CatalogPublisher {
     }
   }
 
-  private void write(String path, @Nullable Object body) throws IOException {
+  /// Returns whether Consul has accepted the write.
+  private boolean write(String path, @Nullable Object body) throws IOException {
     try {
       consul.put(path + (path.contains("?") ? "&" : "?") + ONLY_CONSUL, body);
+      return true;
     } catch (ConsulException rejected) {
       rejection = rejected;
+      return false;
     }
   }
 

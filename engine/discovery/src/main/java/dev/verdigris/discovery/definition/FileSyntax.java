@@ -18,8 +18,8 @@ public final class FileSyntax {
   private static final Set<String> DURATIONS =
       Set.of("interval", "timeout", "ttl", "deregistercriticalserviceafter");
 
-  /// The settings whose objects have a name, as a definition does.
-  private static final Set<String> NAMED_SETTINGS = Set.of("watches", "segments");
+  /// The settings whose objects can have a name, as a definition does.
+  private static final Set<String> NAMED_SETTINGS = Set.of("watches", "segments", "nodemeta");
 
   private static final Set<String> IGNORED =
       Set.of("token", "shell", "h2pingusetls", "outputmaxsize");

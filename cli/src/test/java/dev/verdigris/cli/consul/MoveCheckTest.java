@@ -1,0 +1,167 @@
+package dev.verdigris.cli.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.discovery.definition.Probe;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests what the check and a take-over read from an agent of a current release.
+class MoveCheckTest {
+  /// The fields that an agent stores for a check and that the release 1.7 lacks, while they are unset.
+  private static final String UNSET =
+      "'H2PING':'','H2PingUseTLS':true,'UDP':'','OSService':'','TLSServerName':'','TCPUseTLS':false,"
+          + "'DisableRedirects':false,'FailuresBeforeWarning':0,'Header':null,'OutputMaxSize':4096";
+
+  @TempDir private Path data = Path.of("");
+  @TempDir private Path config = Path.of("");
+  private CurrentConsul consul;
+  private ConsulHttp api;
+
+  @BeforeEach
+  void start() throws IOException {
+    consul = new CurrentConsul();
+    api = new ConsulHttp("Consul", consul.address(), null, null);
+    configure("'Watches':[]");
+  }
+
+  @AfterEach
+  void stop() {
+    consul.close();
+  }
+
+  private void configure(String settings) {
+    consul.responses.put(
+        "agent/self",
+        "{'Config':{'Datacenter':'dc1','NodeName':'a'},'DebugConfig':{'DataDir':'%s',%s}}"
+            .formatted(data, settings));
+  }
+
+  private void registerCheck(String type, String fields) throws IOException {
+    consul.responses.put(
+        "agent/checks",
+        "{'c':{'CheckID':'c','Name':'c','Status':'passing','Type':'%s'}}".formatted(type));
+    Files.writeString(
+        Files.createDirectories(data.resolve("checks")).resolve("hash"),
+        "{'Check':{'CheckID':'c'},'ChkType':{%s,'Interval':5000000000,%s},'Source':'remote'}"
+            .formatted(UNSET, fields)
+            .replace('\'', '"'));
+  }
+
+  private AgentState state() throws IOException {
+    return AgentState.ofConsul(ConsulAgent.read(api), AgentFiles.read(List.of(config)));
+  }
+
+  private List<String> unsupported() throws IOException {
+    return MoveCheck.run(
+            ConsulAgent.read(api), AgentFiles.read(List.of(config)), new Progress(_ -> {}))
+        .unsupported();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'AllowWriteHTTPFrom':['127.0.0.0/8'] | allow_write_http_from
+          'HTTPBlockEndpoints':['/v1/kv'] | block_endpoints
+          'HTTPResponseHeaders':{'Access-Control-Allow-Origin':'*'} | response_headers
+          'EnableAgentTLSForChecks':true | enable_agent_tls_for_checks
+          'HTTPSAddrs':['tcp://127.0.0.1:8501'] | HTTPS port
+          """)
+  void reportsSettingThatATakeOverWouldDrop(String setting, String finding) throws IOException {
+    assertThat(unsupported()).isEmpty();
+    configure(setting);
+
+    assertThat(unsupported()).singleElement().asString().contains(finding);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"udp, UDP", "h2ping, H2PING", "os_service, OSService"})
+  void reportsNewerTypeOfCheck(String type, String field) throws IOException {
+    registerCheck(type, "'" + field + "':'localhost:1'");
+
+    assertThat(unsupported())
+        .containsExactly(
+            "check c: "
+                + field
+                + " is not supported: use an HTTP, TCP, gRPC, TTL, alias or script check");
+  }
+
+  @Test
+  void keepsNewerFieldsOfStoredCheck() throws IOException {
+    registerCheck("tcp", "'TCP':'db:5432','TCPUseTLS':true,'TLSServerName':'primary'");
+
+    var schedule = new Probe.Schedule(Duration.ofSeconds(5), Duration.ofSeconds(10));
+    assertThat(state().checks().values())
+        .extracting(each -> each.probe())
+        .containsExactly(new Probe.Tcp(schedule, "db", 5432, new Probe.Tls("primary", false)));
+  }
+
+  @Test
+  void reportsExternalCheckThatFollowsASession() throws IOException {
+    consul.responses.put("catalog/nodes", "[{'Node':'rds','Address':'10.0.0.9'}]");
+    consul.responses.put(
+        "health/state/any",
+        "[{'Node':'rds','CheckID':'up','Status':'passing','Type':'session','Definition':{'SessionName':'s'}}]");
+
+    assertThat(unsupported()).singleElement().asString().contains("rds", "session");
+  }
+
+  @Test
+  void serverSeesTheClientsOfAllSegments() throws IOException {
+    consul.responses.put("agent/members?segment=_all", "[{'Name':'far','Status':1}]");
+
+    assertThat(ConsulAgent.read(api).liveClients()).containsExactly("far");
+  }
+
+  @Test
+  void readsConfigurationWithNewerKeys() throws IOException {
+    Files.writeString(
+        config.resolve("agent.hcl"),
+        """
+        node_meta { name = "web-1" }
+        locality { region = "eu" zone = "eu-1" }
+        ports { grpc_tls = 8503 }
+        tls { defaults { verify_incoming = true } }
+        acl { tokens { initial_management = "a" dns = "b" } }
+        config_entries { bootstrap = [{ kind = "proxy-defaults", name = "global" }] }
+        service {
+          name = "web"
+          locality { region = "eu" }
+          ports = [{ name = "http", port = 80, default = true }, { name = "admin", port = 81 }]
+          check { tcp = "localhost:80" tcp_use_tls = true interval = "5s" failures_before_warning = 1 }
+        }
+        """);
+
+    AgentFiles files = AgentFiles.read(List.of(config));
+
+    assertThat(files.errors()).isEmpty();
+    assertThat(files.instances()).containsExactly("web");
+  }
+
+  @Test
+  void undoRegistersServiceWithSeveralPorts() throws IOException {
+    consul.responses.put(
+        "agent/services",
+        "{'web':{'ID':'web','Service':'web','Port':80," + CurrentConsul.PORTS + "}}");
+    var nothing = new AgentState(Set.of(), Map.of(), Map.of(), Map.of(), List.of());
+
+    new AgentCopy(state(), nothing, api).write(true);
+
+    assertThat(consul.writes).singleElement().asString().contains("service/register", "admin");
+  }
+}
