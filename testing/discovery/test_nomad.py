@@ -1,6 +1,8 @@
 """Nomad, as a server and client in one process."""
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -11,7 +13,7 @@ from harness.cluster import Cluster, VerdigrisAgent
 from harness.processes import Command, Process, await_equal, await_true, free_port
 from harness.web import Backend, request
 
-# Nomad needs Consul 1.8 or later.
+# Unless a job says otherwise, Nomad needs Consul 1.8 or later.
 pytestmark = pytest.mark.verdigris_only
 
 SECOND = 10**9
@@ -26,7 +28,8 @@ def configuration(directory: Path, port: int, consul: str, token: str) -> dict[s
         "ports": {"http": port, "rpc": free_port(), "serf": free_port()},
         "disable_update_check": True,
         "consul": {"address": consul, "token": token},
-        "server": {"enabled": True, "bootstrap_expect": 1},
+        # On a loaded machine, a late heartbeat would otherwise replace the tasks.
+        "server": {"enabled": True, "bootstrap_expect": 1, "heartbeat_grace": "10m"},
         "plugin": {"raw_exec": {"config": {"enabled": True}}},
         "client": {
             "enabled": True,
@@ -52,7 +55,7 @@ def job(port: int) -> dict[str, Any]:
     task = {
         "Name": "web",
         "Driver": "raw_exec",
-        "Config": {"command": "sleep", "args": ["120"]},
+        "Config": {"command": "sleep", "args": ["1800"]},
         "Resources": {"CPU": 20, "MemoryMB": 32},
         "Templates": [template],
     }
@@ -64,6 +67,30 @@ def job(port: int) -> dict[str, Any]:
         "Tasks": [task],
     }
     return {"ID": "web", "Datacenters": ["dc1"], "TaskGroups": [group]}
+
+
+@contextmanager
+def running(definition: dict[str, Any], port: int, directory: Path) -> Iterator[None]:
+    """Submits a job, and stops it afterwards, because its task would outlive the agent."""
+    path = f"/v1/job/{definition['ID']}"
+
+    def has_stopped() -> bool:
+        allocations = request(port, "GET", f"{path}/allocations").json()
+        return not {"pending", "running"} & {each["ClientStatus"] for each in allocations}
+
+    def collect_garbage() -> bool:
+        request(port, "PUT", "/v1/client/gc")
+        return not any(directory.glob("data/alloc/*/web"))
+
+    await_true("a node", lambda: '"Status":"ready"' in request(port, "GET", "/v1/nodes").text)
+    submitted = request(port, "POST", "/v1/jobs", {"Job": definition})
+    assert submitted.status == 200, submitted.text
+    try:
+        yield
+    finally:
+        request(port, "DELETE", path)
+        await_true("the task to stop", has_stopped)
+        await_true("Nomad to unmount the task's directories", collect_garbage)
 
 
 def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: Path) -> None:
@@ -89,19 +116,10 @@ def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: P
     def settings() -> list[str]:
         return [each.read_text() for each in tmp_path.glob("data/alloc/*/web/local/settings")]
 
-    def tasks() -> set[str]:
-        return {each["ClientStatus"] for each in nomad("job/web/allocations")}
-
-    def collect_garbage() -> bool:
-        request(port, "PUT", "/v1/client/gc")
-        return not any(tmp_path.glob("data/alloc/*/web"))
-
     command: Command = [tools.conda("nomad"), "agent", "-config", file]
     with Backend("web") as backend, Process(command, tmp_path / "log") as process:
         backend.health = 500
-        await_true("a node", lambda: '"Status":"ready"' in request(port, "GET", "/v1/nodes").text)
-        nomad("jobs", "POST", {"Job": job(backend.port)})
-        try:
+        with running(job(backend.port), port, tmp_path):
             await_true("the check to fail", lambda: "500 Internal" in outputs())
             assert nomad("job/web/deployment")["Status"] == "running"
             backend.health = 200
@@ -111,10 +129,6 @@ def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: P
             cluster.second.register("db", Port=5433)
             await_equal(settings, ["hello 5433"])
             assert len(cluster.second.instances("nomad-client", "passing")) == 1
-        finally:
-            nomad("job/web", "DELETE")  # A task would outlive the agent.
-            await_true("the task to stop", lambda: "running" not in tasks())
-            await_true("Nomad to unmount the task's directories", collect_garbage)
         await_equal(lambda: cluster.second.instances("web"), [])
         assert "permission denied" not in cluster.first.process.log.read_text()
         complaints = ("[WARN]", "[ERROR]")

@@ -2,19 +2,20 @@
 
 import json
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+import test_nomad as nomad
 from harness import tools
 from harness.moving import DNS_PORT, HTTP_PORT, Host, datacenter
 from harness.observer import Observer, resolve
 from harness.processes import await_equal, await_true, free_port
 from harness.web import Backend, request
-from test_nomad import configuration as nomad_configuration
 
 pytestmark = pytest.mark.verdigris_only
 
@@ -62,12 +63,31 @@ def register(hosts: list[Host], backend: Backend) -> None:
     a.write("query", {"Name": "front", "Service": {"Service": "web"}}, "POST")
 
 
-def start_nomad(host: Host) -> None:
+@contextmanager
+def nomad_job(host: Host, backend: Backend) -> Iterator[Callable[[], object]]:
+    """Runs a job with the service `shop`, and yields a function that returns its tasks' states."""
+    port = free_port()
     token = host.add_token(NOMAD_RULES)["SecretID"]
-    settings = nomad_configuration(host.directory, free_port(), f"{host.ip}:{HTTP_PORT}", token)
+    settings = nomad.configuration(host.directory, port, f"{host.ip}:{HTTP_PORT}", token)
     file = host.directory / "nomad.json"
     file.write_text(json.dumps(settings))
     host.start([tools.conda("nomad"), "agent", "-config", file], "nomad")
+
+    job = nomad.job(backend.port)
+    [group] = job["TaskGroups"]
+    # This replaces Nomad's implicit constraint, which requires Consul 1.8.
+    group["Constraints"] = [{"LTarget": "${attr.consul.version}", "Operand": "is_set"}]
+    group["Services"][0]["Name"] = "shop"
+    group["Services"][0]["Checks"][0]["Timeout"] = 30 * nomad.SECOND
+    del group["Tasks"][0]["Templates"]
+
+    def tasks() -> object:
+        allocations = request(port, "GET", "/v1/job/web/allocations").json()
+        states = [each["TaskStates"]["web"] for each in allocations]
+        return [(each["State"], each["Restarts"]) for each in states]
+
+    with nomad.running(job, port, host.directory):
+        yield tasks
 
 
 def start_traefik(host: Host) -> int:
@@ -105,6 +125,7 @@ def questions_on(host: Host, addresses: list[str]) -> Questions:
         "worker.service": addresses,
         "front.query": addresses,
         "nomad-client.service": ["127.0.0.1"],
+        "shop.service": ["127.0.0.1"],
         "consul.service": addresses[:1],
         "db.service": ["127.0.0.9"],
         "drained.service": [],
@@ -131,11 +152,12 @@ def test_cluster_moves_and_one_host_returns_without_a_wrong_answer(directory: Pa
     with (
         Backend("site") as backend,
         datacenter(directory, "abc", define) as hosts,
+        ExitStack() as job,
     ):
         a, b, c = hosts
         register(hosts, backend)
-        start_nomad(b)
         proxy = start_traefik(c)
+        tasks = job.enter_context(nomad_job(b, backend))
         questions: Questions = {
             "Traefik": (lambda: request(proxy, "GET", "/", headers={"Host": "site"}).text, "site")
         }
@@ -188,6 +210,11 @@ def test_cluster_moves_and_one_host_returns_without_a_wrong_answer(directory: Pa
         assert "repair" in c.call("health/checks/drained").text
         backend.health = 500
         await_equal(lambda: resolve(a.ip, DNS_PORT, "site.service.consul"), [])
+        await_equal(lambda: resolve(a.ip, DNS_PORT, "shop.service.consul"), [])
+        assert tasks() == [("running", 0)]
+        assert len(a.call("catalog/service/shop").json()) == 1
+        job.close()
+        await_equal(lambda: a.call("catalog/service/shop").json(), [])
 
 
 def test_host_moves_only_when_nothing_is_in_the_way(directory: Path) -> None:
