@@ -39,12 +39,15 @@ public enum Fault {
   STALLED_DISK(Group.STORAGE, "two instances fail while a disk is stalled"),
   ROLLING_RESTART(Group.STARTS, "all five agents restart, one after another"),
   THROTTLED_RESTART(Group.STARTS, "the agent restarts, and runs 10 % of the time for 30 s"),
-  SIMULTANEOUS_RESTART(Group.STARTS, "all five agents restart at once");
+  SIMULTANEOUS_RESTART(Group.STARTS, "all five agents restart at once"),
+  NO_UDP(Group.NETWORK, "no UDP anywhere; one instance fails, and another restarts"),
+  NO_UDP_AT_HOST(Group.NETWORK, "no UDP at one host, whose instance then restarts"),
+  LINK_FLAPS(Group.NETWORK, "a link is down for 3 s and up for 4 s, five times");
 
   private static final Set<Fault> HOST_DEATHS =
       Set.of(HOST_DEAD, MAJORITY_DEAD, TCP_HOST_DEAD, TTL_HOST_DEAD);
   private static final Set<Fault> WITH_SECOND_VICTIM =
-      Set.of(PARTITION, TWO_UNREACHABLE, VM_PAUSE, FULL_DISK, STALLED_DISK);
+      Set.of(PARTITION, TWO_UNREACHABLE, VM_PAUSE, FULL_DISK, STALLED_DISK, NO_UDP);
 
   final Group group;
   final String title;
@@ -191,6 +194,19 @@ public enum Fault {
         victim.throttleAgent(Duration.ofSeconds(30));
       }
       case SIMULTANEOUS_RESTART -> testbed.restartAgentsAtOnce();
+      case NO_UDP -> {
+        testbed.dropUdp();
+        sleep(10);
+        victim.instance.stop();
+        restartInstance(victims.getLast());
+        victim.instance.start();
+      }
+      case NO_UDP_AT_HOST -> {
+        testbed.dropAtVictim("ip protocol udp");
+        sleep(10);
+        restartInstance(victim);
+      }
+      case LINK_FLAPS -> flapLink(testbed);
     }
   }
 
@@ -199,6 +215,21 @@ public enum Fault {
     host.instance.respondWith(Instance.Status.UNAVAILABLE);
     sleep(25);
     host.instance.respondWith(Instance.Status.OK);
+  }
+
+  /// Leaves time to notice the return before the fault is repaired.
+  private static void restartInstance(Host host) throws IOException, InterruptedException {
+    failInstances(List.of(host), 5);
+    sleep(20);
+  }
+
+  private static void flapLink(Testbed testbed) throws IOException, InterruptedException {
+    for (int i = 0; i < 5; i++) {
+      testbed.partition(List.of(testbed.victim()));
+      sleep(3);
+      testbed.repairNetwork();
+      sleep(4);
+    }
   }
 
   /// The kernel of a paused machine sends nothing either. `failing` stays down until the victim

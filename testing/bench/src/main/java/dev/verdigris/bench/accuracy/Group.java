@@ -13,7 +13,8 @@ enum Group {
   TTL("TTL checks", Check.TTL),
   STORAGE("storage faults", Check.HTTP),
   /// Their scores depend on the free CPU time, so no other testbed has a fault meanwhile.
-  STARTS("starts", Check.HTTP);
+  STARTS("starts", Check.HTTP),
+  NETWORK("firewalls and flapping links", Check.HTTP);
 
   final String title;
   final Check check;

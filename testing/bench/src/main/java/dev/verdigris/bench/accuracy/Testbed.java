@@ -158,6 +158,11 @@ final class Testbed {
     drop(rules, (_, _) -> false);
   }
 
+  /// Drops all UDP packets between hosts. A host's DNS queries to its own agent do not cross the bridge.
+  void dropUdp() throws IOException, InterruptedException {
+    drop(List.of("ip protocol udp"), (_, _) -> false);
+  }
+
   void blockVictimInstance() throws IOException, InterruptedException {
     drop(
         List.of("ip daddr " + victim().address + " tcp dport " + Instance.PORT),
