@@ -96,7 +96,8 @@ public final class ClusterMap {
     return positionOf(peer.actor(), peer.zone());
   }
 
-  static long positionOf(ActorId actor, int zone) {
+  /// Returns the position of a member in a zone, to which a [RelayInstruction.Slice] refers.
+  public static long positionOf(ActorId actor, int zone) {
     return firstPosition(zone) | mix(actor.high() ^ mix(actor.low())) & HASH_MASK;
   }
 
