@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       DiscoveryCommand.class,
       AccuracyCommand.class,
+      CrowdCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
       ReadYourWritesCommand.class,
