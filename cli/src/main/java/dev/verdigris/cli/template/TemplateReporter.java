@@ -9,8 +9,16 @@ import java.io.PrintWriter;
 import java.time.Duration;
 
 /// Prints one line for each template event. This class is thread-safe.
-record TemplateReporter(PrintWriter out, PrintWriter err, String program)
-    implements TemplateListener {
+final class TemplateReporter implements TemplateListener {
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final String program;
+
+  TemplateReporter(PrintWriter out, PrintWriter err, String program) {
+    this.out = out;
+    this.err = err;
+    this.program = program;
+  }
 
   @Override
   public synchronized void rendered(Template template, Rendering rendering) {

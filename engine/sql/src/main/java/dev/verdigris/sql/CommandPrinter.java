@@ -4,9 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Prints statements other than queries.
-///
-/// @param out the output buffer of `printer`
-record CommandPrinter(Printer printer, StringBuilder out) {
+final class CommandPrinter {
+  private final Printer printer;
+  private final StringBuilder out;
+
+  /// @param out the output buffer of `printer`
+  CommandPrinter(Printer printer, StringBuilder out) {
+    this.printer = printer;
+    this.out = out;
+  }
 
   void command(Command command) {
     switch (command) {

@@ -32,8 +32,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the admin commands that inspect or recover rows.
-record RowOperations(Store store, Path database, Supplier<Map<ActorId, String>> nodeNames) {
+final class RowOperations {
   private static final long PROGRESS_INTERVAL_MILLIS = 500;
+
+  private final Store store;
+  private final Path database;
+  private final Supplier<Map<ActorId, String>> nodeNames;
+
+  RowOperations(Store store, Path database, Supplier<Map<ActorId, String>> nodeNames) {
+    this.store = store;
+    this.nodeNames = nodeNames;
+    this.database = database;
+  }
 
   void blame(BlameRow request, Replies replies) throws IOException {
     RowBlame row = store.blame(request.table(), request.key());

@@ -12,7 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Parses column and table constraints.
-record ConstraintParser(Tokens tokens, SelectParser selects, DmlParser dml) {
+final class ConstraintParser {
+  private final Tokens tokens;
+  private final SelectParser selects;
+  private final DmlParser dml;
+
+  ConstraintParser(Tokens tokens, SelectParser selects, DmlParser dml) {
+    this.tokens = tokens;
+    this.selects = selects;
+    this.dml = dml;
+  }
 
   /// Parses the constraints that follow a column's type.
   List<Constraint> columnConstraints() {

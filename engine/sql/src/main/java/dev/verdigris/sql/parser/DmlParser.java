@@ -20,7 +20,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `INSERT`, `UPDATE` and `DELETE`, and queries that start with `WITH`.
-record DmlParser(Tokens tokens, SelectParser selects) {
+final class DmlParser {
+  private final Tokens tokens;
+  private final SelectParser selects;
+
+  DmlParser(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
 
   Command statement() {
     int start = tokens.start();

@@ -14,7 +14,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `FROM` clauses.
-record FromParser(Tokens tokens, SelectParser selects) {
+final class FromParser {
+  private final Tokens tokens;
+  private final SelectParser selects;
+
+  FromParser(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
 
   From from() {
     int outer = tokens.enter();

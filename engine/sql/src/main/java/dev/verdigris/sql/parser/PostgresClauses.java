@@ -25,9 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// to a subquery.
 ///
 /// Sources: PostgreSQL's `gram.y`.
-record PostgresClauses(Tokens tokens, SelectParser selects) {
+final class PostgresClauses {
   /// Each locking clause adds a level to the `WHERE` clause, so their number must be bounded.
   private static final int LOCKING_CLAUSES_MAX = 64;
+
+  private final Tokens tokens;
+  private final SelectParser selects;
+
+  PostgresClauses(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
 
   private Expression.Call call(String name, int start, List<Expression> arguments) {
     tokens.markPostgresOnly();

@@ -20,13 +20,23 @@ import org.jspecify.annotations.Nullable;
 /// recognize the original syntax.
 ///
 /// Sources: PostgreSQL's `gram.y`.
-record PostgresExpressions(Tokens tokens, SelectParser selects, ExpressionParser expressions) {
+final class PostgresExpressions {
   /// The precedence of operators that SQLite lacks: lower than `+`, higher than `<`.
   private static final int OTHER_OPERATOR_PRECEDENCE = Precedence.BITS;
 
   /// The number of tree levels charged for an operator that is represented as a call. Walking a
   /// call uses that many times more stack, and real queries do not chain hundreds of `::`.
   private static final int LEVELS_OF_CALL = 4;
+
+  private final Tokens tokens;
+  private final SelectParser selects;
+  private final ExpressionParser expressions;
+
+  PostgresExpressions(Tokens tokens, SelectParser selects, ExpressionParser expressions) {
+    this.tokens = tokens;
+    this.selects = selects;
+    this.expressions = expressions;
+  }
 
   private Expression call(String name, int start, @Nullable Expression... arguments) {
     var present = new ArrayList<Expression>();

@@ -12,7 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Parses window definitions.
-record WindowParser(Tokens tokens, SelectParser selects) {
+final class WindowParser {
+  private final Tokens tokens;
+  private final SelectParser selects;
+
+  WindowParser(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
 
   /// Parses `OVER ...`.
   Over over() {

@@ -33,18 +33,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Executes `COPY FROM STDIN` and `COPY TO STDOUT`.
-///
-/// @param spillDirectory where data that does not fit in memory is buffered
-record CopyExecutor(
-    MessageReader in,
-    MessageWriter out,
-    int messageBytesMax,
-    Path spillDirectory,
-    SessionSchema tables,
-    Interruption interruption,
-    Transaction transaction,
-    Executor executor,
-    Variables variables) {
+final class CopyExecutor {
+  private final MessageReader in;
+  private final MessageWriter out;
+  private final int messageBytesMax;
+  private final Path spillDirectory;
+  private final SessionSchema tables;
+  private final Interruption interruption;
+  private final Transaction transaction;
+  private final Executor executor;
+  private final Variables variables;
+
+  /// @param spillDirectory where data that does not fit in memory is buffered
+  CopyExecutor(
+      MessageReader in,
+      MessageWriter out,
+      int messageBytesMax,
+      Path spillDirectory,
+      SessionSchema tables,
+      Interruption interruption,
+      Transaction transaction,
+      Executor executor,
+      Variables variables) {
+    this.in = in;
+    this.out = out;
+    this.messageBytesMax = messageBytesMax;
+    this.spillDirectory = spillDirectory;
+    this.tables = tables;
+    this.interruption = interruption;
+    this.transaction = transaction;
+    this.executor = executor;
+    this.variables = variables;
+  }
 
   // Starts `COPY TO`, which sends rows to the client.
 

@@ -26,7 +26,14 @@ import java.util.stream.Collectors;
 /// Parses `COPY`.
 ///
 /// Sources: postgresql.org/docs/current/sql-copy.html.
-record CopyStatements(PostgresScript script, TranslationContext context) {
+final class CopyStatements {
+  private final PostgresScript script;
+  private final TranslationContext context;
+
+  CopyStatements(PostgresScript script, TranslationContext context) {
+    this.script = script;
+    this.context = context;
+  }
 
   PostgresCommand copy() {
     script.skip(1);

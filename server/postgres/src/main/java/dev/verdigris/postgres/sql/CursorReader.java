@@ -19,9 +19,17 @@ import org.jspecify.annotations.Nullable;
 /// Parses the commands for prepared statements and cursors.
 ///
 /// Sources: postgresql.org/docs/current/sql-commands.html.
-record CursorReader(PostgresScript script, TranslationContext context) {
+final class CursorReader {
   private static final Set<String> BACKWARDS =
       Set.of("PRIOR", "BACKWARD", "FIRST", "LAST", "ABSOLUTE", "RELATIVE");
+
+  private final PostgresScript script;
+  private final TranslationContext context;
+
+  CursorReader(PostgresScript script, TranslationContext context) {
+    this.script = script;
+    this.context = context;
+  }
 
   /// @return null, without consuming any token, if the next statement is of another kind
   @Nullable PostgresCommand command() {

@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Names the result columns of queries, converts them for clients, and records their types.
-record QueryResults(TypedTranslator translator, Coercions coercions) {
+final class QueryResults {
+  private final TypedTranslator translator;
+  private final Coercions coercions;
 
   /// Who receives the rows of a query, which determines the names and forms of its columns.
   enum Use {
@@ -26,6 +28,11 @@ record QueryResults(TypedTranslator translator, Coercions coercions) {
     SOURCE,
     /// An expression, which references the columns by their positions.
     OPERAND
+  }
+
+  QueryResults(TypedTranslator translator, Coercions coercions) {
+    this.translator = translator;
+    this.coercions = coercions;
   }
 
   Operand unexpanded(Select select, QueryCore core) {

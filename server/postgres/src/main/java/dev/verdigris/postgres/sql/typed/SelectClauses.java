@@ -24,11 +24,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Translates the clauses of one `SELECT` or `VALUES` into a [QueryCore], and resolves the names and
 /// positions of its result columns.
-record SelectClauses(
-    TypedTranslator translator,
-    Coercions coercions,
-    TypedComparisons comparisons,
-    TypedCalls calls) {
+final class SelectClauses {
+  private final TypedTranslator translator;
+  private final Coercions coercions;
+  private final TypedComparisons comparisons;
+  private final TypedCalls calls;
+
+  SelectClauses(
+      TypedTranslator translator,
+      Coercions coercions,
+      TypedComparisons comparisons,
+      TypedCalls calls) {
+    this.translator = translator;
+    this.coercions = coercions;
+    this.comparisons = comparisons;
+    this.calls = calls;
+  }
 
   /// Fills an empty core and leaves its scope current, because `ORDER BY` needs it.
   void translate(Select.Core written, QueryCore core) {

@@ -18,12 +18,25 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /// Translates `UNION`, `INTERSECT`, `EXCEPT` and `VALUES` in the `postgres` dialect.
-record SetOperations(
-    TypedQueries queries,
-    Coercions coercions,
-    TypedComparisons comparisons,
-    SelectClauses selects,
-    QueryResults results) {
+final class SetOperations {
+  private final TypedQueries queries;
+  private final Coercions coercions;
+  private final TypedComparisons comparisons;
+  private final SelectClauses selects;
+  private final QueryResults results;
+
+  SetOperations(
+      TypedQueries queries,
+      Coercions coercions,
+      TypedComparisons comparisons,
+      SelectClauses selects,
+      QueryResults results) {
+    this.queries = queries;
+    this.coercions = coercions;
+    this.comparisons = comparisons;
+    this.selects = selects;
+    this.results = results;
+  }
 
   /// Nests each `INTERSECT` that follows another operator, because it binds more tightly in
   /// PostgreSQL.

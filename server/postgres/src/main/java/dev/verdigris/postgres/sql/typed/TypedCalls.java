@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the calls of functions, aggregates and window functions in the `postgres` dialect.
-record TypedCalls(TypedTranslator translator, Coercions coercions, TypedComparisons comparisons) {
+final class TypedCalls {
   /// SQLite's functions that also have typed overloads. They handle arguments without a type.
   private static final Set<String> ALSO_IN_SQLITE =
       words(
@@ -60,6 +60,16 @@ record TypedCalls(TypedTranslator translator, Coercions coercions, TypedComparis
 
   private static final Pattern C_FORMAT =
       Pattern.compile("(?s).*%[-+ 0#!,.\\d]*[diufeEgGxXocqQw].*");
+
+  private final TypedTranslator translator;
+  private final Coercions coercions;
+  private final TypedComparisons comparisons;
+
+  TypedCalls(TypedTranslator translator, Coercions coercions, TypedComparisons comparisons) {
+    this.translator = translator;
+    this.coercions = coercions;
+    this.comparisons = comparisons;
+  }
 
   private static Set<String> words(String text) {
     return Set.of(text.split("\\s+"));

@@ -16,7 +16,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Translates `DISTINCT ON` in the `postgres` dialect.
-record TypedDistinctOn(SelectClauses selects, TypedComparisons comparisons) {
+final class TypedDistinctOn {
+  private final SelectClauses selects;
+  private final TypedComparisons comparisons;
+
+  TypedDistinctOn(SelectClauses selects, TypedComparisons comparisons) {
+    this.selects = selects;
+    this.comparisons = comparisons;
+  }
 
   /// `ORDER BY` must list all keys of `DISTINCT ON` before any other value.
   void requireSortedByKeys(List<Expression> keys, List<Expression> sorted) {

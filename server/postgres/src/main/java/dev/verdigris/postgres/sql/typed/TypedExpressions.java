@@ -30,11 +30,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Translates the expressions of the `postgres` dialect, and resolves the type of each.
-record TypedExpressions(
-    TypedTranslator translator,
-    Coercions coercions,
-    TypedComparisons comparisons,
-    TypedCalls calls) {
+final class TypedExpressions {
   /// Functions that PostgreSQL calls without parentheses.
   private static final Set<String> BARE_FUNCTIONS =
       Set.of(
@@ -64,6 +60,22 @@ record TypedExpressions(
 
   /// The largest exponent of a numeric literal.
   private static final int EXPONENT_MAX = 1_000;
+
+  private final TypedTranslator translator;
+  private final Coercions coercions;
+  private final TypedComparisons comparisons;
+  private final TypedCalls calls;
+
+  TypedExpressions(
+      TypedTranslator translator,
+      Coercions coercions,
+      TypedComparisons comparisons,
+      TypedCalls calls) {
+    this.translator = translator;
+    this.coercions = coercions;
+    this.comparisons = comparisons;
+    this.calls = calls;
+  }
 
   static UnsupportedSqlException noOperator(String signature) {
     return new UnsupportedSqlException(
