@@ -50,6 +50,7 @@ final class JdkCall {
     if (tls != null && connection instanceof HttpsURLConnection https) {
       https.setSSLSocketFactory(tls);
     }
+    connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
     connection.setReadTimeout(request.readTimeoutMillis());
     connection.setRequestProperty("content-type", "application/json");
