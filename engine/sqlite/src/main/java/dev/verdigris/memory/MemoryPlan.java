@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// The limit is the heap, plus [#RUNTIME_BYTES], plus the rest, of which half is for SQLite's
 /// statements, a quarter for its page cache, and an eighth each for compiled SQL and network buffers.
 /// Of the heap, the catalog and the Consul API own half, and the health logs a sixteenth. The other
-/// [uses][MemoryUse] share what those three leave of three quarters. The last quarter is for replication queues, small objects
-/// and garbage collection.
+/// [uses][MemoryUse] share what those three leave of three quarters. Memory that clients have
+/// borrowed cannot be taken back, so the three owners may grow until seven eighths are reserved.
+/// The rest is for replication queues, small objects and garbage collection.
 ///
 /// The resource `memory-rules` holds the heap's size, and the thresholds for small limits.
 public final class MemoryPlan {
@@ -155,7 +156,10 @@ public final class MemoryPlan {
   synchronized long availableBytes(MemoryUse use) {
     long available = limitBytes(use) - usedBytes(use);
     return switch (use) {
-      case CATALOG, CONSUL_API, HEALTH_LOGS, STATEMENTS, NETWORK, SQL_CACHE -> available;
+      case STATEMENTS, NETWORK, SQL_CACHE -> available;
+      // Clients can delay the growth of an owner, but never make it shrink.
+      case CATALOG, CONSUL_API, HEALTH_LOGS ->
+          Math.min(available, Math.max(0, heapBytes / 8 * 7 - reservedHeapBytes));
       case REQUESTS, TRANSACTIONS, LIVE_RESULTS, LIVE_EVENTS, SESSIONS ->
           Math.min(available, heapBytes / 4 * 3 - reservedHeapBytes);
     };

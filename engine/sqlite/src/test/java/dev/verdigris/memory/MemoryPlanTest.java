@@ -2,7 +2,11 @@ package dev.verdigris.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +36,24 @@ class MemoryPlanTest {
   }
 
   @Test
-  void clientsBorrowTheUnusedShareOfTheCatalogButCannotDenyIt() {
+  void usesLeaveAnEighthOfTheHeapFreeInAnyOrder() {
+    var uses = new ArrayList<>(Stream.of(MemoryUse.values()).filter(MemoryUse::isOnHeap).toList());
+    for (int seed = 0; seed < 200; seed++) {
+      Collections.shuffle(uses, new Random(seed));
+      var sized = new MemoryPlan(256 * MIB, 1024 * MIB, null);
+      for (MemoryUse use : uses) {
+        MemoryAccount account = sized.open(use);
+        assertThat(account.tryAdd(Math.max(0, account.availableBytes()))).isTrue();
+      }
+
+      assertThat(uses.stream().mapToLong(sized::usedBytes).sum())
+          .as("%s", uses)
+          .isLessThanOrEqualTo(224 * MIB);
+    }
+  }
+
+  @Test
+  void clientsBorrowTheUnusedShareOfTheCatalogUntilItGrows() {
     assertThat(plan.open(MemoryUse.REQUESTS).tryAdd(128 * MIB)).isTrue();
     MemoryAccount transaction = plan.open(MemoryUse.TRANSACTIONS);
     assertThat(transaction.availableBytes()).isEqualTo(64 * MIB);
@@ -40,6 +61,22 @@ class MemoryPlanTest {
     assertThat(plan.open(MemoryUse.CATALOG).tryAdd(96 * MIB)).isTrue();
 
     assertThat(transaction.tryAdd(1)).isFalse();
+  }
+
+  @Test
+  void catalogKeepsItsMemoryAndCanGrowWhileClientsHoldAllOfTheirs() {
+    MemoryAccount catalog = plan.open(MemoryUse.CATALOG);
+    catalog.set(16 * MIB);
+    MemoryAccount requests = plan.open(MemoryUse.REQUESTS);
+    assertThat(requests.tryAdd(128 * MIB)).isTrue();
+    assertThat(plan.open(MemoryUse.TRANSACTIONS).tryAdd(48 * MIB)).isTrue();
+    assertThat(catalog.availableBytes()).isEqualTo(32 * MIB);
+
+    requests.add(64 * MIB); // beyond every limit
+    assertThat(catalog.availableBytes()).isZero();
+
+    requests.close();
+    assertThat(catalog.availableBytes()).isEqualTo(80 * MIB);
   }
 
   @Test
