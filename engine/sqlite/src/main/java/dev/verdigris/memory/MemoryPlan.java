@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The limit is the heap, plus [#RUNTIME_BYTES], plus the rest, of which half is for SQLite's
 /// statements, a quarter for its page cache, and an eighth each for compiled SQL and network buffers.
+/// Peer connections take what they need from the last two.
+///
 /// Of the heap, the catalog and the Consul API own half, and the health logs a sixteenth. The other
 /// [uses][MemoryUse] share what those three leave of three quarters. Memory that clients have
 /// borrowed cannot be taken back, so the three owners may grow until seven eighths are reserved.
@@ -25,6 +27,12 @@ public final class MemoryPlan {
   public static final MemoryPlan PROCESS =
       new MemoryPlan(
           Runtime.getRuntime().maxMemory(), HostMemory.limitBytes(), System.getenv(SETTING));
+
+  /// The approximate native memory of one QUIC connection.
+  public static final long PEER_CONNECTION_BYTES = 50L << 10;
+
+  /// About the most connections that one node has, in a cluster of any size.
+  private static final int PEER_CONNECTIONS_MAX = 512;
 
   /// The JVM's compiled code, class data and threads, without what the kernel can reclaim.
   private static final long RUNTIME_BYTES = 80L << 20;
@@ -73,6 +81,7 @@ public final class MemoryPlan {
       // The JVM limits direct buffers to the heap size, and Netty's pool needs some slack.
       case NETWORK -> Math.min(heapBytes / 2, nativeBytes() / 8);
       case SQL_CACHE -> nativeBytes() / 8;
+      case PEERS -> PEER_CONNECTION_BYTES * PEER_CONNECTIONS_MAX * Math.max(1, nodes.get());
     };
   }
 
@@ -156,7 +165,9 @@ public final class MemoryPlan {
   synchronized long availableBytes(MemoryUse use) {
     long available = limitBytes(use) - usedBytes(use);
     return switch (use) {
-      case STATEMENTS, NETWORK, SQL_CACHE -> available;
+      case STATEMENTS, PEERS -> available;
+      // These two only become slower when they are full.
+      case NETWORK, SQL_CACHE -> available - usedBytes(MemoryUse.PEERS) / 2;
       // Clients can delay the growth of an owner, but never make it shrink.
       case CATALOG, CONSUL_API, HEALTH_LOGS ->
           Math.min(available, Math.max(0, heapBytes / 8 * 7 - reservedHeapBytes));
@@ -178,12 +189,17 @@ public final class MemoryPlan {
     if (isSettingInvalid) {
       reasons.add(SETTING + " must be a number from 100 to " + (limitBytes >> 20));
     }
-    if (heapBytes + RUNTIME_BYTES + sqliteBytes > limitBytes) {
+    long peerBytes = usedBytes(MemoryUse.PEERS);
+    if (heapBytes + RUNTIME_BYTES + sqliteBytes + peerBytes > limitBytes) {
       reasons.add(
-          ("the heap (%d MiB), SQLite's cache and statements (%d MiB) and the JVM (%d MiB) exceed"
-                  + " the memory limit of %d MiB")
+          ("the heap (%d MiB), SQLite's cache and statements (%d MiB), peer connections (%d MiB)"
+                  + " and the JVM (%d MiB) exceed the memory limit of %d MiB")
               .formatted(
-                  heapBytes >> 20, sqliteBytes >> 20, RUNTIME_BYTES >> 20, limitBytes >> 20));
+                  heapBytes >> 20,
+                  sqliteBytes >> 20,
+                  peerBytes >> 20,
+                  RUNTIME_BYTES >> 20,
+                  limitBytes >> 20));
     }
     return reasons;
   }

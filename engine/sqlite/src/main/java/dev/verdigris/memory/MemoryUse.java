@@ -26,10 +26,12 @@ public enum MemoryUse {
   /// The buffers of responses and events that wait for a slow client.
   NETWORK,
   /// The compiled statements that connections keep for reuse.
-  SQL_CACHE;
+  SQL_CACHE,
+  /// The native state of the QUIC connections to peers. They are counted, but never denied.
+  PEERS;
 
   boolean isOnHeap() {
-    return this != STATEMENTS && this != NETWORK && this != SQL_CACHE;
+    return this != STATEMENTS && this != NETWORK && this != SQL_CACHE && this != PEERS;
   }
 
   public String label() {

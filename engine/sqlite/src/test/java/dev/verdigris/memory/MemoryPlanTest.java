@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class MemoryPlanTest {
   @CsvSource({"192, 64", "256, 85", "512, 128", "1024, 256", "24576, 6144"})
   void allUsesTogetherStayWithinTheHeapAndTheLimit(long limitMib, long heapMib) {
     var sized = new MemoryPlan(heapMib * MIB, 0, Long.toString(limitMib));
-    for (MemoryUse use : MemoryUse.values()) {
+    for (MemoryUse use : EnumSet.complementOf(EnumSet.of(MemoryUse.PEERS))) {
       MemoryAccount account = sized.open(use);
       assertThat(account.tryAdd(account.availableBytes())).isTrue();
       assertThat(account.tryAdd(1)).isFalse();
@@ -77,6 +78,31 @@ class MemoryPlanTest {
 
     requests.close();
     assertThat(catalog.availableBytes()).isEqualTo(80 * MIB);
+  }
+
+  @Test
+  void peerConnectionsTakeTheirMemoryFromNetworkBuffersAndCachedStatements() {
+    var sized = new MemoryPlan(128 * MIB, 0, "512");
+
+    sized.open(MemoryUse.PEERS).set(512 * MemoryPlan.PEER_CONNECTION_BYTES);
+
+    assertThat(sized.availableBytes(MemoryUse.PEERS)).isZero();
+    assertThat(sized.availableBytes(MemoryUse.NETWORK) + sized.availableBytes(MemoryUse.SQL_CACHE))
+        .isEqualTo((38 + 38 - 25) * MIB);
+    assertThat(sized.availableBytes(MemoryUse.STATEMENTS)).isEqualTo(128 * MIB);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192, 64, 245, 0", "192, 64, 246, 1", "256, 85, 512, 1", "288, 96, 512, 0"})
+  void reportsPeerConnectionsThatDoNotFit(
+      String limitMib, long heapMib, int connections, int mismatches) {
+    var sized = new MemoryPlan(heapMib * MIB, 0, limitMib);
+
+    sized.open(MemoryUse.PEERS).set(connections * MemoryPlan.PEER_CONNECTION_BYTES);
+
+    assertThat(sized.mismatches(sized.limitBytes(MemoryUse.STATEMENTS) + sized.pageCacheBytes()))
+        .hasSize(mismatches)
+        .allMatch(reason -> reason.contains("peer connections"));
   }
 
   @Test

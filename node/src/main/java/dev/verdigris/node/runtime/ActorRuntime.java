@@ -2,7 +2,9 @@ package dev.verdigris.node.runtime;
 
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.memory.MemoryPlan;
+import dev.verdigris.memory.MemoryUse;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
@@ -87,6 +89,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final Duration HEALTH_POLL_PERIOD = PauseDetector.TICK_PERIOD;
   private static final Duration ROW_SIZE_PERIOD = Duration.ofSeconds(2);
+  private static final Duration CONNECTION_COUNT_PERIOD = Duration.ofSeconds(2);
 
   private final Termination termination = new Termination();
   private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
@@ -282,9 +285,22 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     var rowSizes = new RowSizePolicy(this, largeRows, this::memberIds);
     resources.add(
         "row sizes", scheduler.repeat("row-sizes", Duration.ZERO, ROW_SIZE_PERIOD, rowSizes::poll));
+    countPeerConnections();
     clock.pauses().start(() -> new SecureRandom().nextLong());
     resources.add(
         "health monitor", healthMonitor.start(scheduler, HEALTH_POLL_PERIOD, clock.pauses()::tick));
+  }
+
+  private void countPeerConnections() {
+    MemoryAccount memory =
+        resources.add("connection memory", MemoryPlan.PROCESS.open(MemoryUse.PEERS));
+    Runnable count =
+        () -> {
+          TransportStats stats = transport.stats();
+          memory.set(
+              (stats.openOutgoing() + stats.openInbound()) * MemoryPlan.PEER_CONNECTION_BYTES);
+        };
+    resources.add("connection count", scheduler.repeatInline(CONNECTION_COUNT_PERIOD, count));
   }
 
   private Set<String> memberIds() {

@@ -80,6 +80,7 @@ const MEMORY_USES = {
   sessions: "PostgreSQL sessions and templates",
   statements: "SQLite statements",
   network: "Unsent network buffers",
+  peers: "Peer connections",
 };
 
 /** @type {import("./widgets.js").Column<MemoryUse>[]} */
