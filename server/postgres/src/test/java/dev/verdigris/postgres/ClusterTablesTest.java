@@ -19,6 +19,22 @@ class ClusterTablesTest {
     node.close();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "CREATE TABLE note (id INTEGER PRIMARY KEY), C CREATE TABLE",
+    "CREATE TABLE note AS SELECT 1 AS id, C CREATE TABLE AS"
+  })
+  void warnsOfLocalTableIfDdlDoesNotReplicate(String sql, String completion) {
+    try (WireClient client = WireClient.logIn(node.port(), "admin");
+        WireClient writer = WireClient.logIn(node.port(), "write")) {
+      assertThat(writer.query(sql)).containsExactly("E 42501", "Z I");
+
+      assertThat(client.query(sql)).containsExactly("N 01000", completion, "Z I");
+
+      assertThat(client.query("SELECT max(id) FROM note")).contains("C SELECT 1");
+    }
+  }
+
   @Test
   void createsReplicatedTablesWithPostgresTypes() {
     node.store().setDdlMode(Deadline.NONE, Ddl.CLUSTER);

@@ -12,6 +12,7 @@ import dev.verdigris.postgres.sql.command.Dialect;
 import dev.verdigris.postgres.sql.command.PostgresCommand;
 import dev.verdigris.postgres.sql.command.PostgresCommand.Run;
 import dev.verdigris.postgres.sql.command.PostgresCommand.Script;
+import dev.verdigris.postgres.sql.pipeline.Tags;
 import dev.verdigris.postgres.transaction.Transaction;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
@@ -198,8 +199,7 @@ final class Commands {
       try (var portal = new Portal(step, List.of(), Formats.TEXT, null)) {
         Execution execution = start(portal, isOnlyStatement && steps.size() == 1);
         portal.start(execution);
-        if (script.tag().equals("SELECT")
-            && execution.tag().startsWith("INSERT")) { // CREATE TABLE AS
+        if (script.tag().equals(Tags.CREATE_TABLE_AS) && execution.tag().startsWith("INSERT")) {
           tag = execution.tag().replace("INSERT 0", "SELECT");
         }
       } catch (PgException failure) {

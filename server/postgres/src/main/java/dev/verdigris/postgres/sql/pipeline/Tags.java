@@ -13,6 +13,9 @@ import dev.verdigris.sql.Update;
 ///
 /// Sources: postgresql.org/docs/current/protocol-message-formats.html, `CommandComplete`.
 public final class Tags {
+  /// PostgreSQL sends `SELECT` and the number of rows instead, if it knows that number.
+  public static final String CREATE_TABLE_AS = "CREATE TABLE AS";
+
   private Tags() {}
 
   public static String of(Command command) {
@@ -22,7 +25,7 @@ public final class Tags {
       case Insert _ -> "INSERT";
       case Update _ -> "UPDATE";
       case Delete _ -> "DELETE";
-      case CreateTable table -> table.select() == null ? "CREATE TABLE" : "SELECT";
+      case CreateTable table -> table.select() == null ? "CREATE TABLE" : CREATE_TABLE_AS;
       case Command.CreateVirtualTable _ -> "CREATE TABLE";
       case Command.CreateIndex _ -> "CREATE INDEX";
       case Command.CreateView _ -> "CREATE VIEW";
