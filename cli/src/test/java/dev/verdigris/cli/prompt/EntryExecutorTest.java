@@ -63,6 +63,13 @@ class EntryExecutorTest {
   }
 
   @Test
+  void newTableCausesANoteThatItDoesNotReplicate() {
+    assertThat(execute("CREATE TABLE scratch (id INTEGER PRIMARY KEY); DROP TABLE scratch;"))
+        .startsWith("Note: table scratch and its rows exist only on this node")
+        .contains("db.schema_paths", "verdigris reload");
+  }
+
+  @Test
   void helpListsEveryCommand() {
     assertThat(execute("help")).contains(".tables", ".schema", ".format", ".help", ".quit");
   }

@@ -87,6 +87,17 @@ class SqlCommandsTest {
   }
 
   @Test
+  void execWarnsThatANewTableDoesNotReplicate() {
+    String sql = "CREATE TABLE scratch (id INTEGER PRIMARY KEY); DROP TABLE scratch";
+
+    assertThat(cli.execute(withApiAddress("exec", sql))).isZero();
+
+    assertThat(cli.err())
+        .contains("table scratch and its rows exist only on this node")
+        .contains("db.schema_paths", "verdigris reload");
+  }
+
+  @Test
   void execLoadsUnmodifiedSqliteDump(@TempDir Path directory) throws IOException {
     Path dump =
         Files.writeString(

@@ -345,17 +345,7 @@ public final class ClientSqlAuthorizer implements Authorizer {
       case CREATE_TABLE, CREATE_VIRTUAL_TABLE ->
           replicated != null && replicated.contains(name)
               ? null
-              : "table "
-                  + name
-                  + " and its rows exist only on this node"
-                  + (!allowsClusterDdl()
-                      ? "; to replicate it, define it in the schema files of all nodes and run"
-                          + " `verdigris reload`, or create it with db.ddl = \"cluster\" on all"
-                          + " nodes"
-                      : action == Action.CREATE_TABLE
-                          ? "; to replicate it, add a primary key with ALTER TABLE … ADD PRIMARY"
-                              + " KEY (…)"
-                          : "");
+              : "table " + name + " and its rows exist only on this node; " + remedyFor(action);
       case CREATE_VIEW ->
           "view " + name + " exists only on this node; create it on each node that needs it";
       case CREATE_TRIGGER ->
@@ -364,6 +354,20 @@ public final class ClientSqlAuthorizer implements Authorizer {
               + " exists only on this node; its writes to replicated tables are replicated";
       default -> null;
     };
+  }
+
+  /// Returns how to get a local table onto the other nodes.
+  private String remedyFor(Action creation) {
+    if (creation == Action.CREATE_VIRTUAL_TABLE) {
+      return "virtual tables do not replicate, so create it on each node that needs it";
+    } else if (allowsClusterDdl()) {
+      // With IF NOT EXISTS, the table can be one with a key that was created in the local mode.
+      return "to replicate it, add a primary key with ALTER TABLE … ADD PRIMARY KEY (…) or, if it"
+          + " has one, rename the table, create it again and copy the rows";
+    }
+    return "to replicate it with its rows, define it with a primary key in a file of"
+        + " db.schema_paths on every node, and run `verdigris reload` there; to replicate the"
+        + " tables that you create later, set db.ddl = \"cluster\" on every node";
   }
 
   private boolean needsClocks(

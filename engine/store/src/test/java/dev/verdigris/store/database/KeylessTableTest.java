@@ -36,6 +36,36 @@ class KeylessTableTest {
   }
 
   @Test
+  void noticeForVirtualTableDoesNotAdviseReplicatingIt() {
+    a.setDdlMode(Ddl.LOCAL);
+    assertThat(run(a, "CREATE VIRTUAL TABLE words USING fts5(text)"))
+        .singleElement()
+        .asString()
+        .endsWith("virtual tables do not replicate, so create it on each node that needs it");
+  }
+
+  @Test
+  void localTableWithPrimaryKeyReplicatesByTheAdviceOfItsNotices() {
+    String create = "CREATE TABLE IF NOT EXISTS t(id INTEGER PRIMARY KEY)";
+    a.setDdlMode(Ddl.LOCAL);
+    assertThat(run(a, create, "INSERT INTO t VALUES (7)"))
+        .singleElement()
+        .asString()
+        .contains("to replicate the tables that you create later, set db.ddl = \"cluster\"");
+    a.setDdlMode(Ddl.CLUSTER);
+    assertThat(run(a, create))
+        .singleElement()
+        .asString()
+        .endsWith("if it has one, rename the table, create it again and copy the rows");
+
+    assertThat(run(a, "ALTER TABLE t RENAME TO old", create, "INSERT INTO t SELECT * FROM old"))
+        .isEmpty();
+
+    group.syncAll();
+    assertThat(text(b, "SELECT id FROM t")).isEqualTo("7");
+  }
+
+  @Test
   void tableIsLocalUntilItGetsPrimaryKeyAndThenReplicatesItsRows() {
     assertThat(run(a, "CREATE TABLE t(id integer NOT NULL, name TEXT, n INT DEFAULT 4)"))
         .singleElement()
