@@ -43,8 +43,30 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: testing/discovery/go/go.mod
+          cache: false # The steps run as root, which has its own caches.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: rustup toolchain install 1.95 --profile minimal --component rustfmt && rustup default 1.95
       - uses: mamba-org/setup-micromamba@v2
+      # Ubuntu 24.04 has PostgreSQL 16, whose results differ from those of the reference version, and
+      # a bubblewrap without overlays. PostgreSQL runs as another user, so it is not in a home directory.
+      - name: Install PostgreSQL 15 and bubblewrap 0.11
+        if: contains(fromJSON('["postgres", "differential", "runbooks"]'), matrix.step)
+        run: |
+          sudo env "PATH=$PATH" micromamba create --quiet --yes --prefix /opt/ci-tools \
+            --channel conda-forge postgresql=15 bubblewrap=0.11
+          sudo ln -s /opt/ci-tools/bin/{bwrap,pg_dump,pgbench,postgres,psql} /usr/local/bin
+          echo POSTGRES_BIN=/opt/ci-tools/bin >>"$GITHUB_ENV"
       # As root, because steps install Debian packages and create network namespaces.
-      - run: sudo --preserve-env=CI,JAVA_HOME env "PATH=$PATH" .ci/run "$STEP"
+      - run: >-
+          sudo --preserve-env=CI,JAVA_HOME,POSTGRES_BIN
+          env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" .ci/run "$STEP"
         env:
           STEP: ${{ matrix.step }}

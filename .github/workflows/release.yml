@@ -25,7 +25,13 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: sudo --preserve-env=CI testing/postgres/debian-packages bubblewrap dpkg-dev python3-venv umoci unzip
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: sudo --preserve-env=CI testing/postgres/debian-packages bubblewrap dpkg-dev umoci unzip
       - run: build/release
       # As root, because Ubuntu restricts the user namespaces that bubblewrap needs.
       - run: sudo --preserve-env=JAVA_HOME env "PATH=$PATH" build/try-release
