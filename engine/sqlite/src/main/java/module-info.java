@@ -4,6 +4,7 @@ module dev.verdigris.sqlite {
   requires java.sql;
   requires jdk.management;
   requires org.xerial.sqlitejdbc;
+  requires transitive tools.jackson.core;
   requires static org.jspecify;
 
   exports dev.verdigris.json;

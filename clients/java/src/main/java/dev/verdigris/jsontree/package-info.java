@@ -1,4 +1,4 @@
-/// Reads JSON into maps, lists and scalars. The client, the admin socket and Consul sync share
+/// Reads JSON into maps, lists and scalars. The client and the command line share
 /// [dev.verdigris.jsontree.JsonTree], which has no state. This package is not part of the client's
 /// supported API.
 @NullMarked

@@ -1,7 +1,7 @@
 package dev.verdigris.admin;
 
 import dev.verdigris.client.AdminClient;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ public interface AdminRequest {
 
   /// Returns the JSON text that a client sends.
   default String encode() {
-    return JsonTree.toText(toJson());
+    return JsonTrees.toText(toJson());
   }
 
   /// Sends this request and returns the values of the reply. Lines for the operator are discarded.

@@ -1,6 +1,6 @@
 package dev.verdigris.admin;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.unix.SocketPath;
@@ -221,7 +221,7 @@ public final class AdminSocket implements AutoCloseable {
   /// that unknown keys are ignored.
   private static List<Object> parse(byte[] frame) {
     try {
-      return switch (JsonTree.parse(frame)) {
+      return switch (JsonTrees.parseFirst(frame)) {
         case String name -> List.of(name);
         case Map<?, ?> groups ->
             groups.entrySet().stream()
@@ -324,7 +324,7 @@ public final class AdminSocket implements AutoCloseable {
   }
 
   private static void writeFrame(SocketChannel client, Object value) throws IOException {
-    byte[] json = JsonTree.toText(value).getBytes(StandardCharsets.UTF_8);
+    byte[] json = JsonTrees.toText(value).getBytes(StandardCharsets.UTF_8);
     ByteBuffer frame =
         ByteBuffer.allocate(Integer.BYTES + json.length).putInt(json.length).put(json).flip();
     while (frame.hasRemaining()) {

@@ -2,7 +2,7 @@ package dev.verdigris.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import java.nio.charset.StandardCharsets;
@@ -21,12 +21,12 @@ class AdminProtocolTest {
   private static final String ACTOR = "01020304-0506-4708-890a-0b0c0d0e0f10";
 
   private static Object parse(String text) {
-    return Objects.requireNonNull(JsonTree.parse(text.getBytes(StandardCharsets.UTF_8)));
+    return Objects.requireNonNull(JsonTrees.parseFirst(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static Object transmit(Object json) {
     return Objects.requireNonNull(
-        JsonTree.parse(JsonTree.toText(json).getBytes(StandardCharsets.UTF_8)));
+        JsonTrees.parseFirst(JsonTrees.toText(json).getBytes(StandardCharsets.UTF_8)));
   }
 
   private static void assertWireForm(AdminCommand command, String singleQuoted) {

@@ -3,7 +3,7 @@ package dev.verdigris.bridge;
 import dev.verdigris.client.Statement;
 import dev.verdigris.discovery.bridge.Breaker;
 import dev.verdigris.discovery.bridge.Row;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.schema.SchemaText;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -33,7 +33,7 @@ record BreakerRow(Cluster global, BridgeConfig.Query query, String region)
         "SELECT state, reason, discarded, released, (SELECT max(released) FROM bridge_breakers"
             + " WHERE target IN (SELECT value FROM json_each(?)))"
             + " FROM bridge_breakers WHERE region = ? AND bridge = ?",
-        JsonTree.toText(query.isUp() ? List.of() : query.reads(region)),
+        JsonTrees.toText(query.isUp() ? List.of() : query.reads(region)),
         region,
         query.name());
   }

@@ -10,7 +10,7 @@ import dev.verdigris.client.TransactionOptions;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.component.SslContexts;
 import dev.verdigris.discovery.bridge.Row;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -68,7 +68,7 @@ final class Cluster {
   /// @throws IOException if the node does not respond or has not caught up
   Health probe() throws IOException {
     byte[] body = request("/v1/health?failure_status=200", null);
-    Object health = JsonFields.at(JsonTree.parse(body), "response");
+    Object health = JsonFields.at(JsonTrees.parseFirst(body), "response");
     String exportProblem = "";
     for (var problem : JsonFields.objects(JsonFields.at(health, "problems"))) {
       String code = JsonFields.text(problem, "code");

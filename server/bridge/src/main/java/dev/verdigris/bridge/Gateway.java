@@ -8,7 +8,7 @@ import dev.verdigris.discovery.bridge.Coordinator.Status;
 import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.discovery.bridge.Reconciler;
 import dev.verdigris.discovery.bridge.Row;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.runtime.NodeContext;
 import java.io.IOException;
@@ -182,6 +182,6 @@ final class Gateway implements Runnable {
               "writes", each.query.writes(config.region()));
       described.put(each.query.name(), new TreeMap<>(fields));
     }
-    return JsonTree.toText(described);
+    return JsonTrees.toText(described);
   }
 }

@@ -1,7 +1,7 @@
 package dev.verdigris.console;
 
 import dev.verdigris.component.WebRoute.Response;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +18,10 @@ final class Responses {
   /// @param value consists of maps, lists, strings, numbers, booleans and null
   static Response json(Object value) {
     return of(
-        200, "application/json", JsonTree.toText(value).getBytes(StandardCharsets.UTF_8), Map.of());
+        200,
+        "application/json",
+        JsonTrees.toText(value).getBytes(StandardCharsets.UTF_8),
+        Map.of());
   }
 
   static Response error(int status, String message) {

@@ -7,7 +7,7 @@ import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.client.Statement;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -120,7 +120,7 @@ public final class CatalogPublisher {
       names.add(key.node);
       String hash =
           UUID.nameUUIDFromBytes(
-                  JsonTree.toText(List.of(host, row)).getBytes(StandardCharsets.UTF_8))
+                  JsonTrees.toText(List.of(host, row)).getBytes(StandardCharsets.UTF_8))
               .toString();
       if (!hash.equals(published.remove(key))) {
         Map<String, @Nullable Object> request = entries(host);

@@ -1,6 +1,6 @@
 package dev.verdigris.consul;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -67,7 +67,7 @@ public final class ConsulHttp {
   }
 
   public @Nullable Object get(String path) throws IOException {
-    return exchange("GET", path, new byte[0], JsonTree::read);
+    return exchange("GET", path, new byte[0], JsonTrees::read);
   }
 
   /// Does the same as [#get], but returns null for status 404.
@@ -93,7 +93,7 @@ public final class ConsulHttp {
           in -> {
             isReading.set(true);
             while (in.nextToken() != JsonToken.END_ARRAY) {
-              sink.accept(JsonTree.read(in));
+              sink.accept(JsonTrees.read(in));
             }
             return null;
           });
@@ -111,9 +111,9 @@ public final class ConsulHttp {
         switch (body) {
           case null -> new byte[0];
           case byte[] bytes -> bytes;
-          default -> JsonTree.toText(body).getBytes(StandardCharsets.UTF_8);
+          default -> JsonTrees.toText(body).getBytes(StandardCharsets.UTF_8);
         };
-    return exchange(method, path, content, JsonTree::read);
+    return exchange(method, path, content, JsonTrees::read);
   }
 
   public void put(String path, @Nullable Object body) throws IOException {

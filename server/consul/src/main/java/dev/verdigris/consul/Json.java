@@ -1,6 +1,6 @@
 package dev.verdigris.consul;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ final class Json {
   /// @throws IOException if the input is not exactly one complete JSON value
   static @Nullable Object parse(byte[] json) throws IOException {
     try {
-      return JsonTree.parse(json);
+      return JsonTrees.parseFirst(json);
     } catch (JacksonException malformed) {
       throw new IOException("not JSON: " + malformed.getOriginalMessage(), malformed);
     }

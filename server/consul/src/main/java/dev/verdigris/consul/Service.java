@@ -1,6 +1,6 @@
 package dev.verdigris.consul;
 
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -66,7 +66,7 @@ record Service(
     Service plain = of(id, json);
     var meta = new TreeMap<>(plain.meta);
     if (!details.isEmpty()) {
-      meta.put("consul-details", JsonTree.toText(details));
+      meta.put("consul-details", JsonTrees.toText(details));
     }
     return new Service(id, plain.name, plain.tags, meta, plain.port, plain.address);
   }
@@ -81,7 +81,7 @@ record Service(
 
   @Override
   public List<Object> values() {
-    return List.of(name, JsonTree.toText(tags), JsonTree.toText(meta), (long) port, address);
+    return List.of(name, JsonTrees.toText(tags), JsonTrees.toText(meta), (long) port, address);
   }
 
   @Override

@@ -4,7 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.json.JsonTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -413,7 +413,7 @@ final class FakeConsul implements AutoCloseable {
       case List<?> list ->
           list.stream().map(FakeConsul::toJson).collect(Collectors.joining(",", "[", "]"));
       case String one -> {
-        String list = JsonTree.toText(new ArrayList<>(List.of(one)));
+        String list = JsonTrees.toText(new ArrayList<>(List.of(one)));
         yield list.substring(1, list.length() - 1);
       }
       case null -> "null";

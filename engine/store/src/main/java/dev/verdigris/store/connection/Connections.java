@@ -2,10 +2,10 @@ package dev.verdigris.store.connection;
 
 import dev.verdigris.crr.tables.CrsqliteFunctions;
 import dev.verdigris.crr.versions.ViewFunctions;
+import dev.verdigris.json.JsonContains;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.GenerateSeries;
-import dev.verdigris.sqlite.JsonContains;
 import dev.verdigris.sqlite.Limit;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Setting;

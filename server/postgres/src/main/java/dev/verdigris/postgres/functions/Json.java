@@ -1,12 +1,11 @@
 package dev.verdigris.postgres.functions;
 
 import dev.verdigris.json.JsonBytes;
+import dev.verdigris.json.JsonText;
 import dev.verdigris.json.RealText;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sqlite.Arguments;
 import dev.verdigris.sqlite.FunctionResult;
-import dev.verdigris.sqlite.JsonText;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ final class Json {
   static @Nullable Object value(Arguments arguments, int index) {
     return switch (arguments.type(index)) {
       case NULL -> null;
-      case INTEGER -> BigInteger.valueOf(arguments.longAt(index));
+      case INTEGER -> arguments.longAt(index);
       case FLOAT -> arguments.doubleAt(index);
       case TEXT, BLOB -> arguments.textAt(index);
     };
@@ -51,8 +50,7 @@ final class Json {
     switch (value) {
       case null -> result.setNull();
       case Boolean flag -> result.setLong(flag ? 1 : 0);
-      case BigInteger number when number.bitLength() < Long.SIZE ->
-          result.setLong(number.longValue());
+      case Long number -> result.setLong(number);
       case Number number -> result.setDouble(number.doubleValue());
       case String text -> result.setText(text);
       default -> result.setText(text(value));

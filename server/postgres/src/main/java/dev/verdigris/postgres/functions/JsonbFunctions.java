@@ -2,8 +2,8 @@ package dev.verdigris.postgres.functions;
 
 import static dev.verdigris.postgres.functions.Registrar.string;
 
+import dev.verdigris.json.JsonText;
 import dev.verdigris.sqlite.Arguments;
-import dev.verdigris.sqlite.JsonText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

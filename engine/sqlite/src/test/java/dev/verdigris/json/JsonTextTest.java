@@ -1,4 +1,4 @@
-package dev.verdigris.sqlite;
+package dev.verdigris.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -14,8 +14,7 @@ class JsonTextTest {
   @Test
   void parsesEveryTypeAndKeepsTheLastValueOfARepeatedKey() {
     assertThat(JsonText.parse(" {\"a\": 1, \"a\" : [-2, -0.0, 1E2, true, null, \"\\u00e9\\n\"]} "))
-        .isEqualTo(
-            Map.of("a", Arrays.asList(BigInteger.valueOf(-2), 0.0, 100.0, true, null, "é\n")));
+        .isEqualTo(Map.of("a", Arrays.asList(-2L, 0.0, 100.0, true, null, "é\n")));
   }
 
   @ParameterizedTest
@@ -24,20 +23,33 @@ class JsonTextTest {
       quoteCharacter = '`',
       textBlock =
           """
-          [1,     | 3: unexpected end of input
-          "a      | 2: unexpected end of input
-          01      | 1: trailing characters
-          [1 2]   | 3: ']' was expected
-          {a:1}   | 1: '"' was expected
-          [tru]   | 1: a value was expected
-          1.e2    | 2: a value was expected
-          "\\x"   | 3: unknown escape
-          "\\u0g" | 4: bad \\u escape
+          [1,     | 3: Unexpected end-of-input
+          "a      | 2: Unexpected end-of-input
+          01      | 1: Invalid numeric value
+          1 2     | 2: more text follows the first value
+          [1 2]   | 3: Unexpected character ('2'
+          {a:1}   | 1: Unexpected character ('a'
+          [tru]   | 1: Unrecognized token 'tru'
+          1.e2    | 1: Unexpected character ('e'
+          "\\x"   | 2: Unrecognized character escape
+          "\\u0g" | 4: Unexpected character ('g'
           """)
   void reportsPositionAndReasonOfMalformedText(String text, String expected) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JsonText.parse(text))
-        .withMessage("malformed JSON at character " + expected);
+        .withMessageStartingWith("malformed JSON at character " + expected);
+  }
+
+  @Test
+  void integerIsABigIntegerOnlyBeyond64Bits() {
+    assertThat(JsonText.parse("9223372036854775807")).isEqualTo(Long.MAX_VALUE);
+    assertThat(JsonText.parse("9223372036854775808")).isEqualTo(BigInteger.ONE.shiftLeft(63));
+  }
+
+  @Test
+  void acceptsAKeyOfAnyLength() {
+    String key = "k".repeat(100_000);
+    assertThat(JsonText.parse("{\"" + key + "\": 1}")).isEqualTo(Map.of(key, 1L));
   }
 
   @Test
@@ -48,9 +60,9 @@ class JsonTextTest {
     assertThat(JsonText.parse(longest)).hasToString(longest);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JsonText.parse("[" + deepest + "]"))
-        .withMessageEndingWith("nested too deep");
+        .withMessageEndingWith("nesting depth (129) exceeds the maximum allowed (128)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JsonText.parse(longest + "1"))
-        .withMessageEndingWith("the number is too long");
+        .withMessageEndingWith("length (1001) exceeds the maximum allowed (1000)");
   }
 }

@@ -1,5 +1,8 @@
-package dev.verdigris.sqlite;
+package dev.verdigris.json;
 
+import dev.verdigris.sqlite.Arguments;
+import dev.verdigris.sqlite.FunctionResult;
+import dev.verdigris.sqlite.ScalarFunction;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
