@@ -28,7 +28,7 @@ public class PreparedStatements implements AutoCloseable {
 
   public PreparedStatements(Connection connection, int statementsMax) {
     this.connection = connection;
-    cache = connection.newCache(statementsMax, BYTES_GUARANTEED, BYTES_MAX);
+    cache = connection.compiler.newCache(statementsMax, BYTES_GUARANTEED, BYTES_MAX);
   }
 
   public Connection connection() {
@@ -89,6 +89,6 @@ public class PreparedStatements implements AutoCloseable {
 
   @Override
   public void close() {
-    connection.release(cache);
+    connection.compiler.release(cache);
   }
 }

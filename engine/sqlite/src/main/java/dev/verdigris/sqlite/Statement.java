@@ -97,7 +97,7 @@ public final class Statement implements AutoCloseable {
   public String expandedSql() {
     String expanded = Native.expandedSql(requireOpen());
     if (expanded == null) {
-      throw connection.failure(ResultCode.TOOBIG);
+      throw connection.errors.failure(ResultCode.TOOBIG);
     }
     return expanded;
   }
@@ -212,17 +212,17 @@ public final class Statement implements AutoCloseable {
         nullParameters.fill(
             (parameter, value) -> check(Native.bindLong(statement, parameter, value)));
       }
-      executionId = connection.beginExecution();
+      executionId = connection.executions.begin();
     }
     state = State.RUNNING; // a function called from here must not touch this statement
-    long outer = connection.enterExecution(executionId);
+    long outer = connection.executions.enter(executionId);
     int valueBytesMax = valueBytesMax();
-    int replacedLimit = valueBytesMax == 0 ? 0 : connection.lowerValueLimit(valueBytesMax);
+    int replacedLimit = valueBytesMax == 0 ? 0 : connection.handle.lowerValueLimit(valueBytesMax);
     int result = Native.step(statement);
     if (replacedLimit != 0) {
-      connection.restoreValueLimit(replacedLimit);
+      connection.handle.restoreValueLimit(replacedLimit);
     }
-    connection.enterExecution(outer);
+    connection.executions.enter(outer);
     if (first && (result == ResultCode.ROW || columnCount > 0)) {
       columnCount = Native.columnCount(statement); // a schema change may have recompiled it
     }
@@ -234,8 +234,8 @@ public final class Statement implements AutoCloseable {
     if (result == ResultCode.DONE) {
       return false;
     }
-    connection.failed(executionId, !Native.isReadOnly(statement));
-    SqliteException failure = connection.failure(result);
+    connection.executions.reportFailure(executionId, !Native.isReadOnly(statement));
+    SqliteException failure = connection.errors.failure(result);
     reset();
     throw replacedLimit != 0 && failure.code() == ResultCode.TOOBIG
         ? ValueBudget.exceeded(valueBytesMax)
@@ -293,7 +293,7 @@ public final class Statement implements AutoCloseable {
   public String columnName(int column) {
     String name = Native.columnName(requireOpen(), Objects.checkIndex(column, columnCount));
     if (name == null) {
-      throw connection.failure(ResultCode.NOMEM);
+      throw connection.errors.failure(ResultCode.NOMEM);
     }
     return name;
   }
@@ -420,7 +420,7 @@ public final class Statement implements AutoCloseable {
       reset();
       clearBindings();
       handle = 0;
-      connection.returnToCache(this);
+      connection.compiler.returnToCache(this);
     } else {
       free();
     }
@@ -442,7 +442,7 @@ public final class Statement implements AutoCloseable {
     if (!isFreed) {
       isFreed = true;
       handle = 0;
-      connection.release(this);
+      connection.compiler.release(this);
       Native.finalizeStatement(compiled);
     }
   }
@@ -480,7 +480,7 @@ public final class Statement implements AutoCloseable {
   /// SQLite also returns a null pointer when it runs out of memory.
   private void requireNull(int column) {
     if (!columnIsNull(column)) {
-      throw connection.failure(ResultCode.NOMEM);
+      throw connection.errors.failure(ResultCode.NOMEM);
     }
   }
 
@@ -495,7 +495,7 @@ public final class Statement implements AutoCloseable {
 
   private void check(int result) {
     if (result != ResultCode.OK) {
-      throw connection.failure(result);
+      throw connection.errors.failure(result);
     }
   }
 }
