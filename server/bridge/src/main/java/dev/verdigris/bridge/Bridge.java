@@ -5,6 +5,7 @@ import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.Subscription;
 import dev.verdigris.component.Component;
+import dev.verdigris.discovery.bridge.BridgeState;
 import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.discovery.bridge.Reconciler;
 import dev.verdigris.discovery.bridge.Reconciler.Status;
@@ -59,7 +60,7 @@ final class Bridge implements Runnable {
             new Run(view, resources).loop();
           } catch (RuntimeException failure) {
             String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-            report(new Status("failing", reason, 0, List.of(), List.of()));
+            report(new Status(BridgeState.FAILING, reason, 0, List.of(), List.of()));
           }
         }
         Thread.sleep(view == null ? 100 : 1_000);
@@ -71,7 +72,7 @@ final class Bridge implements Runnable {
 
   Optional<NodeProblem> problem() {
     Status last = status;
-    boolean isPaused = last.state().equals("paused");
+    boolean isPaused = last.state() == BridgeState.PAUSED;
     String message = "the bridge " + query.name() + (isPaused ? " is paused: " : " fails: ");
     ProblemCode code = isPaused ? ProblemCode.BRIDGE_PAUSED : ProblemCode.BRIDGE_FAILING;
     var problem = new NodeProblem(code, since, message + last.reason());
@@ -105,8 +106,7 @@ final class Bridge implements Runnable {
       Gateway.Clusters clusters = gateway.clusters();
       from = query.isUp() ? clusters.regional() : clusters.global();
       to = query.isUp() ? clusters.global() : clusters.regional();
-      query.checkNoCycle(view, /* isRunning= */ false);
-      checkNoViews();
+      Cycles.checkBeforeStart(query, view, from);
       select =
           query.isExport()
               ? Statement.of(query.sql(), view.self().node())
@@ -130,17 +130,6 @@ final class Bridge implements Runnable {
               follow(resources, rows, reconciler::onSource);
             }
           });
-    }
-
-    /// A view could hide a cycle.
-    private void checkNoViews() {
-      String sql = "SELECT lower(name) FROM sqlite_schema WHERE type = 'view'";
-      for (Row view : from.query(Statement.of(sql))) {
-        String name = view.text(0);
-        if (query.reads("").contains(":" + name) && !name.startsWith("discovery_")) {
-          throw new IllegalStateException("the query reads the view " + name + "; inline it");
-        }
-      }
     }
 
     private void follow(
@@ -210,7 +199,7 @@ final class Bridge implements Runnable {
           return;
         }
         if (!view.all().equals(checked.all())) {
-          query.checkNoCycle(view, /* isRunning= */ true);
+          Cycles.checkWhileRunning(query, view);
         }
         checked = view;
         gateway.checkSource(query);
@@ -222,7 +211,7 @@ final class Bridge implements Runnable {
               case LATER -> 100;
               case RESTART -> -1;
             };
-        if (!reconciler.status().state().equals("starting")) {
+        if (reconciler.status().state() != BridgeState.STARTING) {
           report(reconciler.status());
         }
       }

@@ -7,6 +7,7 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.discovery.bridge.BridgeState;
 import dev.verdigris.discovery.bridge.Coordinator;
 import dev.verdigris.discovery.bridge.Reconciler;
 import dev.verdigris.discovery.bridge.Row;
@@ -133,7 +134,9 @@ final class BridgeComponent implements Component<BridgeConfig> {
             .orElseThrow(
                 () -> new IllegalArgumentException("there is no bridge " + request.name()));
     Reconciler.Status status = bridge.status;
-    if (gateway.view() == null || status.state().matches("starting|failing")) {
+    if (gateway.view() == null
+        || status.state() == BridgeState.STARTING
+        || status.state() == BridgeState.FAILING) {
       throw new IllegalStateException("the bridge is not running here; see `bridge status`");
     } else if (request.action().equals("held")) {
       for (RowChange each : status.held()) {
@@ -148,7 +151,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
       replies.log("released " + status.held().size() + " changes");
     } else if (request.action().equals("discard")) {
       List<Row> keys = RowChange.keys(status.held(), change -> !change.isUpdate());
-      breaker(bridge).resume(keys, status.state());
+      breaker(bridge).resume(keys, status.state().toString());
       replies.log("discarded " + keys.size() + " insertions and deletions");
     } else {
       throw new IllegalArgumentException("unknown action " + request.action());
@@ -159,7 +162,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
     Coordinator.Status status = gateway.status;
     return Map.of(
         "region", gateway.config.region(),
-        "state", status.state(),
+        "state", status.state().toString(),
         "reason", status.reason(),
         "regions",
             status.regions().stream()
@@ -174,7 +177,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
         "name", bridge.query.name(),
         "direction", bridge.query.isUp() ? "up" : "down",
         "table", bridge.query.table(),
-        "status", status.state(),
+        "status", status.state().toString(),
         "reason", status.reason(),
         "rows", status.rows(),
         "held", status.held().size());

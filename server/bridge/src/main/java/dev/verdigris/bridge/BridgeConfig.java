@@ -1,9 +1,7 @@
 package dev.verdigris.bridge;
 
-import dev.verdigris.admin.JsonFields;
 import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.bridge.BridgeLimits;
-import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Select;
@@ -11,11 +9,7 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.parser.Sql;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,33 +67,6 @@ public record BridgeConfig(
     /// Returns the target table, in the form of [#reads].
     String writes(String region) {
       return (isUp ? "" : region) + ":" + Name.folded(table);
-    }
-
-    /// Rejects a cycle that no single gateway's configuration shows.
-    void checkNoCycle(GatewayView view, boolean isRunning) {
-      var sources = new HashMap<String, List<String>>();
-      for (Map<?, ?> each : view.bridgesWithPrecedence(isRunning).toList()) {
-        sources
-            .computeIfAbsent(JsonFields.text(each, "writes"), _ -> new ArrayList<>())
-            .addAll(JsonFields.texts(each, "reads"));
-      }
-      if (isInCycle(view.self().region(), sources)) {
-        throw new IllegalStateException(
-            "it would close a cycle with the bridges of other gateways");
-      }
-    }
-
-    /// Returns whether the rows of this bridge can return to its source.
-    ///
-    /// @param sources the tables from which bridges fill each target table
-    boolean isInCycle(String region, Map<String, List<String>> sources) {
-      var upstream = new HashSet<>(reads(region));
-      for (int size = 0; size < upstream.size(); ) {
-        size = upstream.size();
-        List.copyOf(upstream)
-            .forEach(each -> upstream.addAll(sources.getOrDefault(each, List.of())));
-      }
-      return upstream.contains(writes(region));
     }
   }
 }

@@ -158,7 +158,7 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
       if (other != null) {
         values.reject(
             bridge + " writes " + query.table() + ", as " + other + " does; use two tables");
-      } else if (query.isInCycle("region", sources)) {
+      } else if (Cycles.isInCycle(query, "region", sources)) {
         values.reject(bridge + " closes a cycle: the rows of " + query.table() + " return to it");
       }
     }

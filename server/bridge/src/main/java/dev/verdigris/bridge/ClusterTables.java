@@ -12,9 +12,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The statements on the gateways' tables in one cluster.
-record ClusterTables(Cluster cluster) implements GatewayTables {
+final class ClusterTables implements GatewayTables {
   private static final String COLUMNS =
       "id, name, region, node, state, bridges, regional_nodes, global_nodes, created, round";
+
+  private final Cluster cluster;
+
+  ClusterTables(Cluster cluster) {
+    this.cluster = cluster;
+  }
 
   @Override
   public Map<String, GatewayRow> gateways() {
@@ -34,8 +40,8 @@ record ClusterTables(Cluster cluster) implements GatewayTables {
         gateway.name(),
         gateway.region(),
         gateway.node(),
-        gateway.state(),
-        gateway.bridges(),
+        gateway.state().toString(),
+        gateway.bridges().toString(),
         gateway.regionalNodes(),
         gateway.globalNodes(),
         gateway.created(),

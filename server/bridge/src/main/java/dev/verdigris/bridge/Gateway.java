@@ -3,12 +3,14 @@ package dev.verdigris.bridge;
 import dev.verdigris.bridge.BridgeConfig.Api;
 import dev.verdigris.client.Statement;
 import dev.verdigris.component.Component;
+import dev.verdigris.discovery.bridge.BridgeDescription;
+import dev.verdigris.discovery.bridge.BridgeDescriptions;
 import dev.verdigris.discovery.bridge.Coordinator;
 import dev.verdigris.discovery.bridge.Coordinator.Status;
+import dev.verdigris.discovery.bridge.GatewayState;
 import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.discovery.bridge.Reconciler;
 import dev.verdigris.discovery.bridge.Row;
-import dev.verdigris.json.JsonTrees;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.node.runtime.NodeContext;
 import java.io.IOException;
@@ -18,9 +20,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ final class Gateway implements Runnable {
   final Coordinator coordinator;
   final List<Bridge> bridges;
   final LongAdder rowsWritten = new LongAdder();
-  volatile Status status = new Status("waiting", "", List.of());
+  volatile Status status = new Status(GatewayState.WAITING, "", List.of());
   volatile Instant since = Instant.now();
   private final NodeContext node;
   private final StalledGateways stalled;
@@ -86,25 +86,26 @@ final class Gateway implements Runnable {
           }
         } catch (IOException | RuntimeException failure) {
           if (!Thread.currentThread().isInterrupted()) {
-            withdraw("waiting", FailureReason.of(failure));
+            withdraw(GatewayState.WAITING, FailureReason.of(failure));
           }
           Thread.sleep(POLL_MILLIS);
         }
       }
     } catch (InterruptedException _) {
-      withdraw("stopped", "");
+      withdraw(GatewayState.STOPPED, "");
     }
   }
 
   /// Tells the siblings not to wait for this gateway.
-  private void withdraw(String state, String reason) {
+  private void withdraw(GatewayState state, String reason) {
     coordinator.withdraw();
     report(new Status(state, reason, status.regions()));
     String sql = "UPDATE bridge_gateways SET state = ?1, round = round + 1";
     sql += " WHERE id = ?2 AND state NOT IN (?1, 'conflict')";
     for (Api api : Arrays.asList(config.global(), config.regional())) {
       try {
-        new Cluster(Objects.requireNonNull(api)).execute(sql, state, node.actor().toString());
+        new Cluster(Objects.requireNonNull(api))
+            .execute(sql, state.toString(), node.actor().toString());
       } catch (IOException | RuntimeException _) {
         // The siblings read both clusters, and stop waiting for a gateway that is down.
       }
@@ -112,7 +113,7 @@ final class Gateway implements Runnable {
   }
 
   private void report(Status next) {
-    if (!next.state().equals(status.state()) || !next.reason().equals(status.reason())) {
+    if (next.state() != status.state() || !next.reason().equals(status.reason())) {
       Level level = next.reason().isEmpty() ? Level.INFO : Level.WARNING;
       LOG.log(level, "gateway state={0} reason={1}", next.state(), next.reason());
       since = Instant.now();
@@ -169,19 +170,19 @@ final class Gateway implements Runnable {
   }
 
   /// Returns what other gateways and the console need to know about the bridges.
-  private String describeBridges() {
-    var described = new TreeMap<String, Object>();
+  private BridgeDescriptions describeBridges() {
+    var described = new HashMap<String, BridgeDescription>();
     for (Bridge each : bridges) {
       Reconciler.Status last = each.status;
-      Map<String, Object> fields =
-          Map.of(
-              "status", last.state(),
-              "reason", last.reason(),
-              "definition", each.query.definition(),
-              "reads", each.query.reads(config.region()),
-              "writes", each.query.writes(config.region()));
-      described.put(each.query.name(), new TreeMap<>(fields));
+      described.put(
+          each.query.name(),
+          new BridgeDescription(
+              last.state(),
+              last.reason(),
+              each.query.definition(),
+              each.query.reads(config.region()),
+              each.query.writes(config.region())));
     }
-    return JsonTrees.toText(described);
+    return new BridgeDescriptions(described);
   }
 }

@@ -14,10 +14,10 @@
 /// |---|---|---|---|
 /// | any | shutdown or reload | `stopped` | [Gateway] |
 /// | any | a node fails, has not caught up, or has another datacenter | `waiting` | [Gateway] |
-/// | any | an older gateway has its region's name in another cluster, or another name in its own | `conflict` | `Coordinator` |
-/// | `conflict` | such a gateway remains, of any age | `conflict` | `Coordinator` |
-/// | any | it reaches no node, or at most half as many as a sibling | `standby` | `Coordinator` |
-/// | any | any other poll | `active` | `Coordinator` |
+/// | any | an older gateway has its region's name in another cluster, or another name in its own | `conflict` | `GatewayTransition` |
+/// | `conflict` | such a gateway remains, of any age | `conflict` | `GatewayTransition` |
+/// | any | it reaches no node, or at most half as many as a sibling | `standby` | `GatewayTransition` |
+/// | any | any other poll | `active` | `GatewayTransition` |
 /// | `active`, `standby` | its regional node receives no heartbeat for 8 s | `down`, only in the region's row | [GatewayMonitor] |
 ///
 /// A stored `conflict` is not replaced by `waiting` or `stopped`, so that the gateway never counts

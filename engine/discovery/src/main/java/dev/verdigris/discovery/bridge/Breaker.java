@@ -19,7 +19,7 @@ public final class Breaker {
     /// Follows a release of the rows that the bridge reads.
     void followRelease(long released);
 
-    /// Resumes the bridge if its state is `from`, and keeps the `discarded` keys as the target has
+    /// Resumes the bridge if its stored state is `from`, and keeps the `discarded` keys as the target has
     /// them for as long as they differ.
     void resume(List<Row> discarded, String from);
   }
@@ -52,7 +52,9 @@ public final class Breaker {
   /// @param next the state, the reason, the discarded keys, and the numbers of the last release of
   ///     this bridge and of those that it reads
   void onShared(Row next, long now) {
-    if (shared.exists() && !state().equals("flowing") && !next.text(0).equals("paused")) {
+    if (shared.exists()
+        && state() != BridgeState.FLOWING
+        && BridgeState.of(next.text(0)) != BridgeState.PAUSED) {
       added.clear(); // an operator has dealt with them, or the source has its rows again
       deleted.clear();
     }
@@ -72,13 +74,13 @@ public final class Breaker {
     }
   }
 
-  /// Returns `flowing`, `paused`, `released`, or `starting` while the state is unknown.
-  String state() {
-    return shared.exists() ? shared.text(0) : "starting";
+  /// Returns [BridgeState#STARTING] until the shared row has been read.
+  BridgeState state() {
+    return shared.exists() ? BridgeState.of(shared.text(0)) : BridgeState.STARTING;
   }
 
   String reason() {
-    return state().equals("paused") && limits.hasBreaker() ? shared.text(1) : "";
+    return state() == BridgeState.PAUSED && limits.hasBreaker() ? shared.text(1) : "";
   }
 
   boolean isDiscarded(Row key) {
@@ -110,7 +112,7 @@ public final class Breaker {
       excess = "%d rows would be added to %d".formatted(gained, old);
     }
     isExceeded = !excess.isEmpty();
-    return state().equals("flowing") ? excess : reason();
+    return state() == BridgeState.FLOWING ? excess : reason();
   }
 
   private boolean exceeds(long rows, long base, long percent) {
@@ -127,12 +129,12 @@ public final class Breaker {
       List<Row> kept = pending.stream().filter(this::isDiscarded).toList();
       boolean isDue =
           switch (state()) {
-            case "flowing" -> kept.size() < discarded.size();
-            case "paused" -> !isExceeded;
-            default -> kept.size() == pending.size();
+            case FLOWING -> kept.size() < discarded.size();
+            case PAUSED -> !isExceeded;
+            case RELEASED, STARTING, FAILING, UNKNOWN -> kept.size() == pending.size();
           };
       if (isDue) {
-        row.resume(kept, state());
+        row.resume(kept, shared.text(0));
       }
     }
   }

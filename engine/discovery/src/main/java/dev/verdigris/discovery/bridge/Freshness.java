@@ -74,9 +74,7 @@ public final class Freshness {
   /// before that would have none, and lookups would take that for certain.
   private static boolean isStarting(List<GatewayRow> gateways) {
     return copying(gateways, "").stream()
-        .allMatch(
-            row ->
-                row.bridges("starting"::equals).anyMatch(each -> writes(each, DISCOVERY_TABLES)));
+        .allMatch(row -> row.hasBridge(BridgeState.STARTING, DISCOVERY_TABLES));
   }
 
   /// Returns the best status that one of a region's gateways supports.
@@ -84,9 +82,8 @@ public final class Freshness {
     String best = isReachable ? "stale" : "unreachable";
     for (GatewayRow gateway : copying(gateways, "")) {
       boolean isHeld =
-          gateway
-              .bridges(_ -> true)
-              .anyMatch(each -> writes(each, ":") && !"".equals(each.get("reason")));
+          gateway.bridges().all().stream()
+              .anyMatch(each -> each.writes().startsWith(":") && !each.reason().isEmpty());
       best = isHeld && !best.equals("current") ? "held" : "current";
     }
     return best;
@@ -98,14 +95,7 @@ public final class Freshness {
   private static List<GatewayRow> copying(List<GatewayRow> gateways, String target) {
     return gateways.stream()
         .filter(GatewayRow::isActive)
-        .filter(
-            row ->
-                row.bridges("failing"::equals)
-                    .noneMatch(each -> writes(each, target + DISCOVERY_TABLES)))
+        .filter(row -> !row.hasBridge(BridgeState.FAILING, target + DISCOVERY_TABLES))
         .toList();
-  }
-
-  private static boolean writes(Map<?, ?> bridge, String prefix) {
-    return String.valueOf(bridge.get("writes")).startsWith(prefix);
   }
 }

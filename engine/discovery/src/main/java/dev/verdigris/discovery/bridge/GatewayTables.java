@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `bridge_gateways` and `bridge_regions` in one cluster, as a gateway's node in it has them.
 public interface GatewayTables {
-  /// Returns the gateways by ID, in a map that the caller may change.
+  /// Returns the gateways by ID.
   Map<String, GatewayRow> gateways();
 
   void put(GatewayRow gateway);

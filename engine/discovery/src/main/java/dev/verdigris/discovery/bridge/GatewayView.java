@@ -1,10 +1,8 @@
 package dev.verdigris.discovery.bridge;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// What an active gateway knows about the others.
 ///
@@ -19,28 +17,19 @@ public record GatewayView(
   public int rank(String writes, String definition) {
     int rank = 0;
     for (GatewayRow other : earlier) {
-      for (Map<?, ?> bridge : other.bridges(status -> !status.equals("failing")).toList()) {
-        if (writes.equals(bridge.get("writes"))
-            && rank++ == 0
-            && !definition.equals(bridge.get("definition"))) {
+      for (BridgeDescription bridge : other.bridges().all()) {
+        if (bridge.state() == BridgeState.FAILING || !bridge.writes().equals(writes)) {
+          continue;
+        }
+        if (rank == 0 && !bridge.definition().equals(definition)) {
           String table = writes.substring(writes.indexOf(':') + 1);
           throw new IllegalStateException(
               "the gateway " + other.name() + " fills " + table + " from another query");
         }
+        rank++;
       }
     }
     return rank;
-  }
-
-  /// Returns the bridges with which a bridge of this gateway must not form a cycle. They include
-  /// this gateway's failing ones, because those retry together. A running bridge yields only to the
-  /// running bridges of older gateways, so that one of two gateways that started together stops.
-  public Stream<Map<?, ?>> bridgesWithPrecedence(boolean isRunning) {
-    var ignored = isRunning ? Set.of("failing", "starting") : Set.of("failing");
-    return all.stream()
-        .filter(each -> !each.isRejected())
-        .filter(each -> !isRunning || GatewayRow.OLDEST_FIRST.compare(each, self) <= 0)
-        .flatMap(each -> each.bridges(status -> each.equals(self) || !ignored.contains(status)));
   }
 
   Set<String> regions() {

@@ -36,8 +36,9 @@ public final class Reconciler {
   /// @param held the changes that the breaker holds back, or that an operator has discarded
   /// @param columns the names of the values in their rows
   public record Status(
-      String state, String reason, int rows, List<RowChange> held, List<String> columns) {
-    public static final Status STARTING = new Status("starting", "", 0, List.of(), List.of());
+      BridgeState state, String reason, int rows, List<RowChange> held, List<String> columns) {
+    public static final Status STARTING =
+        new Status(BridgeState.STARTING, "", 0, List.of(), List.of());
   }
 
   /// When to call [#step] again if no event arrives.
@@ -201,7 +202,7 @@ public final class Reconciler {
       return Next.RESTART;
     }
     boolean isReady =
-        source.isComplete() && target.isComplete() && !breaker.state().equals("starting");
+        source.isComplete() && target.isComplete() && breaker.state() != BridgeState.STARTING;
     return isReady && confirm(rank == 0) ? write(rank) : Next.LATER;
   }
 
@@ -292,7 +293,7 @@ public final class Reconciler {
     }
     List<RowChange> batch = batch(health, others);
     send(batch);
-    if (trips && breaker.state().equals("flowing")) {
+    if (trips && breaker.state() == BridgeState.FLOWING) {
       breakerRow.pause(hold);
     } else if (rank == 0 && !isFull) {
       pending.addAll(discarded);

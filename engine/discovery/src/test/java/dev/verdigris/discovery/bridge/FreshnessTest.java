@@ -23,8 +23,21 @@ class FreshnessTest {
     String bridges =
         "{\"export\":{\"status\":\"%s\",\"reason\":\"\",\"writes\":\":discovery_remote_services\"}}"
             .formatted(export);
-    var self = new GatewayRow("1", "eu-1", "eu", "a", "active", "{}", 1, 2, 1, 1);
-    var other = new GatewayRow("2", "us-1", "us", "b", "active", bridges, 1, 2, 2, 1);
+    var self =
+        new GatewayRow(
+            "1", "eu-1", "eu", "a", GatewayState.ACTIVE, BridgeDescriptions.NONE, 1, 2, 1, 1);
+    var other =
+        new GatewayRow(
+            "2",
+            "us-1",
+            "us",
+            "b",
+            GatewayState.ACTIVE,
+            BridgeDescriptions.parse(bridges),
+            1,
+            2,
+            2,
+            1);
     var tables = new RegionStatuses();
     List<Row> rows = before == null ? List.of() : List.of(new Row(List.of("us", before, 0L, 1L)));
 

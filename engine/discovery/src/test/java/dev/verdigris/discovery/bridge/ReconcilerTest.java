@@ -61,7 +61,10 @@ class ReconcilerTest implements Reconciler.Sides, GatewayTables, Breaker.SharedR
     for (int i = 0; i < 40; i++) {
       nanos += 100_000_000;
       coordinator.poll(
-          new Coordinator.Observation(nanos, 1, "n", 1, 1, false, Map.of(), "{}"), this, this);
+          new Coordinator.Observation(
+              nanos, 1, "n", 1, 1, false, Map.of(), BridgeDescriptions.NONE),
+          this,
+          this);
       reconciler.step(Objects.requireNonNull(coordinator.view(nanos)), 0);
     }
     return transactions.stream().flatMap(List::stream).toList();

@@ -1,0 +1,37 @@
+package dev.verdigris.discovery.bridge;
+
+import java.util.Locale;
+
+/// The state of a bridge. While it runs, this is the state of its [Breaker]. The package
+/// `dev.verdigris.bridge` has the transition table.
+public enum BridgeState {
+  /// The bridge is loading its two sides.
+  STARTING,
+  /// The bridge has failed, and will retry.
+  FAILING,
+  /// The bridge copies all changes within its limits.
+  FLOWING,
+  /// The breaker holds back all changes except those of health.
+  PAUSED,
+  /// The bridge copies the changes that were held back, whatever its limits.
+  RELEASED,
+  /// A value that a later release or a client has stored.
+  UNKNOWN;
+
+  private final String label = name().toLowerCase(Locale.ROOT);
+
+  static BridgeState of(String label) {
+    for (BridgeState each : values()) {
+      if (each.label.equals(label)) {
+        return each;
+      }
+    }
+    return UNKNOWN;
+  }
+
+  /// Returns the value that tables, logs and the admin socket use.
+  @Override
+  public String toString() {
+    return label;
+  }
+}
