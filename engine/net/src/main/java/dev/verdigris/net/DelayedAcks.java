@@ -67,8 +67,13 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    if (isUrgent || hasOpenBiStreams.getAsBoolean()) {
+    if (hasOpenBiStreams.getAsBoolean()) {
       release(ctx);
+      return;
+    }
+    if (isUrgent) {
+      // The response to a probe is sent by a task that is queued by now, and shares the packet.
+      ctx.executor().execute(() -> release(ctx));
       return;
     }
     long now = nanoClock.getAsLong();

@@ -1,6 +1,5 @@
 package dev.verdigris.net;
 
-import dev.verdigris.net.MalformedFrameException.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,26 +10,24 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that a peer opened. This node reads from it, and writes only on the bidirectional
-/// streams that the peer opened.
+/// One connection that a peer opened. This node reads from it, and writes only responses: on the
+/// bidirectional streams that the peer opened, and as datagrams if the peer has introduced itself.
+/// Only the peer closes it when it is unused, because only the peer knows that nothing is in flight.
 ///
 /// After the handshake it sends a one-byte greeting on a separate stream. A TLS 1.3 client
 /// completes its handshake before the server has validated the client's certificate (RFC 8446
 /// section 2), so the greeting is how the peer learns that it was accepted. Confined to the
-/// connection's event loop.
+/// connection's event loop, except where noted.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
-final class InboundConnection extends ChannelInboundHandlerAdapter {
+final class InboundConnection extends ChannelInboundHandlerAdapter
+    implements ConnectionLimiter.Evictable {
   /// The greeting: the version of this transport's framing.
   static final byte GREETING = 1;
-
-  /// The first byte of a keep-alive datagram, which only elicits an acknowledgement.
-  static final byte DATAGRAM_KEEP_ALIVE = 0;
-
-  /// The first byte of a datagram whose remaining bytes go to the handler.
-  static final byte DATAGRAM_PAYLOAD = 1;
 
   /// A connection is closed after this many rejected streams, because each one retains some memory
   /// until the connection ends.
@@ -40,8 +37,15 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
   private final InboundConnections inbound;
   private final ByteBudget budget;
   private final long number;
-  private @Nullable QuicChannel channel;
+  private volatile @Nullable QuicChannel channel;
   private @Nullable InetSocketAddress from;
+
+  /// The address at which the peer says that it listens.
+  private @Nullable InetSocketAddress claimed;
+
+  private volatile long lastUsedNanos = System.nanoTime();
+  private volatile long lastDatagramNanos = lastUsedNanos;
+  private boolean isIntroduced;
   private boolean established;
   private boolean failureLogged;
   private int rejectedStreams;
@@ -50,7 +54,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
     this.context = context;
     this.inbound = inbound;
     this.budget = new ByteBudget(context.limits().unfinishedBytes());
-    this.number = inbound.nextNumber();
+    this.number = context.nextConnectionNumber();
   }
 
   ByteBudget budget() {
@@ -111,14 +115,80 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     try {
-      if (from != null && datagram.isReadable() && datagram.readByte() == DATAGRAM_PAYLOAD) {
-        byte[] payload = new byte[datagram.readableBytes()];
-        datagram.readBytes(payload);
-        deliver(from, payload);
+      if (from != null && datagram.isReadable()) {
+        switch (datagram.readByte()) {
+          case Datagrams.PAYLOAD -> {
+            recordUse();
+            lastDatagramNanos = lastUsedNanos;
+            Datagrams.deliver(context, from, number, datagram);
+          }
+          case Datagrams.INTRODUCTION -> onIntroduction((QuicChannel) ctx.channel(), datagram);
+          default -> {} // a keep-alive, or a type of a later release
+        }
       }
-      // Other datagram types are keep-alives or come from a later release, and are ignored.
     } finally {
       datagram.release();
+    }
+  }
+
+  private void onIntroduction(QuicChannel quic, ByteBuf body) {
+    if (!isIntroduced) {
+      isIntroduced = true;
+      claimed = Datagrams.readIntroduction(body);
+      context.connections().add(this, quic.eventLoop());
+      verifyClaim(quic);
+    }
+  }
+
+  /// Offers this connection for responses to the claimed address, if the peer may serve it.
+  private void verifyClaim(QuicChannel quic) {
+    InetSocketAddress address = claimed;
+    if (address == null || from == null) {
+      return;
+    }
+    inbound.removeReturnPath(address, this);
+    PeerPolicy policy = context.trust().policy();
+    Consumer<Boolean> onVerdict =
+        mayServe -> {
+          if (mayServe && quic.isOpen() && policy == context.trust().policy()) {
+            inbound.addReturnPath(address, this);
+          }
+        };
+    var verdict = policy.mayClientServe(quic, from.getAddress(), address.getAddress());
+    if (verdict.isDone()) {
+      onVerdict.accept(verdict.join());
+    } else {
+      verdict.thenAcceptAsync(onVerdict, quic.eventLoop());
+    }
+  }
+
+  /// Thread-safe. Sends a datagram and returns true if one has arrived within `window`.
+  boolean respond(byte[] payload, Duration window) {
+    QuicChannel quic = channel;
+    if (quic == null
+        || !quic.isActive()
+        || System.nanoTime() - lastDatagramNanos > window.toNanos()) {
+      return false;
+    }
+    Datagrams.sendPayload(quic, payload, context.counters());
+    return true;
+  }
+
+  void recordUse() {
+    lastUsedNanos = System.nanoTime();
+  }
+
+  @Override
+  public long lastUsedNanos() {
+    return lastUsedNanos;
+  }
+
+  @Override
+  public void evict(Duration idleMin) {
+    recordUse(); // if the peer still needs this connection, the next eviction tries another
+    QuicChannel quic = channel;
+    if (quic != null) {
+      Datagrams.sendSignal(quic, Datagrams.CLOSE_REQUEST);
     }
   }
 
@@ -140,8 +210,9 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
   /// Applies the current CAs and revocation lists. A connection that is still in its handshake is
   /// checked when it becomes active.
   void revalidate() {
-    if (established && channel != null) {
-      closeIfUntrusted(channel);
+    QuicChannel quic = channel;
+    if (established && quic != null && !closeIfUntrusted(quic)) {
+      verifyClaim(quic);
     }
   }
 
@@ -166,6 +237,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
   /// Sets up a stream that the peer opened.
   void accept(QuicStreamChannel stream) {
     context.counters().trackOpenStream(stream);
+    recordUse();
     if (from == null) {
       stream.close();
     } else if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
@@ -201,20 +273,10 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
                   + sender
                   + "; it stopped, or it rejected this node's certificate (see its log)");
     }
-    inbound.remove(quic);
-  }
-
-  private void deliver(InetSocketAddress sender, byte[] payload) {
-    context.counters().datagramsReceived.increment();
-    try {
-      if (payload.length == 0) {
-        throw new MalformedFrameException(Reason.EMPTY, "empty datagram");
-      }
-      context.handler().datagram(sender, number, payload);
-    } catch (MalformedFrameException malformed) {
-      context.reportMalformed(sender, malformed);
-    } catch (RuntimeException | Error bug) {
-      TransportContext.reportBug(bug);
+    context.connections().remove(this);
+    if (claimed != null) {
+      inbound.removeReturnPath(claimed, this);
     }
+    inbound.remove(quic);
   }
 }

@@ -6,6 +6,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -13,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks all inbound connections and the threads that serve their bidirectional streams.
 /// Thread-safe.
@@ -21,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class InboundConnections {
   private final TransportContext context;
   private final Set<QuicChannel> connections = ConcurrentHashMap.newKeySet();
-  private final AtomicLong numbers = new AtomicLong();
+  private final Map<InetSocketAddress, InboundConnection> returnPaths = new ConcurrentHashMap<>();
   private final AtomicInteger openBiStreams = new AtomicInteger();
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("bi-stream-", 0).factory());
@@ -30,9 +31,18 @@ final class InboundConnections {
     this.context = context;
   }
 
-  /// Returns a unique number for a new connection.
-  long nextNumber() {
-    return numbers.incrementAndGet();
+  /// Returns the latest connection from the node that listens at `address`, or null if no node has
+  /// proven that it may.
+  @Nullable InboundConnection returnPath(InetSocketAddress address) {
+    return returnPaths.get(address);
+  }
+
+  void addReturnPath(InetSocketAddress address, InboundConnection connection) {
+    returnPaths.put(address, connection);
+  }
+
+  void removeReturnPath(InetSocketAddress address, InboundConnection connection) {
+    returnPaths.remove(address, connection);
   }
 
   /// Registers a connection, or returns false if the connection limit is reached.

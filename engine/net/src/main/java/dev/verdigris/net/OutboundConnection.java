@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
@@ -13,9 +14,9 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.util.AttributeKey;
-import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -28,9 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// It is established once the peer's greeting arrives. It then moves the contents of the peer's
 /// outbox into QUIC as fast as QUIC accepts them. Periodically it samples the round-trip time and
 /// the path MTU, and checks whether the peer still responds and whether the connection should be
-/// replaced ([ConnectionRecyclePolicy]). Confined to the peer's event loop.
+/// replaced ([ConnectionRecyclePolicy]) or closed as unused. Confined to the peer's event loop.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
-final class OutboundConnection extends ChannelInboundHandlerAdapter {
+final class OutboundConnection extends ChannelInboundHandlerAdapter
+    implements ConnectionLimiter.Evictable {
   /// The remote address, against which the TLS engine checks the certificate.
   static final AttributeKey<InetSocketAddress> REMOTE =
       AttributeKey.valueOf(OutboundConnection.class, "remote");
@@ -47,6 +49,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
 
   private final TransportContext context;
   private final Peer peer;
+  private final EventLoop loop;
+  private final long number;
   private final ByteBudget budget;
   private final DeadPathDetector path;
   private final MtuBlackHoleDetector mtu;
@@ -65,9 +69,11 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   private int datagramBytesMax;
   private @Nullable Unreachable failure;
 
-  OutboundConnection(TransportContext context, Peer peer) {
+  OutboundConnection(TransportContext context, Peer peer, EventLoop loop) {
     this.context = context;
     this.peer = peer;
+    this.loop = loop;
+    this.number = context.nextConnectionNumber();
     this.budget = new ByteBudget(context.limits().unfinishedBytes());
     this.path = new DeadPathDetector(context.times());
     this.mtu = new MtuBlackHoleDetector(context.times());
@@ -85,17 +91,15 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
 
   void dial(Channel socket) {
     timer =
-        socket
-            .eventLoop()
-            .schedule(
-                () ->
-                    fail(
-                        new Unreachable(
-                            Reason.NO_ANSWER,
-                            "the peer did not accept the connection within "
-                                + context.times().connectTimeout())),
-                context.times().connectTimeout().toNanos(),
-                TimeUnit.NANOSECONDS);
+        loop.schedule(
+            () ->
+                fail(
+                    new Unreachable(
+                        Reason.NO_ANSWER,
+                        "the peer did not accept the connection within "
+                            + context.times().connectTimeout())),
+            context.times().connectTimeout().toNanos(),
+            TimeUnit.NANOSECONDS);
     QuicChannel.newBootstrap(socket)
         .attr(REMOTE, peer.address())
         .handler(this)
@@ -171,6 +175,26 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   /// Marks this connection as replaced. It closes when its bidirectional streams have ended.
   void markReplaced() {
     isReplaced = true;
+    context.connections().remove(this);
+  }
+
+  @Override
+  public long lastUsedNanos() {
+    return peer.lastUsedNanos();
+  }
+
+  @Override
+  public void evict(Duration idleMin) {
+    loop.execute(() -> closeIfUnusedFor(idleMin));
+  }
+
+  private void closeIfUnusedFor(Duration unused) {
+    if (established
+        && !recyclePolicy.hasOpenBiStreams()
+        && messagesInFlight == 0
+        && System.nanoTime() - peer.lastUsedNanos() >= unused.toNanos()) {
+      peer.closeUnused(this);
+    }
   }
 
   void onGreeting() {
@@ -214,7 +238,10 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       established = true;
       context.trust().recordAccepted(peer.address());
       stopTimer();
+      context.connections().add(this, loop);
+      Datagrams.writeIntroduction(quic, context.advertised());
       peer.onEstablished(this, TlsContexts.acceptsCompression(quic));
+      quic.flush();
       sampleDueNanos = System.nanoTime();
       sample();
     }
@@ -227,10 +254,20 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    if (message instanceof QuicStreamChannel) {
-      ctx.fireChannelRead(message); // accepted at the end of the pipeline
-    } else {
-      ReferenceCountUtil.release(message); // peers send only on connections that they opened
+    if (!(message instanceof ByteBuf datagram)) {
+      ctx.fireChannelRead(message); // new streams are accepted at the end of the pipeline
+      return;
+    }
+    try {
+      if (established && !ended && datagram.isReadable()) {
+        switch (datagram.readByte()) {
+          case Datagrams.PAYLOAD -> Datagrams.deliver(context, peer.address(), number, datagram);
+          case Datagrams.CLOSE_REQUEST -> closeIfUnusedFor(context.times().idleBeforeEviction());
+          default -> {} // a type of a later release
+        }
+      }
+    } finally {
+      datagram.release();
     }
   }
 
@@ -274,6 +311,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     if (!ended) {
       ended = true;
       stopTimer();
+      context.connections().remove(this);
       peer.onClosed(this, failure);
     }
   }
@@ -299,17 +337,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       context.counters().datagramsDropped.increment();
       return;
     }
-    ByteBuf datagram = quic.alloc().directBuffer(1 + payload.length);
-    datagram.writeByte(InboundConnection.DATAGRAM_PAYLOAD).writeBytes(payload);
-    quic.writeAndFlush(datagram)
-        .addListener(
-            onSent -> {
-              if (onSent.isSuccess()) {
-                context.counters().datagramsSent.increment();
-              } else {
-                context.counters().datagramsDropped.increment();
-              }
-            });
+    Datagrams.sendPayload(quic, payload, context.counters());
   }
 
   private void send(QuicChannel quic, Outbox.Message message) {
@@ -356,6 +384,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
   private void onSent(int bytes, Future<?> outcome) {
     messagesInFlight--;
     messageBytesInFlight -= bytes;
+    peer.recordUse();
     if (outcome.isSuccess()) {
       context.counters().uniSent.increment();
       context.counters().uniSentBytes.add(bytes);
@@ -382,7 +411,11 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
               recyclePolicy.biStreamOpened();
               channelOfStream
                   .closeFuture()
-                  .addListener(_ -> recyclePolicy.biStreamClosed(stream.hasReadFin()));
+                  .addListener(
+                      _ -> {
+                        recyclePolicy.biStreamClosed(stream.hasReadFin());
+                        peer.recordUse();
+                      });
               if (request.complete(stream)) {
                 context.counters().biOpened.increment();
               } else {
@@ -403,6 +436,9 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       peer.reconnect();
       return;
     }
+    if (recyclePolicy.hasOpenBiStreams()) {
+      peer.recordUse();
+    }
     long allowed = quic.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL);
     if (!isReplaced && recyclePolicy.shouldRecycle(allowed, System.nanoTime())) {
       peer.recycle(this);
@@ -419,6 +455,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 }
               });
     }
+    closeIfUnusedFor(context.times().keepAliveLimit());
     long delayNanos = context.samples().delayNanos(System.nanoTime(), path.intervalNanos());
     sampleDueNanos = System.nanoTime() + delayNanos;
     timer = quic.eventLoop().schedule(this::sample, delayNanos, TimeUnit.NANOSECONDS);
@@ -444,10 +481,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     }
     switch (path.check(stats.sent(), stats.recv(), now, peer.lastUsedNanos())) {
       case FINE -> {}
-      case PROBE -> {
-        ByteBuf probe = quic.alloc().directBuffer(1);
-        quic.writeAndFlush(probe.writeByte(InboundConnection.DATAGRAM_KEEP_ALIVE));
-      }
+      case PROBE -> Datagrams.sendSignal(quic, Datagrams.KEEP_ALIVE);
       case DEAD -> {
         context.counters().connectionsSilent.increment();
         fail(

@@ -8,6 +8,7 @@ import io.netty.util.concurrent.Promise;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,11 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// is established, and then completes its open streams. So the replacement delays nothing, and at
 /// most two connections exist.
 ///
+/// A connection that is no longer used is closed in the same way, but without a successor: data
+/// that is sent from then on waits for a new connection.
+///
 /// Confined to `loop`. The outbox has its own lock, and any thread may read the volatile fields.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class Peer {
   private enum State {
     IDLE,
+    /// The dial waits for the [DialRateLimiter].
+    WAITING,
     DIALING,
     UP,
     CLOSED
@@ -43,7 +49,7 @@ final class Peer {
   private final Outbox outbox;
   private final AtomicBoolean woken = new AtomicBoolean();
 
-  private State state = State.IDLE;
+  private volatile State state = State.IDLE;
   private volatile @Nullable OutboundConnection connection;
 
   /// The connection being dialed to replace `connection`.
@@ -55,7 +61,10 @@ final class Peer {
   private int failedDials;
 
   /// Whether a connection or dial got no response, and no [packet][#retryNow] has arrived since.
-  private boolean wasSilent;
+  private volatile boolean wasSilent;
+
+  /// Whether the handler was last told that the peer is unreachable.
+  private volatile boolean isReportedUnreachable;
 
   private long nextDialNanos = System.nanoTime();
   private volatile long lastUsedNanos = System.nanoTime();
@@ -97,9 +106,25 @@ final class Peer {
     return acceptsCompression;
   }
 
+  /// Thread-safe.
+  boolean isConnected() {
+    return state == State.UP;
+  }
+
+  /// Thread-safe. Dials if the peer was reported unreachable, so that the handler learns of its
+  /// return although there is nothing to send.
+  void dialIfUnreachable() {
+    if (isReportedUnreachable) {
+      wake();
+    }
+  }
+
   /// Thread-safe. Ends the backoff, because the peer is known to be alive. A dial that began while
   /// the peer was unreachable is restarted, since its next retransmission may be seconds away.
   void retryNow() {
+    if (state == State.UP && !wasSilent) {
+      return; // the usual case, which must not wake the event loop for each packet
+    }
     loop.execute(
         () -> {
           OutboundConnection stalled = connection;
@@ -144,9 +169,9 @@ final class Peer {
   }
 
   /// Thread-safe. Retires this peer and returns true if nothing is queued, nothing was sent for
-  /// `unused`, and the connection has timed out.
+  /// `unused`, and there is no connection.
   boolean retire(Duration unused) {
-    return connection == null
+    return state == State.IDLE
         && System.nanoTime() - lastUsedNanos > unused.toNanos()
         && outbox.retire();
   }
@@ -179,6 +204,28 @@ final class Peer {
     return lastUsedNanos;
   }
 
+  void recordUse() {
+    lastUsedNanos = System.nanoTime();
+  }
+
+  /// Closes a connection that has nothing left to deliver. The handler is not notified.
+  void closeUnused(OutboundConnection source) {
+    if (source == connection
+        && successor == null
+        && predecessor == null
+        && closing == null
+        && outbox.isEmpty()) {
+      connection = null;
+      state = State.IDLE;
+      wasSilent = false;
+      nextDialNanos = System.nanoTime();
+      context.counters().openOutgoing.decrement();
+      predecessor = source;
+      source.markReplaced();
+      source.closeWhenQuiet();
+    }
+  }
+
   /// Called when the greeting arrives, which means that the peer accepted this node.
   void onEstablished(OutboundConnection source, boolean peerAcceptsCompression) {
     if (source == connection && state == State.DIALING) {
@@ -186,6 +233,8 @@ final class Peer {
       state = State.UP;
       failedDials = 0;
       minRttNanos = 0;
+      isReportedUnreachable = false;
+      recordUse();
       context.counters().openOutgoing.increment();
       notifyHandler(handler -> handler.reachable(address));
       source.pump();
@@ -208,7 +257,7 @@ final class Peer {
         && closing == null
         && System.nanoTime() - nextDialNanos >= 0) {
       context.counters().dials.increment();
-      successor = new OutboundConnection(context, this);
+      successor = new OutboundConnection(context, this, loop);
       successor.dial(socket);
     }
   }
@@ -270,6 +319,9 @@ final class Peer {
     if (closing == null) {
       return;
     }
+    if (state == State.WAITING) {
+      return; // the queued data is sent if the dial gets its turn in time
+    }
     if (connection == null) {
       finishClose();
     } else if (state == State.UP && outbox.isEmpty()) {
@@ -292,7 +344,7 @@ final class Peer {
 
   private void run() {
     woken.set(false); // reset first, so that data added from now on wakes the loop again
-    lastUsedNanos = System.nanoTime();
+    recordUse();
     switch (state) {
       case IDLE -> {
         if (System.nanoTime() - nextDialNanos >= 0) {
@@ -301,7 +353,7 @@ final class Peer {
           outbox.clear(address + " is unreachable; waiting to reconnect");
         }
       }
-      case DIALING -> {} // the data stays queued
+      case WAITING, DIALING -> {} // the data stays queued
       case UP -> {
         if (connection != null) {
           connection.pump();
@@ -312,9 +364,25 @@ final class Peer {
   }
 
   private void dial() {
+    OptionalLong waitNanos = context.dials().reserve(System.nanoTime());
+    if (waitNanos.isEmpty()) { // this is no evidence about the peer, so it is not reported
+      state = State.IDLE;
+      outbox.clear("too many connections are waiting to be opened");
+    } else if (waitNanos.getAsLong() == 0) {
+      dialNow();
+    } else {
+      state = State.WAITING;
+      loop.schedule(this::dialNow, waitNanos.getAsLong(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void dialNow() {
+    if (state == State.CLOSED) {
+      return;
+    }
     state = State.DIALING;
     context.counters().dials.increment();
-    connection = new OutboundConnection(context, this);
+    connection = new OutboundConnection(context, this, loop);
     connection.dial(socket);
   }
 
@@ -325,6 +393,7 @@ final class Peer {
     }
     connection = null;
     state = State.IDLE;
+    nextDialNanos = System.nanoTime(); // a failed successor may have started a backoff
     context.counters().openOutgoing.decrement();
     previous.close(() -> {});
     closeOthers();
@@ -352,6 +421,7 @@ final class Peer {
   }
 
   private void report(Unreachable cause) {
+    isReportedUnreachable = true;
     if (cause.reason() == Reason.REFUSED) {
       context
           .log()

@@ -11,6 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
@@ -26,6 +27,9 @@ final class PeerPolicy {
       AttributeKey.valueOf(PeerPolicy.class, "handshake");
 
   private static final String ANY_CIPHER = "UNKNOWN";
+
+  /// The extended key usage `id-kp-serverAuth` (RFC 5280 section 4.2.1.12).
+  private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
 
   private final @Nullable X509ExtendedTrustManager trustManager;
   private final boolean requiresClientCertificates;
@@ -71,14 +75,39 @@ final class PeerPolicy {
       if (!governedHandshakeOf(connection)) {
         trustManager.checkServerTrusted(chain, ANY_CIPHER);
       }
-      CertificateNames names = CertificateNames.of(chain[0]);
-      return names.addresses().contains(dialed)
-          ? CompletableFuture.completedFuture(Optional.empty())
-          : CompletableFuture.supplyAsync(() -> names.mismatch(dialed), Thread::startVirtualThread);
+      return mismatch(chain[0], dialed);
     } catch (CertificateException rejection) {
       return CompletableFuture.completedFuture(
           Optional.of(CertificateValidator.describeRejection(rejection, Instant.now())));
     }
+  }
+
+  /// Returns whether the accepted peer that opened `connection` would also be accepted as the
+  /// server at `claimed`. If peers are not authenticated, it may claim only the address that it
+  /// sends from. The check completes on another thread if it needs a DNS query.
+  CompletableFuture<Boolean> mayClientServe(
+      QuicChannel connection, InetAddress source, InetAddress claimed) {
+    if (trustManager == null) {
+      return CompletableFuture.completedFuture(source.equals(claimed));
+    }
+    try {
+      X509Certificate leaf = chainOf(connection)[0];
+      List<String> purposes = leaf.getExtendedKeyUsage();
+      if (purposes == null || purposes.contains(SERVER_AUTHENTICATION)) {
+        return mismatch(leaf, claimed).thenApply(Optional::isEmpty);
+      }
+    } catch (CertificateException _) {
+      // With one-way TLS, a client presents no certificate.
+    }
+    return CompletableFuture.completedFuture(false);
+  }
+
+  private static CompletableFuture<Optional<String>> mismatch(
+      X509Certificate leaf, InetAddress address) {
+    CertificateNames names = CertificateNames.of(leaf);
+    return names.addresses().contains(address)
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : CompletableFuture.supplyAsync(() -> names.mismatch(address), Thread::startVirtualThread);
   }
 
   private static X509Certificate[] chainOf(QuicChannel connection) throws CertificateException {

@@ -2,11 +2,13 @@ package dev.verdigris.net;
 
 import dev.verdigris.net.tls.TlsIdentity;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,9 +53,10 @@ public final class PreparedTransport implements AutoCloseable {
     try {
       var tls = new TlsContexts(identity, context);
       for (int i = 0; i < sockets; i++) {
+        EventLoop loop = loops.next();
         clients.add(
             Sockets.bind(
-                loops, config.clientBindAddress(), config, QuicCodecs.client(tls, context)));
+                loop, config.clientBindAddress(), config, QuicCodecs.client(tls, context, loop)));
       }
       return new PreparedTransport(context, tls, loops, List.copyOf(clients));
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -78,19 +81,24 @@ public final class PreparedTransport implements AutoCloseable {
       var listeners =
           Listeners.open(
               config.bindAddress(), // opened last because it starts a thread
-              address ->
-                  Sockets.bind(
-                      loops,
-                      address,
-                      context.config(),
-                      new DelayedAcks(inbound::hasOpenBiStreams, System::nanoTime),
-                      QuicCodecs.server(tls, context, inbound)),
+              address -> bindListener(address, inbound),
               () -> HostAddresses.currentIncluding(config.advertisedAddress()));
       return new QuicTransport(context, tls, loops, inbound, listeners, clients);
     } catch (IOException | InterruptedException | RuntimeException e) {
       close();
       throw e;
     }
+  }
+
+  private Channel bindListener(InetSocketAddress address, InboundConnections inbound)
+      throws IOException, InterruptedException {
+    EventLoop loop = loops.next();
+    return Sockets.bind(
+        loop,
+        address,
+        context.config(),
+        new DelayedAcks(inbound::hasOpenBiStreams, System::nanoTime),
+        QuicCodecs.server(tls, context, inbound, loop));
   }
 
   /// Closes the sockets. Does nothing if the transport that [#listen] returned has already closed

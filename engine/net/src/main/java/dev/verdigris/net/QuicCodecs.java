@@ -2,6 +2,7 @@ package dev.verdigris.net;
 
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
@@ -21,9 +22,9 @@ final class QuicCodecs {
   private QuicCodecs() {}
 
   static ChannelHandler server(
-      TlsContexts tls, TransportContext context, InboundConnections inbound) {
+      TlsContexts tls, TransportContext context, InboundConnections inbound, EventLoop loop) {
     var limits = context.limits();
-    return common(new QuicServerCodecBuilder(), context.config())
+    return common(new QuicServerCodecBuilder(), context.config(), loop)
         .sslEngineProvider(tls::newServerEngine)
         .initialMaxStreamDataBidirectionalRemote(STREAM_WINDOW_BYTES)
         .initialMaxStreamDataUnidirectional(STREAM_WINDOW_BYTES)
@@ -46,8 +47,8 @@ final class QuicCodecs {
         .build();
   }
 
-  static ChannelHandler client(TlsContexts tls, TransportContext context) {
-    return common(new QuicClientCodecBuilder(), context.config())
+  static ChannelHandler client(TlsContexts tls, TransportContext context, EventLoop loop) {
+    return common(new QuicClientCodecBuilder(), context.config(), loop)
         .sslEngineProvider(tls::newClientEngine)
         .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)
         .initialMaxStreamDataUnidirectional(1)
@@ -56,9 +57,10 @@ final class QuicCodecs {
         .build();
   }
 
-  private static <B extends QuicCodecBuilder<B>> B common(B builder, TransportConfig config) {
-
+  private static <B extends QuicCodecBuilder<B>> B common(
+      B builder, TransportConfig config, EventLoop loop) {
     return builder
+        .sslTaskExecutor(new HandshakeQueue(loop))
         .maxIdleTimeout(config.times().idleTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .maxSendUdpPayloadSize(config.sentBytesMax())
         .maxRecvUdpPayloadSize(config.receivedBytesMax())

@@ -26,14 +26,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each pair of nodes uses up to two connections, one per direction. A node sends on the connection
 /// that it opened, and only reads from inbound connections, except for responses on bidirectional
-/// streams. There is at most one outbound connection per remote address; the first send opens it
-/// and later sends share it.
+/// streams and to datagrams. There is at most one outbound connection per remote address; the first
+/// send opens it, later sends share it, and it is closed when it is no longer used.
 ///
 /// Only [#openBi] blocks. Data that cannot be sent is dropped and counted, as described in
 /// [TransportLimits]. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 public final class QuicTransport implements AutoCloseable {
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
+
+  /// A datagram counts as a response for this long after one has arrived from its recipient. Later
+  /// ones use the outbound connection, on which this node notices a failure.
+  private static final Duration RESPONSE_WINDOW = Duration.ofMillis(100);
+
+  /// The same if a dial would be needed. It covers the response to an indirect probe.
+  private static final Duration RESPONSE_WINDOW_WITHOUT_CONNECTION = Duration.ofSeconds(1);
 
   private final TransportContext context;
   private final TlsContexts tls;
@@ -57,6 +64,9 @@ public final class QuicTransport implements AutoCloseable {
     this.inbound = inbound;
     this.listeners = listeners;
     this.clients = clients;
+    if (!listeners.address().getAddress().isAnyLocalAddress()) {
+      context.setAdvertised(listeners.address());
+    }
     var unused = context.times().keepAliveLimit();
     loops
         .next()
@@ -117,9 +127,13 @@ public final class QuicTransport implements AutoCloseable {
   public void reconfigure(TransportConfig other) {
     TransportConfig next = context.config().withReloadableSettingsOf(other);
     context.setConfig(next);
-    clients.forEach(socket -> Sockets.reconfigure(socket, next, QuicCodecs.client(tls, context)));
+    clients.forEach(
+        socket ->
+            Sockets.reconfigure(socket, next, QuicCodecs.client(tls, context, socket.eventLoop())));
     listeners.forEach(
-        socket -> Sockets.reconfigure(socket, next, QuicCodecs.server(tls, context, inbound)));
+        socket ->
+            Sockets.reconfigure(
+                socket, next, QuicCodecs.server(tls, context, inbound, socket.eventLoop())));
   }
 
   /// Passes the packets that arrive at the sockets that are open now through `filter`.
@@ -139,7 +153,14 @@ public final class QuicTransport implements AutoCloseable {
     return listeners.address();
   }
 
-  /// Sends one datagram, best effort. Never blocks.
+  /// Sets the address at which peers dial this node, if it is not the [#localAddress]. Peers can
+  /// then respond on the connections that this node opens.
+  public void advertise(InetSocketAddress address) {
+    context.setAdvertised(address);
+  }
+
+  /// Sends one datagram, best effort. Never blocks. If the recipient has just sent a datagram, this
+  /// one returns on the same connection, so that a response needs no handshake.
   ///
   /// @param payload at least one byte; must not be modified afterwards. A payload above
   ///     [TransportConfig#datagramBytesMax] is dropped if it exceeds the path MTU
@@ -147,9 +168,26 @@ public final class QuicTransport implements AutoCloseable {
     if (payload.length == 0) {
       throw new IllegalArgumentException("a datagram must not be empty");
     }
-    if (!withPeer(to, peer -> peer.sendDatagram(payload))) {
+    if (!respond(to, payload) && !withPeer(to, peer -> peer.sendDatagram(payload))) {
       context.counters().datagramsDropped.increment();
     }
+  }
+
+  private boolean respond(InetSocketAddress to, byte[] payload) {
+    InboundConnection returnPath = inbound.returnPath(to);
+    if (returnPath == null
+        || closed
+        || payload.length > TransportConfig.MTU_BYTES_MIN - TransportConfig.DATAGRAM_OVERHEAD_BYTES
+        || context.trust().isRejected(to)) {
+      return false;
+    }
+    Peer peer = peers.get(to);
+    if (peer != null) {
+      peer.dialIfUnreachable();
+    }
+    boolean isConnected = peer != null && peer.isConnected();
+    return returnPath.respond(
+        payload, isConnected ? RESPONSE_WINDOW : RESPONSE_WINDOW_WITHOUT_CONNECTION);
   }
 
   /// Sends one unidirectional message. It arrives completely or not at all, in any order relative

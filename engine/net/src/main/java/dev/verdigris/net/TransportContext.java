@@ -1,6 +1,8 @@
 package dev.verdigris.net;
 
 import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// The configuration, handler, counters and log that all parts of one transport share. Thread-safe.
 final class TransportContext {
@@ -9,7 +11,11 @@ final class TransportContext {
   private final ThrottledLog log;
   private final PeerTrust trust;
   private final SampleSchedule samples = new SampleSchedule(System.nanoTime());
+  private final DialRateLimiter dials = new DialRateLimiter(System.nanoTime());
+  private final ConnectionLimiter connections = new ConnectionLimiter(this::config);
+  private final AtomicLong connectionNumbers = new AtomicLong();
   private volatile TransportConfig config;
+  private volatile @Nullable InetSocketAddress advertised;
 
   TransportContext(
       TransportConfig config, TransportHandler handler, Counters counters, ThrottledLog log) {
@@ -26,6 +32,28 @@ final class TransportContext {
 
   SampleSchedule samples() {
     return samples;
+  }
+
+  DialRateLimiter dials() {
+    return dials;
+  }
+
+  ConnectionLimiter connections() {
+    return connections;
+  }
+
+  /// Returns a unique number for a new connection.
+  long nextConnectionNumber() {
+    return connectionNumbers.incrementAndGet();
+  }
+
+  /// Returns the address at which peers dial this node, or null if it is unknown.
+  @Nullable InetSocketAddress advertised() {
+    return advertised;
+  }
+
+  void setAdvertised(InetSocketAddress address) {
+    advertised = address;
   }
 
   TransportConfig config() {

@@ -5,8 +5,9 @@ import java.net.InetSocketAddress;
 
 /// Receives the data that peers send.
 ///
-/// `from` is the source address of the packets. It is the sender's client socket, never the node's
-/// advertised address, so nothing may be sent to it and no state may be keyed on it.
+/// `from` is the source address of the packets. It is the address that this node dialed for a
+/// datagram that returns on an outbound connection. Otherwise it is the sender's client socket, to
+/// which nothing may be sent.
 public interface TransportHandler {
   /// Handles one datagram. Called on an event loop, so it must not block.
   ///

@@ -25,6 +25,8 @@ package dev.verdigris.net;
 ///     reachable; further ones fail immediately
 /// @param streamsPerConnection streams opened on one outbound connection before it is replaced. The
 ///     QUIC libraries retain about 12 bytes per stream at both ends until the connection closes
+/// @param connections established connections in both directions; above this number, the least
+///     recently used idle ones are closed
 public record TransportLimits(
     int peers,
     int inboundConnections,
@@ -39,12 +41,13 @@ public record TransportLimits(
     int uniBytesInFlight,
     int biBufferedBytes,
     int waitingOpens,
-    int streamsPerConnection) {
+    int streamsPerConnection,
+    int connections) {
   /// Suitable for clusters of up to a few thousand nodes.
   public static final TransportLimits DEFAULT =
       new TransportLimits(
           8_192, 8_192, 256, 32, 512, 10 << 20, 16 << 20, 32 << 20, 512, 16 << 20, 1 << 20,
-          256 << 10, 64, 100_000);
+          256 << 10, 64, 100_000, 256);
 
   public TransportLimits {
     for (int each :
@@ -62,7 +65,8 @@ public record TransportLimits(
           uniBytesInFlight,
           biBufferedBytes,
           waitingOpens,
-          streamsPerConnection
+          streamsPerConnection,
+          connections
         }) {
       if (each < 1) {
         throw new IllegalArgumentException("every limit must be at least 1, not " + each);
@@ -72,5 +76,24 @@ public record TransportLimits(
       throw new IllegalArgumentException(
           "unfinishedBytes must be at least the size of the largest frame");
     }
+  }
+
+  public TransportLimits withConnections(int newConnections) {
+    return new TransportLimits(
+        peers,
+        inboundConnections,
+        uniStreams,
+        biStreams,
+        biStreamsTotal,
+        uniFrameBytes,
+        biFrameBytes,
+        unfinishedBytes,
+        queuedDatagrams,
+        queuedUniBytes,
+        uniBytesInFlight,
+        biBufferedBytes,
+        waitingOpens,
+        streamsPerConnection,
+        newConnections);
   }
 }

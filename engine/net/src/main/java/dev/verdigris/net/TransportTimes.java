@@ -12,8 +12,8 @@ import java.time.Duration;
 ///     outages. Below `idleTimeout`
 /// @param sampleInterval how often the round-trip time, path MTU and unacknowledged packets are
 ///     checked; well below `ackTimeout`
-/// @param keepAliveLimit a connection on which nothing was sent for this time is no longer kept
-///     alive
+/// @param keepAliveLimit a connection that has no open stream and has carried no payload for this
+///     time is closed
 /// @param backoffMin the delay after the first failed dial; it doubles after each further failure,
 ///     except a timeout
 /// @param backoffMax the upper limit of that delay
@@ -34,7 +34,7 @@ public record TransportTimes(
           Duration.ofSeconds(30),
           Duration.ofSeconds(6),
           Duration.ofSeconds(1),
-          Duration.ofMinutes(10),
+          Duration.ofSeconds(30),
           Duration.ofMillis(250),
           Duration.ofSeconds(8),
           Duration.ofSeconds(2));
@@ -59,6 +59,11 @@ public record TransportTimes(
       throw new IllegalArgumentException(
           "backoffMin " + backoffMin + " exceeds backoffMax " + backoffMax);
     }
+  }
+
+  /// Returns how long a connection must have been unused before it may be evicted.
+  Duration idleBeforeEviction() {
+    return ackTimeout.dividedBy(2);
   }
 
   /// Returns a copy with another idle timeout. `ackTimeout` is reduced to it if necessary.

@@ -70,6 +70,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
     context.counters().uniReceivedFrames.increment();
     context.counters().uniReceivedBytes.add(frame.length);
     acks.recordMessage();
+    connection.recordUse();
     try {
       context.handler().uniFrame(from, frame);
     } catch (RuntimeException | Error bug) {

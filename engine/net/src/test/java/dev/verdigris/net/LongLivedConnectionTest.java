@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// Connections last for months, so finished streams must not leak memory.
 class LongLivedConnectionTest {
   private static final byte[] TOO_LARGE_TO_SHARE = new byte[StreamPool.MESSAGE_BYTES_MAX + 1];
-  private static final byte[] HEARTBEAT = {InboundConnection.DATAGRAM_PAYLOAD, 1};
+  private static final byte[] HEARTBEAT = {Datagrams.PAYLOAD, 1};
   private static final int STREAMS_PER_CONNECTION =
       2 * ConnectionRecyclePolicy.ABORTED_STREAM_WEIGHT;
 
@@ -297,7 +297,8 @@ class LongLivedConnectionTest {
             defaults.uniBytesInFlight(),
             defaults.biBufferedBytes(),
             defaults.waitingOpens(),
-            STREAMS_PER_CONNECTION);
+            STREAMS_PER_CONNECTION,
+            defaults.connections());
     TransportTimes base = Nodes.LONG_TIMEOUTS;
     var times =
         new TransportTimes(

@@ -81,7 +81,7 @@ class MalformedInputTest {
   @Test
   void ignoresDatagramsOfUnknownType() throws Exception {
     peer.datagram(new byte[] {77, 1, 2, 3});
-    peer.datagram(new byte[] {InboundConnection.DATAGRAM_PAYLOAD, 'o', 'k'});
+    peer.datagram(new byte[] {Datagrams.PAYLOAD, 'o', 'k'});
     await().untilAsserted(() -> assertThat(receiverEvents.datagrams).containsExactly("ok"));
     assertThat(peer.isConnected()).isTrue();
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboxTest {
   private static final TransportLimits LIMITS =
-      new TransportLimits(1, 1, 1, 1, 1, 100, 100, 100, 2, 100, 1, 1, 1, 1);
+      new TransportLimits(1, 1, 1, 1, 1, 100, 100, 100, 2, 100, 1, 1, 1, 1, 1);
 
   private final Counters counters = new Counters();
   private final Outbox outbox = new Outbox(LIMITS, counters);

@@ -35,7 +35,7 @@ final class RawPeer implements AutoCloseable {
         new Bootstrap()
             .group(loops)
             .channel(NioDatagramChannel.class)
-            .handler(QuicCodecs.client(new TlsContexts(identity, context), context))
+            .handler(QuicCodecs.client(new TlsContexts(identity, context), context, loops.next()))
             .bind(Nodes.anyPort())
             .sync()
             .channel();

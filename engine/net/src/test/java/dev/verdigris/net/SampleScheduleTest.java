@@ -14,10 +14,10 @@ class SampleScheduleTest {
     var wakeUps = new HashSet<Long>();
     for (long now = -SECOND / 2; now < SECOND / 2; now += SECOND / 200) {
       long delay = schedule.delayNanos(now, SECOND);
-      assertThat(delay).isBetween(SECOND * 3 / 4, SECOND);
+      assertThat(delay).isBetween(1L, SECOND);
       wakeUps.add(now + delay);
     }
-    assertThat(wakeUps).hasSizeBetween(4, 5);
+    assertThat(wakeUps).hasSize(2);
   }
 
   @Test

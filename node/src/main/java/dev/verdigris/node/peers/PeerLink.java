@@ -63,7 +63,7 @@ public final class PeerLink implements TransportHandler {
       receiveHealth(from, payload);
     } else if (receive(payload, true) instanceof Message.SwimPacket packet) {
       rejectedPeers.recordSender(from, Addresses.socket(packet.sender().address()));
-      onPeerPacket(packet, connection);
+      onPeerPacket(packet, from, connection);
       inbox.offer(new Input.Received(packet));
     }
   }
@@ -136,14 +136,14 @@ public final class PeerLink implements TransportHandler {
 
   /// A packet proves that its sender is up, so the next message to it need not wait for the
   /// reconnect backoff. If the sender has restarted, the existing connection is dead and is
-  /// replaced.
-  private void onPeerPacket(Message.SwimPacket packet, long connection) {
+  /// replaced, unless the packet arrived on it.
+  private void onPeerPacket(Message.SwimPacket packet, InetSocketAddress from, long connection) {
     QuicTransport currentTransport = transport;
     if (currentTransport == null) {
       return;
     }
     InetSocketAddress address = Addresses.socket(packet.sender().address());
-    if (restartDetector.hasRestarted(packet.sender(), connection)) {
+    if (restartDetector.hasRestarted(packet.sender(), connection) && !from.equals(address)) {
       currentTransport.onPeerRestarted(address);
     } else {
       currentTransport.retryNow(address);

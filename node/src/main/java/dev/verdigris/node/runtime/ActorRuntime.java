@@ -147,6 +147,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     var guard = ClusterGuard.start(store, database, preloaded.identity().authorities());
     transport = resources.add("transport", preloaded.start().listen());
     gossipAddress = Transports.advertised(gossip, transport);
+    transport.advertise(gossipAddress);
     certificates =
         resources.add(
             "certificates",

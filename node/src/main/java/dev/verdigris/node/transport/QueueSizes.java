@@ -15,6 +15,12 @@ public record QueueSizes(long heapBytes) {
   /// A longer backlog of pushed changes only grows the heap. Sync delivers them at the writer's pace.
   private static final long APPLY_BYTES_MAX = 16L << 20;
 
+  /// A connection takes about 50 KiB, so this allows connections a tenth of the heap's size.
+  private static final long HEAP_BYTES_PER_CONNECTION = 512L << 10;
+
+  /// Enough for a node's usual peers in both directions.
+  private static final int CONNECTIONS_MIN = 128;
+
   /// Returns the sizes for a node that starts now, beside the others in this process.
   public static QueueSizes ofNode() {
     return new QueueSizes(MemoryPlan.PROCESS.heapBytesPerNode());
@@ -67,7 +73,8 @@ public record QueueSizes(long heapBytes) {
         limits.uniBytesInFlight(),
         limits.biBufferedBytes(),
         limits.waitingOpens(),
-        limits.streamsPerConnection());
+        limits.streamsPerConnection(),
+        Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, CONNECTIONS_MIN, limits.connections()));
   }
 
   private long scaleBytes(long bytes) {
