@@ -75,6 +75,7 @@ spec:
               value: "$(POD_IP):{{ .Values.ports.consulApi }}"
           ports:
             - { name: gossip, containerPort: {{ .Values.ports.gossip }}, protocol: UDP }
+            - { name: gossip-tcp, containerPort: {{ .Values.ports.gossip }} }
             - { name: api, containerPort: {{ .Values.ports.api }} }
             - { name: dns, containerPort: {{ .Values.ports.dns }}, protocol: UDP }
             - { name: dns-tcp, containerPort: {{ .Values.ports.dns }} }

@@ -2,6 +2,7 @@
 module dev.verdigris.net {
   requires static org.jspecify;
   requires io.netty.buffer;
+  requires io.netty.codec;
   requires io.netty.codec.classes.quic;
   requires io.netty.common;
   requires io.netty.handler;

@@ -44,7 +44,7 @@ public final class NodeBuilder {
     this.dataDirectory = dataDirectory;
   }
 
-  /// Sets the UDP address on which the node listens for peers. Port 0 selects a free port. Any
+  /// Sets the UDP and TCP address on which the node listens for peers. Port 0 selects a free port. Any
   /// address other than loopback requires [#tls(Path)] or [#insecure].
   public NodeBuilder listen(InetSocketAddress address) {
     listen = requireResolved(address);

@@ -47,7 +47,7 @@ public final class PeerChecks {
                     + peer.number("seconds")
                     + " s: "
                     + peer.text("why"),
-                "check that the peer is running, that UDP is allowed in both directions, and that"
+                "check that the peer is running, that UDP and TCP are allowed to its port, and that"
                     + " both nodes have certificates from the same CA; if the peer is gone for"
                     + " good, wait until the cluster forgets it, or retire it now with `verdigris"
                     + " node remove NAME`; `verdigris node list` shows its name; also remove it"

@@ -74,6 +74,11 @@ final class ProblemChecks {
                   "watch the progress with `verdigris sync lag`; if the node has no peers, check"
                       + " gossip.bootstrap"));
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
+      case UDP_BLOCKED ->
+          fault(
+              text,
+              "allow UDP to the gossip port, and its responses, in the firewalls between these"
+                  + " hosts; the nodes then return to UDP automatically");
       case ROW_TOO_LARGE -> fault(text, "see \"Large rows\" in docs/reference/http.md");
       case STALE -> fault(text, "if this lasts, check the log (docs/operations/tombstones.md)");
       case ISOLATED ->

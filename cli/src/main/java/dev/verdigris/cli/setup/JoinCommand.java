@@ -317,7 +317,7 @@ public final class JoinCommand implements Callable<Integer> {
         throw new CommandFailedException(
             "the node has met no peer within "
                 + timeout
-                + ", and keeps trying; check that UDP traffic to the"
+                + ", and keeps trying; check that UDP and TCP traffic to the"
                 + " gossip port is allowed, and run `verdigris doctor`");
       }
       LockSupport.parkNanos(Duration.ofMillis(RETRY_MILLIS_MIN).toNanos());

@@ -24,6 +24,7 @@ final class Counters {
   final LongAdder handshakesFailed = new LongAdder();
   final LongAdder connectionsRefused = new LongAdder();
   final LongAdder connectionsSilent = new LongAdder();
+  final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder openOutgoing = new LongAdder();
   final LongAdder openInbound = new LongAdder();
   private final LongAdder openStreams = new LongAdder();
@@ -76,6 +77,7 @@ final class Counters {
         handshakesFailed.sum(),
         connectionsRefused.sum(),
         connectionsSilent.sum(),
+        tunnelsOpened.sum(),
         openOutgoing.sum(),
         openInbound.sum(),
         openStreams.sum(),

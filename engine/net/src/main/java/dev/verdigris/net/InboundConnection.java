@@ -11,6 +11,7 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
   private final ByteBudget budget;
   private final long number;
   private volatile @Nullable QuicChannel channel;
+  private @Nullable InboundRoute route;
   private @Nullable InetSocketAddress from;
 
   /// The address at which the peer says that it listens.
@@ -46,6 +48,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
   private volatile long lastUsedNanos = System.nanoTime();
   private volatile long lastDatagramNanos = lastUsedNanos;
   private boolean isIntroduced;
+  private boolean isAskedToClose;
   private boolean established;
   private boolean failureLogged;
   private int rejectedStreams;
@@ -69,9 +72,11 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
       CloseCode.closeNow(quic, CloseCode.TOO_MANY_CONNECTIONS, "too many connections");
       return;
     }
-    SocketAddress sender = quic.remoteSocketAddress();
+    var sender = (InetSocketAddress) Objects.requireNonNull(quic.remoteSocketAddress());
+    InboundRoute acquired = Routes.of(quic.parent()).acquireInbound(sender);
+    route = acquired;
     // not every connection becomes active
-    quic.closeFuture().addListener(_ -> closed(quic, sender));
+    quic.closeFuture().addListener(_ -> closed(quic, acquired));
     ctx.channel()
         .eventLoop()
         .schedule(
@@ -96,6 +101,9 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     }
     from = address;
     established = true;
+    if (route != null) {
+      route.onConnectionAuthenticated();
+    }
     quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
         .addListener(
             opened -> {
@@ -176,6 +184,11 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
 
   void recordUse() {
     lastUsedNanos = System.nanoTime();
+    QuicChannel quic = channel;
+    if (isAskedToClose && quic != null && quic.isOpen()) {
+      isAskedToClose = false;
+      context.connections().add(this, quic.eventLoop());
+    }
   }
 
   @Override
@@ -185,11 +198,16 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void evict(Duration idleMin) {
-    recordUse(); // if the peer still needs this connection, the next eviction tries another
-    QuicChannel quic = channel;
-    if (quic != null) {
-      Datagrams.sendSignal(quic, Datagrams.CLOSE_REQUEST);
-    }
+    QuicChannel quic = Objects.requireNonNull(channel);
+    quic.eventLoop()
+        .execute(
+            () -> {
+              isAskedToClose = true;
+              context
+                  .connections()
+                  .remove(this); // until the next use shows that the peer still needs it
+              Datagrams.sendSignal(quic, Datagrams.CLOSE_REQUEST);
+            });
   }
 
   @Override
@@ -261,16 +279,19 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private void closed(QuicChannel quic, @Nullable SocketAddress sender) {
-    if (!established) {
+  private void closed(QuicChannel quic, InboundRoute acquired) {
+    if (established) {
+      acquired.onAuthenticatedConnectionClosed();
+    } else {
       context.counters().handshakesFailed.increment();
     }
+    acquired.release();
     if (!established && !failureLogged) {
       context
           .log()
           .warn(
               "peer abandoned the handshake from="
-                  + sender
+                  + acquired.remote()
                   + "; it stopped, or it rejected this node's certificate (see its log)");
     }
     context.connections().remove(this);

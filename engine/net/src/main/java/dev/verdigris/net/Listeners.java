@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A single wildcard socket cannot report which address a packet arrived at. Its response would
 /// leave from the address that the kernel prefers, and a peer that dialed another address would
-/// drop it. See `docs/adr/0035-one-socket-per-address.md`.
+/// drop it. See `docs/design/transport.md`.
 ///
 /// A background thread detects added and removed addresses. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure to close a socket needs no action
@@ -96,6 +96,11 @@ final class Listeners {
   /// Returns the configured address with the port that was actually bound.
   InetSocketAddress address() {
     return address;
+  }
+
+  /// Returns the socket that listens at `local`, or null if there is none.
+  synchronized @Nullable Channel socketAt(InetAddress local) {
+    return open.get(local);
   }
 
   /// Applies `action` to each open socket.

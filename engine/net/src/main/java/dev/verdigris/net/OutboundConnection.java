@@ -49,7 +49,9 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
 
   private final TransportContext context;
   private final Peer peer;
+  private final Channel socket;
   private final EventLoop loop;
+  private final OutboundRoute route;
   private final long number;
   private final ByteBudget budget;
   private final DeadPathDetector path;
@@ -59,6 +61,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
   private @Nullable QuicChannel channel;
   private @Nullable ScheduledFuture<?> timer;
   private long sampleDueNanos;
+  private long receivedPackets;
   private boolean established;
   private boolean ended;
   private boolean pumping;
@@ -69,10 +72,12 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
   private int datagramBytesMax;
   private @Nullable Unreachable failure;
 
-  OutboundConnection(TransportContext context, Peer peer, EventLoop loop) {
+  OutboundConnection(TransportContext context, Peer peer, Channel socket) {
     this.context = context;
     this.peer = peer;
-    this.loop = loop;
+    this.socket = socket;
+    this.loop = socket.eventLoop();
+    this.route = Routes.of(socket).acquireOutbound(peer.address());
     this.number = context.nextConnectionNumber();
     this.budget = new ByteBudget(context.limits().unfinishedBytes());
     this.path = new DeadPathDetector(context.times());
@@ -89,7 +94,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     return budget;
   }
 
-  void dial(Channel socket) {
+  void dial() {
+    route.expectResponse(0);
     timer =
         loop.schedule(
             () ->
@@ -192,6 +198,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     if (established
         && !recyclePolicy.hasOpenBiStreams()
         && messagesInFlight == 0
+        && !route.isAwaitingResponse()
         && System.nanoTime() - peer.lastUsedNanos() >= unused.toNanos()) {
       peer.closeUnused(this);
     }
@@ -313,6 +320,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
       stopTimer();
       context.connections().remove(this);
       peer.onClosed(this, failure);
+      route.release(); // afterwards, so that an immediate redial keeps the tunnel
     }
   }
 
@@ -337,10 +345,23 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
       context.counters().datagramsDropped.increment();
       return;
     }
+    expectResponse();
     Datagrams.sendPayload(quic, payload, context.counters());
   }
 
+  private void sendKeepAlive(QuicChannel quic) {
+    expectResponse();
+    Datagrams.sendSignal(quic, Datagrams.KEEP_ALIVE);
+  }
+
+  private void expectResponse() {
+    if (!ended) {
+      route.expectResponse(peer.minRttNanos());
+    }
+  }
+
   private void send(QuicChannel quic, Outbox.Message message) {
+    expectResponse();
     messagesInFlight++;
     messageBytesInFlight += message.bytes();
     long now = System.nanoTime();
@@ -479,9 +500,15 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
       peer.reconnect();
       return;
     }
+    boolean isStalled = recyclePolicy.hasOpenBiStreams() && stats.recv() == receivedPackets;
+    receivedPackets = stats.recv();
     switch (path.check(stats.sent(), stats.recv(), now, peer.lastUsedNanos())) {
-      case FINE -> {}
-      case PROBE -> Datagrams.sendSignal(quic, Datagrams.KEEP_ALIVE);
+      case FINE -> {
+        if (isStalled) { // otherwise a stream that only reads would not notice that UDP is blocked
+          sendKeepAlive(quic);
+        }
+      }
+      case PROBE -> sendKeepAlive(quic);
       case DEAD -> {
         context.counters().connectionsSilent.increment();
         fail(

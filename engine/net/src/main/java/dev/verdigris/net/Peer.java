@@ -257,8 +257,8 @@ final class Peer {
         && closing == null
         && System.nanoTime() - nextDialNanos >= 0) {
       context.counters().dials.increment();
-      successor = new OutboundConnection(context, this, loop);
-      successor.dial(socket);
+      successor = new OutboundConnection(context, this, socket);
+      successor.dial();
     }
   }
 
@@ -382,8 +382,8 @@ final class Peer {
     }
     state = State.DIALING;
     context.counters().dials.increment();
-    connection = new OutboundConnection(context, this, loop);
-    connection.dial(socket);
+    connection = new OutboundConnection(context, this, socket);
+    connection.dial();
   }
 
   private void replaceConnection() {

@@ -56,7 +56,11 @@ public final class PreparedTransport implements AutoCloseable {
         EventLoop loop = loops.next();
         clients.add(
             Sockets.bind(
-                loop, config.clientBindAddress(), config, QuicCodecs.client(tls, context, loop)));
+                loop,
+                config.clientBindAddress(),
+                config,
+                new Routes(context),
+                QuicCodecs.client(tls, context, loop)));
       }
       return new PreparedTransport(context, tls, loops, List.copyOf(clients));
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -97,6 +101,7 @@ public final class PreparedTransport implements AutoCloseable {
         loop,
         address,
         context.config(),
+        new Routes(context),
         new DelayedAcks(inbound::hasOpenBiStreams, System::nanoTime),
         QuicCodecs.server(tls, context, inbound, loop));
   }

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// streams and to datagrams. There is at most one outbound connection per remote address; the first
 /// send opens it, later sends share it, and it is closed when it is no longer used.
 ///
+/// If a peer does not respond over UDP, the same packets are sent over TCP; see [#tcpPort].
+///
 /// Only [#openBi] blocks. Data that cannot be sent is dropped and counted, as described in
 /// [TransportLimits]. Thread-safe.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
@@ -47,6 +49,7 @@ public final class QuicTransport implements AutoCloseable {
   private final EventLoopGroup loops;
   private final InboundConnections inbound;
   private final Listeners listeners;
+  private final TcpPort tcpPort;
   private final List<Channel> clients;
   private final ConcurrentHashMap<InetSocketAddress, Peer> peers = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -63,6 +66,7 @@ public final class QuicTransport implements AutoCloseable {
     this.loops = loops;
     this.inbound = inbound;
     this.listeners = listeners;
+    this.tcpPort = new TcpPort(context, listeners);
     this.clients = clients;
     if (!listeners.address().getAddress().isAnyLocalAddress()) {
       context.setAdvertised(listeners.address());
@@ -151,6 +155,17 @@ public final class QuicTransport implements AutoCloseable {
   /// Returns the configured listening address with the port that was actually bound.
   public InetSocketAddress localAddress() {
     return listeners.address();
+  }
+
+  /// Returns the listener for peers that cannot reach this node over UDP. It is closed at first, so
+  /// that the node's other listeners can be bound before it.
+  public TcpPort tcpPort() {
+    return tcpPort;
+  }
+
+  /// Returns the connected peers that respond only over TCP.
+  public List<InetSocketAddress> peersWithoutUdp() {
+    return List.copyOf(context.udpBlocked());
   }
 
   /// Sets the address at which peers dial this node, if it is not the [#localAddress]. Peers can
@@ -314,6 +329,7 @@ public final class QuicTransport implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // close the rest without waiting
     }
+    tcpPort.close();
     stop(loops, clients);
   }
 

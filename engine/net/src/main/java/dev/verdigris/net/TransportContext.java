@@ -1,6 +1,8 @@
 package dev.verdigris.net;
 
 import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ final class TransportContext {
   private final DialRateLimiter dials = new DialRateLimiter(System.nanoTime());
   private final ConnectionLimiter connections = new ConnectionLimiter(this::config);
   private final AtomicLong connectionNumbers = new AtomicLong();
+  private final Set<InetSocketAddress> udpBlocked = ConcurrentHashMap.newKeySet();
   private volatile TransportConfig config;
   private volatile @Nullable InetSocketAddress advertised;
 
@@ -40,6 +43,11 @@ final class TransportContext {
 
   ConnectionLimiter connections() {
     return connections;
+  }
+
+  /// Returns the modifiable set of the connected peers that respond only over TCP.
+  Set<InetSocketAddress> udpBlocked() {
+    return udpBlocked;
   }
 
   /// Returns a unique number for a new connection.

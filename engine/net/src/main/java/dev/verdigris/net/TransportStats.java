@@ -22,8 +22,9 @@ import java.util.Map;
 /// @param dialsFailed failed connection attempts
 /// @param handshakesFailed inbound connections that closed before they were established
 /// @param connectionsRefused inbound connections closed because of
-///     [TransportLimits#inboundConnections]
+///     [TransportLimits#inboundConnections], or of the limits of the [TcpPort]
 /// @param connectionsSilent established connections closed because the peer stopped responding
+/// @param tunnelsOpened TCP connections that this node opened because a peer did not respond
 /// @param openOutgoing established outbound connections
 /// @param openInbound inbound connections, including incomplete handshakes
 /// @param openStreams streams being read: bidirectional ones, and inbound unidirectional ones
@@ -46,6 +47,7 @@ public record TransportStats(
     long handshakesFailed,
     long connectionsRefused,
     long connectionsSilent,
+    long tunnelsOpened,
     long openOutgoing,
     long openInbound,
     long openStreams,

@@ -2,9 +2,10 @@
 /// streams. It does not interpret the bytes or choose peers; `core` does both.
 ///
 /// Start with [dev.verdigris.net.QuicTransport], then `Peer` for outbound and `InboundConnection`
-/// for inbound traffic. `QuicTransport` and `BiStream` are thread-safe; the state of each
+/// for inbound traffic, and `OutboundRoute` for the fallback to TCP.
+/// `QuicTransport` and `BiStream` are thread-safe; the state of each
 /// connection is confined to its event loop. See RFC 9000, 9001, 9002 and 9221, and
-/// `docs/adr/0003-quic-on-netty.md`.
+/// `docs/design/transport.md`.
 @NullMarked
 package dev.verdigris.net;
 

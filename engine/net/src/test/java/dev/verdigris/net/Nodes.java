@@ -96,6 +96,19 @@ class Nodes implements AutoCloseable {
     return transport;
   }
 
+  /// Starts a transport that also listens on TCP. The port that is free for UDP may be in use for
+  /// TCP, so this may take several attempts.
+  QuicTransport startWithTcp(TransportConfig config, TransportHandler handler)
+      throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < 10; attempt++) {
+      QuicTransport transport = start(config, MUTUAL_TLS, handler);
+      if (transport.tcpPort().acceptTunnels()) {
+        return transport;
+      }
+    }
+    throw new IOException("found no port that is free for both UDP and TCP");
+  }
+
   @Override
   public void close() {
     started.forEach(QuicTransport::close);

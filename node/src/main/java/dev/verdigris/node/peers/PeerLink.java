@@ -178,7 +178,7 @@ public final class PeerLink implements TransportHandler {
   private static String describe(Unreachable failure) {
     return switch (failure.reason()) {
       case NO_ANSWER ->
-          "no response; check that the node is running and that UDP traffic is allowed";
+          "no response; check that the node is running and that UDP and TCP traffic is allowed";
       case BAD_CERTIFICATE ->
           "this node rejected the peer's certificate; see certificate-refused in this node's log";
       case REFUSED -> failure.detail();

@@ -11,6 +11,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.QuicTransport;
+import dev.verdigris.net.TcpPort;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.NodeException;
@@ -38,6 +39,7 @@ import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.node.transport.BlockedUdpReporter;
 import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.node.transport.Certificates;
 import dev.verdigris.node.transport.LargeRowLimits;
@@ -236,6 +238,10 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
       hooks.prepare(actor, resources);
       actor.startLoop();
       hooks.start(actor, resources);
+      if (settings.gossip().link().listensOnTcp()) {
+        // Last, so that it never takes the port from a listener that the hooks open.
+        actor.transport.tcpPort().acceptTunnels();
+      }
       started = true;
       return actor;
     } catch (IOException
@@ -288,8 +294,13 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         "row sizes", scheduler.repeat("row-sizes", Duration.ZERO, ROW_SIZE_PERIOD, rowSizes::poll));
     countPeerConnections();
     clock.pauses().start(() -> new SecureRandom().nextLong());
-    resources.add(
-        "health monitor", healthMonitor.start(scheduler, HEALTH_POLL_PERIOD, clock.pauses()::tick));
+    var blockedUdp = new BlockedUdpReporter(problems);
+    Runnable onPoll =
+        () -> {
+          clock.pauses().tick();
+          blockedUdp.update(transport.peersWithoutUdp());
+        };
+    resources.add("health monitor", healthMonitor.start(scheduler, HEALTH_POLL_PERIOD, onPoll));
   }
 
   private void countPeerConnections() {
@@ -472,6 +483,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public TransportStats transportStats() {
     return transport.stats();
+  }
+
+  @Override
+  public TcpPort gossipTcpPort() {
+    return transport.tcpPort();
   }
 
   @Override

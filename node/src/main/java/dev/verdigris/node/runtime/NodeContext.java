@@ -5,6 +5,7 @@ import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.net.TcpPort;
 import dev.verdigris.net.TransportStats;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.lifecycle.Scheduler;
@@ -105,6 +106,10 @@ public interface NodeContext {
   ProtocolSample protocolSample() throws InterruptedException;
 
   TransportStats transportStats();
+
+  /// Returns the TCP listener at the gossip address, for a service that is configured to use the
+  /// same port.
+  TcpPort gossipTcpPort();
 
   /// Returns how many messages from peers were dropped because the event loop's queue was full.
   long droppedMessages();

@@ -30,7 +30,7 @@ public record GossipSettings(
 
   /// The addresses of a node.
   ///
-  /// @param bind the UDP address to listen on; port 0 selects a free port
+  /// @param bind the UDP and TCP address to listen on; port 0 selects a free port
   /// @param external the address advertised to peers; null for the bound address
   /// @param client the source address of outgoing connections; null for any port on `bind`
   public record Endpoints(
@@ -43,8 +43,15 @@ public record GossipSettings(
   /// @param maxMtu the largest UDP payload in bytes; null for the transport's default
   /// @param idleTimeout how long a peer may be silent before its connection is closed
   /// @param compression whether this node accepts compressed frames
-  public record Link(@Nullable Integer maxMtu, Duration idleTimeout, boolean compression) {
+  /// @param listensOnTcp whether peers that cannot reach this node over UDP may connect over TCP
+  public record Link(
+      @Nullable Integer maxMtu, Duration idleTimeout, boolean compression, boolean listensOnTcp) {
     public static final Link DEFAULT = new Link(null, Duration.ofSeconds(30), false);
+
+    /// Creates the options of a node that also listens on TCP.
+    public Link(@Nullable Integer maxMtu, Duration idleTimeout, boolean compression) {
+      this(maxMtu, idleTimeout, compression, true);
+    }
   }
 
   public GossipSettings {

@@ -67,6 +67,9 @@ public enum ProblemCode {
   /// A live member runs a release that is older than the previous one, or runs that one and is stale.
   OUTDATED_PEER(false),
 
+  /// Peers respond only over TCP, because UDP packets to or from them are dropped.
+  UDP_BLOCKED(false),
+
   /// This node may still be missing data that its peers had when it started.
   NOT_CAUGHT_UP(false),
   /// This node should have peers but has none.

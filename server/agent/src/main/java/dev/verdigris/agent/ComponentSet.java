@@ -59,7 +59,7 @@ final class ComponentSet implements ComponentContext {
 
   private ComponentSet(
       NodeContext node, Config latest, StopRequest stopRequest, SocketStore store) {
-    this.sockets = new SocketBinder(store);
+    this.sockets = new SocketBinder(new PreemptingSocketStore(store, node.gossipTcpPort()));
     this.stopRequest = stopRequest;
     this.node = node;
     this.users = new UserDirectory(node, latest.get(AccessConfig.class));

@@ -78,7 +78,8 @@ final class NodeSettingsMapper {
           case PLUMTREE -> BroadcastConfig.Mode.PLUMTREE;
           case GOSSIP -> BroadcastConfig.Mode.GOSSIP;
         },
-        new GossipSettings.Link(gossip.maxMtu(), gossip.idleTimeout(), gossip.compression()),
+        new GossipSettings.Link(
+            gossip.maxMtu(), gossip.idleTimeout(), gossip.compression(), gossip.listenTcp()),
         gossip.catchUpTimeout());
   }
 

@@ -198,6 +198,7 @@ record StatsOperations(NodeContext node, StoreMaintenance store, ComponentSet co
     json.put("uni_dropped", stats.uniDropped());
     json.put("open_outgoing", stats.openOutgoing());
     json.put("open_inbound", stats.openInbound());
+    json.put("tcp_fallbacks", stats.tunnelsOpened());
     json.put("open_streams", stats.openStreams());
     json.put("malformed", stats.malformed().values().stream().mapToLong(Long::longValue).sum());
     return json;

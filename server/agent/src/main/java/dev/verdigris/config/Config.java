@@ -123,7 +123,38 @@ public final class Config {
       @Nullable Integer memberId,
       Broadcast broadcast,
       boolean compression,
-      Duration catchUpTimeout) {
+      Duration catchUpTimeout,
+      boolean listenTcp) {
+    /// Creates a section for a node that also listens on TCP.
+    public Gossip(
+        InetSocketAddress bindAddr,
+        @Nullable InetSocketAddress externalAddr,
+        @Nullable InetSocketAddress clientAddr,
+        List<String> bootstrap,
+        @Nullable TlsFiles tls,
+        boolean plaintext,
+        @Nullable Integer maxMtu,
+        Duration idleTimeout,
+        @Nullable Integer memberId,
+        Broadcast broadcast,
+        boolean compression,
+        Duration catchUpTimeout) {
+      this(
+          bindAddr,
+          externalAddr,
+          clientAddr,
+          bootstrap,
+          tls,
+          plaintext,
+          maxMtu,
+          idleTimeout,
+          memberId,
+          broadcast,
+          compression,
+          catchUpTimeout,
+          true);
+    }
+
     /// Creates a section with the default catch-up timeout.
     public Gossip(
         InetSocketAddress bindAddr,

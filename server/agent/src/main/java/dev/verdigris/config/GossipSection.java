@@ -53,6 +53,8 @@ final class GossipSection implements Section<Gossip> {
           .orElse(false)
           .reloadable();
 
+  private static final Key<Boolean> LISTEN_TCP = Key.of("gossip.listen_tcp", FLAG).orElse(true);
+
   private static final String TLS = "gossip.tls";
   private static final KeyPairKeys SERVER = KeyPairKeys.of(TLS);
   private static final Key<Path> CA_FILE = Key.of("gossip.tls.ca_file", PATH).reloadable();
@@ -82,6 +84,7 @@ final class GossipSection implements Section<Gossip> {
         MEMBER_ID,
         BROADCAST,
         COMPRESSION,
+        LISTEN_TCP,
         SERVER.certFile(),
         SERVER.keyFile(),
         SERVER.password(),
@@ -172,7 +175,8 @@ final class GossipSection implements Section<Gossip> {
         values.find(MEMBER_ID).map(Long::intValue).orElse(null),
         values.get(BROADCAST),
         values.get(COMPRESSION),
-        values.get(CATCH_UP_TIMEOUT));
+        values.get(CATCH_UP_TIMEOUT),
+        values.get(LISTEN_TCP));
   }
 
   private static @Nullable TlsFiles tls(Values values) {

@@ -154,6 +154,14 @@ final class PolledMetrics {
             "corro_transport_connections",
             "Open outgoing connections to other nodes.",
             f -> f.transport().openOutgoing()),
+        gauge(
+            "verdigris_transport_inbound_connections",
+            "Open incoming connections from other nodes.",
+            f -> f.transport().openInbound()),
+        counter(
+            "verdigris_transport_tcp_fallbacks_total",
+            "TCP connections opened because a peer did not respond over UDP in time.",
+            f -> f.transport().tunnelsOpened()),
         counter(
             "corro_transport_connect_errors_v2",
             "Failed attempts to connect to another node.",

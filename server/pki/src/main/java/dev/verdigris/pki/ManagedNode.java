@@ -140,7 +140,7 @@ final class ManagedNode implements AutoCloseable {
       InetSocketAddress bind =
           Objects.requireNonNullElse(
               config.get().bindAddress(), node.settings().gossip().addresses().bind());
-      server = new SignerServer(bind, created, rejections);
+      server = new SignerServer(bind, node.gossipTcpPort(), created, rejections);
       signer = created;
     }
   }

@@ -113,7 +113,8 @@ record SignerClient(
               + signer
               + " ("
               + FailureReason.of(failure)
-              + "); check that it is running and that TCP traffic to that port is allowed",
+              + "); check that it is running and is a signer, and that TCP traffic to that port"
+              + " is allowed",
           failure);
     }
   }

@@ -3,14 +3,17 @@ package dev.verdigris.pki;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.net.FailureReason;
+import dev.verdigris.net.TcpPort;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +34,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// A signer's TCP listener. Each connection gets a virtual thread for one request. Thread-safe.
 final class SignerServer implements AutoCloseable {
@@ -45,7 +49,8 @@ final class SignerServer implements AutoCloseable {
   private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
 
   private final Signer signer;
-  private final ServerSocket listener;
+  private final InetSocketAddress address;
+  private final Closeable listener;
   private final LongAdder rejections;
   private final List<InetAddress> clients =
       new ArrayList<>(); // guarded by this, like the next field
@@ -53,16 +58,24 @@ final class SignerServer implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signer-", 0).factory());
 
+  /// @param gossipPort shared if `address` conflicts with it, as it does by default
   /// @param rejections counts the requests that get no certificate
-  SignerServer(InetSocketAddress address, Signer signer, LongAdder rejections) throws IOException {
+  SignerServer(
+      InetSocketAddress address, @Nullable TcpPort gossipPort, Signer signer, LongAdder rejections)
+      throws IOException {
     this.signer = signer;
     this.rejections = rejections;
-    this.listener = new ServerSocket();
     try {
-      listener.setReuseAddress(true);
-      listener.bind(address, CONNECTIONS_MAX);
+      if (gossipPort != null && gossipPort.conflictsWith(address)) {
+        this.address = address;
+        this.listener = gossipPort.share(address, this::accept);
+      } else {
+        ServerSocket own = bind(address);
+        this.address = (InetSocketAddress) own.getLocalSocketAddress();
+        this.listener = own;
+        threads.execute(() -> acceptConnections(own));
+      }
     } catch (IOException failure) {
-      listener.close();
       throw new IOException(
           "cannot listen on pki.bind_addr "
               + Types.quoted(address)
@@ -70,28 +83,42 @@ final class SignerServer implements AutoCloseable {
               + FailureReason.of(failure),
           failure);
     }
-    threads.execute(this::acceptConnections);
+  }
+
+  private static ServerSocket bind(InetSocketAddress address) throws IOException {
+    var socket = new ServerSocket();
+    try {
+      socket.setReuseAddress(true);
+      socket.bind(address, CONNECTIONS_MAX);
+      return socket;
+    } catch (IOException failure) {
+      socket.close();
+      throw failure;
+    }
   }
 
   InetSocketAddress address() {
-    return (InetSocketAddress) listener.getLocalSocketAddress();
+    return address;
   }
 
-  private void acceptConnections() {
-    while (!listener.isClosed()) {
+  private void acceptConnections(ServerSocket own) {
+    while (!own.isClosed()) {
       try {
-        Socket socket = listener.accept();
-        if (!dispatch(socket)) {
-          socket.close();
-          recordRejection(socket.getInetAddress(), "too many connections");
-        }
+        accept(own.accept(), InputStream.nullInputStream());
       } catch (IOException _) { // closed, or out of file descriptors
         LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
       }
     }
   }
 
-  private synchronized boolean dispatch(Socket socket) {
+  private void accept(Socket socket, InputStream consumed) throws IOException {
+    if (!dispatch(socket, consumed)) {
+      socket.close();
+      recordRejection(socket.getInetAddress(), "too many connections");
+    }
+  }
+
+  private synchronized boolean dispatch(Socket socket, InputStream consumed) {
     InetAddress client = socket.getInetAddress();
     if (threads.isShutdown()
         || clients.size() >= CONNECTIONS_MAX
@@ -99,17 +126,17 @@ final class SignerServer implements AutoCloseable {
       return false;
     }
     clients.add(client);
-    threads.execute(() -> serve(socket, client));
+    threads.execute(() -> serve(socket, consumed, client));
     return true;
   }
 
-  private void serve(Socket socket, InetAddress client) {
+  private void serve(Socket socket, InputStream consumed, InetAddress client) {
     try (var _ = new SocketDeadline(socket, TIMEOUT);
         var connection =
             (SSLSocket)
                 SignerProtocol.tls(signer.serviceCredentials(), new AnyClient())
                     .getSocketFactory()
-                    .createSocket(socket, null, true)) {
+                    .createSocket(socket, consumed, true)) {
       connection.setEnabledProtocols(new String[] {"TLSv1.3"});
       connection.setWantClientAuth(true);
       connection.setHandshakeApplicationProtocolSelector(

@@ -140,7 +140,7 @@ class SignerTest {
   @Test
   void clientSkipsAnUnreachableSignerAndReportsTheRejection() throws Exception {
     Endpoint stopped = address();
-    var next = new SignerServer(ANY_PORT, signer, new LongAdder());
+    var next = new SignerServer(ANY_PORT, null, signer, new LongAdder());
     server.close();
     server = next;
     JoinToken token = token(1);
@@ -156,7 +156,7 @@ class SignerTest {
     Signer revoked = signerOf(joinSigner("second"));
     signer.revoke("second", self());
     server.close();
-    server = new SignerServer(ANY_PORT, revoked, new LongAdder());
+    server = new SignerServer(ANY_PORT, null, revoked, new LongAdder());
     var client = new SignerClient(pki.trust().roots(), "", null, pki.revocations()::isRevoked);
 
     assertThatThrownBy(() -> client.send(List.of(address()), new SignerProtocol.Request.Status()))
@@ -256,7 +256,7 @@ class SignerTest {
     JoinToken unlimited = token(new TokenLimits(HOUR, TokenLimits.UNLIMITED));
     signer.synchronize();
     server.close();
-    server = new SignerServer(ANY_PORT, other, new LongAdder());
+    server = new SignerServer(ANY_PORT, null, other, new LongAdder());
 
     assertRejected(via(limited), "is limited to another signer");
     Enrollment.join(host("third"), applicant("third", 3), via(unlimited));
@@ -405,7 +405,7 @@ class SignerTest {
   private void startSigner() throws Exception {
     pki = NodePki.open(files, cluster);
     signer = new Signer(pki, self(), () -> Instant.now().plus(clockOffset), () -> {});
-    server = new SignerServer(ANY_PORT, signer, new LongAdder());
+    server = new SignerServer(ANY_PORT, null, signer, new LongAdder());
   }
 
   private Endpoint address() {

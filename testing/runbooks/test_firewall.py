@@ -1,0 +1,72 @@
+"""Nodes use TCP while a firewall drops UDP; see docs/operations/cluster.md."""
+
+import ctypes
+import subprocess
+from collections.abc import Iterator
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from harness.cluster import SERVICE, Cluster, join_token
+from harness.host import GOSSIP_PORT, Host
+from harness.waiting import await_equal
+
+CLONE_NEWNET = 0x40000000
+RULES = f"""
+table inet firewall {{
+    chain input {{
+        type filter hook input priority 0;
+        udp dport {GOSSIP_PORT} drop;
+    }}
+}}
+"""
+
+
+@pytest.fixture
+def _network_namespace() -> Iterator[None]:
+    """Moves this thread, and the processes that it starts, away from the host's firewall."""
+    libc = ctypes.CDLL(None)
+    with Path("/proc/thread-self/ns/net").open("rb") as original:
+        assert libc.unshare(CLONE_NEWNET) == 0, "creating a network namespace needs root"
+        try:
+            subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+            yield
+        finally:
+            assert libc.setns(original.fileno(), CLONE_NEWNET) == 0
+
+
+def nft(script: str) -> None:
+    subprocess.run(["nft", "--file", "-"], input=script, text=True, check=True)
+
+
+def problems(host: Host) -> list[str]:
+    return [problem["code"] for problem in host.health()["problems"]]
+
+
+def tcp_connections() -> str:
+    command = ["ss", "-Hnt", "state", "established", "dport", f"= :{GOSSIP_PORT}"]
+    return subprocess.check_output(command, text=True)
+
+
+@pytest.mark.usefixtures("_network_namespace")
+def test_cluster_is_set_up_without_udp_and_returns_to_it(cluster: Cluster) -> None:
+    nft(RULES)
+    signer, joined = cluster.new_host("signer"), cluster.new_host("joined")
+    token = join_token(signer.set_up("init"))
+    signer.start()
+    joined.set_up("join", token)
+    joined.start()
+    for number, host in enumerate(cluster.hosts):
+        host.register(SERVICE)
+        host.execute(f"INSERT INTO items VALUES ({number}, '{host.name}')")
+
+    cluster.await_column("SELECT name FROM items ORDER BY id", ["signer", "joined"])
+    for host in cluster.hosts:
+        await_equal(partial(host.lookup, SERVICE), [signer.ip, joined.ip])
+        await_equal(partial(problems, host), ["udp_blocked"])
+    assert f"their traffic uses TCP: [{signer.address}]" in joined.run_rejected("doctor")
+
+    nft("delete table inet firewall")
+    cluster.await_healthy()
+    await_equal(tcp_connections, "")
