@@ -185,7 +185,11 @@ class JoinCommandTest {
 
     String imported = "SELECT region, service FROM discovery_remote_services";
     await().until(() -> run("us", "query", imported).contains("eu|web"));
-    assertThat(run("us", "--gateway", "bridge", "status")).containsPattern("eu\\W+current");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(run("us", "--gateway", "bridge", "status"))
+                    .containsPattern("eu\\W+current"));
     assertThat(run("eu", "--gateway", "bridge", "release", "discovery-export")).contains("nothing");
     assertThat(failure("eu", "--gateway", "bridge", "held", "x")).contains("there is no bridge x");
     assertThat(failure("eu", "bridge", "status")).contains("add --gateway");
