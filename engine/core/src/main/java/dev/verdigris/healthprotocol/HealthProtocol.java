@@ -316,6 +316,11 @@ public final class HealthProtocol {
     return gossip.trim(bytesMax);
   }
 
+  /// Returns whether this node may relay announcements to a member, and sends it digests.
+  public boolean relaysTo(ActorId member) {
+    return ring.relays().contains(member);
+  }
+
   /// Returns whether a member takes part in this protocol.
   public boolean isAnnouncing(ActorId member) {
     return gossip.logOf(member) != null;

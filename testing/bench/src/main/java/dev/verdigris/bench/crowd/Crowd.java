@@ -190,6 +190,15 @@ final class Crowd implements AutoCloseable {
         });
   }
 
+  /// Starts the periodic digests of the members that relay health announcements to the agent.
+  void startRelays() {
+    loop.execute(
+        () -> {
+          ActorId target = Objects.requireNonNull(agent).actor();
+          members.forEach(member -> member.health.keepRunningIfRelayingTo(target));
+        });
+  }
+
   /// Makes random members write and change their status at these rates, from now on for `duration`.
   void startLoad(int writesPerSecond, int changesPerSecond, Duration duration) {
     loop.execute(

@@ -75,6 +75,7 @@ final class CrowdRun {
     measurement.finish();
     requireConverged(hasConverged, "its start");
     awaitCrowd();
+    crowd.startRelays();
     Thread.sleep(durations.rest());
   }
 

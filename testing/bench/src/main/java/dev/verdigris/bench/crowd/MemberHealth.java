@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Drives the health protocol of a member. Confined to the crowd's loop.
 ///
 /// The protocol's periodic work visits every member's log, so its total cost grows with the square of
-/// the cluster size. It therefore runs only while the member is in regular contact with the agent.
+/// the cluster size. It therefore runs only on members that relay to the agent, or are in regular
+/// contact with it.
 /// Announcements travel only towards the agent, and a member takes the others from the shared store
 /// when it needs them.
 final class MemberHealth {
@@ -40,6 +41,7 @@ final class MemberHealth {
   private Schedule.@Nullable Entry alarm;
   private int knownAnnouncements;
   private boolean isStarted;
+  private boolean isRelay;
 
   MemberHealth(Crowd crowd, Identity self, AgentLink link, RandomGenerator random) {
     this.crowd = crowd;
@@ -87,6 +89,14 @@ final class MemberHealth {
     lastContact = now;
   }
 
+  /// Starts the periodic work for good if it sends digests to the agent.
+  void keepRunningIfRelayingTo(ActorId agent) {
+    if (protocol.relaysTo(agent)) {
+      isRelay = true;
+      setAlarm(schedule.now());
+    }
+  }
+
   void receiveFromAgent(HealthPacket packet) {
     if (packet.body() instanceof HealthPacket.Digest) {
       onContact();
@@ -116,7 +126,7 @@ final class MemberHealth {
       alarm = null;
     }
     Moment next = protocol.poll(schedule.now());
-    if (contactUntil.isAfter(next)) {
+    if (isRelay || contactUntil.isAfter(next)) {
       setAlarm(next);
     }
   }
