@@ -44,13 +44,13 @@ class ResponseTest {
         new TlsIdentity(Nodes.MUTUAL_TLS.server(), Nodes.MUTUAL_TLS.authorities(), null));
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = "[{index}]")
   @MethodSource("entitled")
   void responseToAStrangerNeedsNoDial(TlsIdentity identity) throws Exception {
     assertThat(dialsForResponse(identity)).isZero();
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = "[{index}]")
   @MethodSource("notEntitled")
   void responseIsDialedIfTheClientCertificateDoesNotCoverTheAddress(TlsIdentity identity)
       throws Exception {
