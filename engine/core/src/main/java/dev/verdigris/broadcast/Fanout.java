@@ -14,9 +14,17 @@ import java.util.random.RandomGenerator;
 ///
 /// A third of the targets are the nearest peers, so that a changeset spreads within its region
 /// first. The rest are random; otherwise nearby peers would send only to each other.
-record Fanout(GossipConfig config, RandomGenerator random) {
+final class Fanout {
   private static final Comparator<Peer> NEAREST_FIRST =
       Comparator.comparing(Peer::rttMin, Comparator.nullsLast(Comparator.<Duration>naturalOrder()));
+
+  private final GossipConfig config;
+  private final RandomGenerator random;
+
+  Fanout(GossipConfig config, RandomGenerator random) {
+    this.config = config;
+    this.random = random;
+  }
 
   /// Returns the number of targets per send.
   int size(int peerCount) {

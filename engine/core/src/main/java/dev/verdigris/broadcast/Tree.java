@@ -87,16 +87,21 @@ final class Tree {
   void deliverThroughHubs() {
     if (bulky
         || map.size() <= HUBLESS_PEERS_MAX
-        || map.zones().size() > config.zonesDirectMax()
-        || ClusterMap.zoneOf(self) == 0) {
+        || map.zones().size() > config.zonesDirectMax()) {
       deliverFromRoot();
       return;
     }
     isRoot = true;
+    // A node that has just started knows few zones, and would push to nearly all members directly.
+    ClusterMap.Zone unzoned = map.find(0);
+    long block =
+        unzoned != null && unzoned.size() > HUBLESS_PEERS_MAX
+            ? self - ClusterMap.firstPosition(ClusterMap.zoneOf(self))
+            : self;
     var own = new ArrayList<Share>();
     for (int part = 0; part < config.entries(); part++) {
       var share = new Share(part, config.entries());
-      Peer hub = hubFor(share, self);
+      Peer hub = hubFor(share, block);
       if (hub == null) {
         own.add(share);
       } else {

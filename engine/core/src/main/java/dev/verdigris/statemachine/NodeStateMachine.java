@@ -323,6 +323,8 @@ public final class NodeStateMachine {
         List<PersistedMember> members = swim.membersToPersist();
         memberPersistence.saveIfChanged(members, out);
         shared.tick(members, membership.isIsolated(), now, out);
+        reachability.forgetOutdated(
+            address -> swim.peers().stream().anyMatch(peer -> peer.address().equals(address)), now);
         MemberPersistence.startTimer(out);
       }
       case TimerKey.PushDue _ -> broadcast.timerFired();

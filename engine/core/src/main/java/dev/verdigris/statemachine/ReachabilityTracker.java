@@ -46,6 +46,7 @@ final class ReachabilityTracker {
     private final @Nullable NodeAddress address;
     private final Moment since;
     private String reason;
+    private Moment latest;
     private @Nullable Moment reportedAt;
 
     /// @param address null for a name that does not resolve
@@ -53,6 +54,7 @@ final class ReachabilityTracker {
       this.address = address;
       this.since = since;
       this.reason = reason;
+      latest = since;
     }
   }
 
@@ -95,6 +97,18 @@ final class ReachabilityTracker {
     if (failure != null && failure.reportedAt != null) {
       out.accept(new EmitEvent(new Event.ReachableAgain(target, now.since(failure.since))));
     }
+  }
+
+  /// Forgets the failures of live members that this node has stopped dialing. In a large cluster, no
+  /// successful connection would end them.
+  void forgetOutdated(Predicate<NodeAddress> isAlive, Moment now) {
+    failures
+        .values()
+        .removeIf(
+            failure ->
+                failure.address != null
+                    && now.since(failure.latest).compareTo(REPORT_DELAY) >= 0
+                    && isAlive.test(failure.address));
   }
 
   /// Records the result of resolving the bootstrap peers.
@@ -189,6 +203,7 @@ final class ReachabilityTracker {
       failures.put(target, failure);
     }
     failure.reason = reason;
+    failure.latest = now;
     return failure;
   }
 

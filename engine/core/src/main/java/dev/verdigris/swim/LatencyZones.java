@@ -6,7 +6,16 @@ import java.util.HashMap;
 import java.util.function.BinaryOperator;
 
 /// Maintains the latency zones of this node and its members, and queues changes for gossip.
-record LatencyZones(LocalMember self, Members members, LocalityUpdateQueue pending) {
+final class LatencyZones {
+  private final LocalMember self;
+  private final Members members;
+  private final LocalityUpdateQueue pending;
+
+  LatencyZones(LocalMember self, Members members, LocalityUpdateQueue pending) {
+    this.self = self;
+    this.members = members;
+    this.pending = pending;
+  }
 
   /// Recomputes the zone of this node and its nearest members from the round-trip times.
   void recompute() {
@@ -36,18 +45,21 @@ record LatencyZones(LocalMember self, Members members, LocalityUpdateQueue pendi
 
   /// Applies a zone assignment received from a peer. It may concern this node, which has not
   /// necessarily measured the peer that found it near.
-  void assign(ActorId actor, int zone) {
+  ///
+  /// @return whether the zone of another member has changed
+  boolean assign(ActorId actor, int zone) {
     if (self.hasActorId(actor)) {
       if (self.setZone(Members.lowerZone(self.zone(), zone))) {
         members.onOwnZoneChanged();
         pending.addSelf();
       }
-      return;
+      return false;
     }
     Member member = members.assignZone(actor, zone);
     if (member != null) {
       pending.add(member);
     }
+    return member != null;
   }
 
   void discardPendingUpdates() {

@@ -15,13 +15,22 @@ import java.util.random.RandomGenerator;
 
 /// Sends the announcements through which this node joins a cluster, learns of members that gossip
 /// missed, and finds members that have recovered.
-record MemberDiscovery(
-    SwimConfig.Joining config,
-    LocalMember self,
-    Members members,
-    MemberComparison comparison,
-    PacketSender sender,
-    RandomGenerator random) {
+final class MemberDiscovery {
+  private final SwimConfig.Joining config;
+  private final LocalMember self;
+  private final Members members;
+  private final MemberComparison comparison;
+  private final PacketSender sender;
+  private final RandomGenerator random;
+
+  MemberDiscovery(SwimConfig.Joining config, LocalMember self, Members members, MemberComparison comparison, PacketSender sender, RandomGenerator random) {
+    this.config = config;
+    this.self = self;
+    this.members = members;
+    this.comparison = comparison;
+    this.sender = sender;
+    this.random = random;
+  }
 
   /// Announces this node to a random sample of the addresses, excluding its own.
   ///

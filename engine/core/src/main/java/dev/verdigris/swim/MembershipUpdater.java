@@ -93,7 +93,7 @@ final class MembershipUpdater {
   ///
   /// @param direct whether the update comes from the member itself
   /// @param reason the reason to report if the member goes down
-  /// @return whether the update changed the member's state
+  /// @return whether the update changed the member's state or zone
   boolean apply(
       MemberUpdate update,
       boolean direct,
@@ -103,10 +103,7 @@ final class MembershipUpdater {
     removeImplausibleGeneration(update.member(), out);
     MemberChange change = members.apply(update, direct);
     if (change == null) {
-      if (update.zone() != 0) {
-        zones.assign(update.member().actor(), update.zone());
-      }
-      return false;
+      return update.zone() != 0 && zones.assign(update.member().actor(), update.zone());
     }
     if (change.isSuspicion()) {
       change.member().suspectedAt = now;

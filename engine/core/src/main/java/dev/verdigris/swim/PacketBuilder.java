@@ -16,13 +16,22 @@ import java.util.random.RandomGenerator;
 ///
 /// A packet to a member that is suspected or down starts with that state, so a wrongly suspected
 /// member learns of it from the first node that contacts it.
-record PacketBuilder(
-    SwimConfig config,
-    LocalMember self,
-    Members members,
-    Dissemination dissemination,
-    LocalityUpdateQueue localityUpdates,
-    RandomGenerator random) {
+final class PacketBuilder {
+  private final SwimConfig config;
+  private final LocalMember self;
+  private final Members members;
+  private final Dissemination dissemination;
+  private final LocalityUpdateQueue localityUpdates;
+  private final RandomGenerator random;
+
+  PacketBuilder(SwimConfig config, LocalMember self, Members members, Dissemination dissemination, LocalityUpdateQueue localityUpdates, RandomGenerator random) {
+    this.config = config;
+    this.self = self;
+    this.members = members;
+    this.dissemination = dissemination;
+    this.localityUpdates = localityUpdates;
+    this.random = random;
+  }
 
   SwimPacket build(ActorId actor, NodeAddress address, SwimBody body) {
     int remainingBytes =

@@ -14,17 +14,30 @@ import java.util.function.Consumer;
 
 /// Handles incoming SWIM packets: it validates them, applies their updates, and passes their
 /// bodies to the [PacketResponder].
-record PacketHandler(
-    LocalMember self,
-    Members members,
-    MembershipUpdater updater,
-    LatencyZones zones,
-    Refuter refuter,
-    FailureDetector detector,
-    PacketResponder responder,
-    PacketSender sender,
-    SkewedPeers skewedPeers,
-    SwimCounters counters) {
+final class PacketHandler {
+  private final LocalMember self;
+  private final Members members;
+  private final MembershipUpdater updater;
+  private final LatencyZones zones;
+  private final Refuter refuter;
+  private final FailureDetector detector;
+  private final PacketResponder responder;
+  private final PacketSender sender;
+  private final SkewedPeers skewedPeers;
+  private final SwimCounters counters;
+
+  PacketHandler(LocalMember self, Members members, MembershipUpdater updater, LatencyZones zones, Refuter refuter, FailureDetector detector, PacketResponder responder, PacketSender sender, SkewedPeers skewedPeers, SwimCounters counters) {
+    this.self = self;
+    this.members = members;
+    this.updater = updater;
+    this.zones = zones;
+    this.refuter = refuter;
+    this.detector = detector;
+    this.responder = responder;
+    this.sender = sender;
+    this.skewedPeers = skewedPeers;
+    this.counters = counters;
+  }
 
   void handle(SwimPacket packet, Moment now, Consumer<? super Effect> out) {
     var senderState = new MemberUpdate(packet.sender(), packet.incarnation(), Liveness.ALIVE);

@@ -10,15 +10,26 @@ import java.util.function.Consumer;
 
 /// Acts on the body of a validated packet: it responds to requests, forwards indirect probes and
 /// records acks.
-record PacketResponder(
-    LocalMember self,
-    Members members,
-    Probe probe,
-    FailureDetector detector,
-    MemberDiscovery discovery,
-    MemberComparison comparison,
-    StrangerProbes strangers,
-    PacketSender sender) {
+final class PacketResponder {
+  private final LocalMember self;
+  private final Members members;
+  private final Probe probe;
+  private final FailureDetector detector;
+  private final MemberDiscovery discovery;
+  private final MemberComparison comparison;
+  private final StrangerProbes strangers;
+  private final PacketSender sender;
+
+  PacketResponder(LocalMember self, Members members, Probe probe, FailureDetector detector, MemberDiscovery discovery, MemberComparison comparison, StrangerProbes strangers, PacketSender sender) {
+    this.self = self;
+    this.members = members;
+    this.probe = probe;
+    this.detector = detector;
+    this.discovery = discovery;
+    this.comparison = comparison;
+    this.strangers = strangers;
+    this.sender = sender;
+  }
 
   /// @param membersChanged whether the packet's updates changed the member list
   void respond(

@@ -9,10 +9,21 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Computes suspicion timeouts and starts their timers.
-record SuspicionTimer(
-    SwimConfig.Suspecting config, LocalMember self, Members members, FlapDamping damping) {
+final class SuspicionTimer {
   /// The number of pings per minimum timeout while a verdict is being checked.
   static final int CHECKS_PER_TIMEOUT = 4;
+
+  private final SwimConfig.Suspecting config;
+  private final LocalMember self;
+  private final Members members;
+  private final FlapDamping damping;
+
+  SuspicionTimer(SwimConfig.Suspecting config, LocalMember self, Members members, FlapDamping damping) {
+    this.config = config;
+    this.self = self;
+    this.members = members;
+    this.damping = damping;
+  }
 
   /// Starts or restarts the timer for a member that this node has accused. The timeout runs from
   /// that accusation and shrinks with each independent confirmation, unless the member is flapping.

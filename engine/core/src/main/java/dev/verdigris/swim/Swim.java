@@ -270,18 +270,16 @@ public final class Swim {
   }
 
   /// Returns whether every neighbor that has sent a packet has at least this
-  /// [dev.verdigris.protocol.ProtocolVersion], and one has. The neighbors are a random sample, so
-  /// nearly all members then have that version.
+  /// [dev.verdigris.protocol.ProtocolVersion]. The neighbors are a random sample, so nearly all members
+  /// then have that version.
   public boolean doNeighborsSupport(int protocolVersion) {
-    boolean isAnyKnown = false;
     for (Member member : members.neighbors().all()) {
       Integer stated = member.protocolVersion;
       if (stated != null && stated < protocolVersion) {
         return false;
       }
-      isAnyKnown |= stated != null;
     }
-    return isAnyKnown;
+    return true;
   }
 
   /// Returns the number of [#peers].

@@ -533,6 +533,37 @@ class PlumtreeTest {
   }
 
   @Test
+  void writerThatKnowsFewZonesOfALargeClusterPushesOnlyToHubs() {
+    for (int number = 10; number < 800; number++) {
+      peers.add(new Peer(actor(number), new NodeAddress(0, number, 1), null));
+    }
+    Broadcast broadcast = broadcast();
+
+    broadcast.originate(completeVersion(SELF, 1), now);
+
+    assertThat(rumors(flush(broadcast)))
+        .hasSize(4)
+        .allMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Share);
+  }
+
+  @Test
+  void writerUsesNoHubsWhileNeighborsLackThem() {
+    for (int number = 10; number < 800; number++) {
+      peers.add(peer(number, 1));
+    }
+    var roster = new Broadcast.Roster(() -> peers, () -> 1, () -> false);
+    var broadcast =
+        new Broadcast(
+            BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));
+
+    broadcast.originate(completeVersion(SELF, 1), now);
+
+    assertThat(rumors(flush(broadcast)))
+        .isNotEmpty()
+        .allMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Slice);
+  }
+
+  @Test
   void isolatedNodeUsesSmallerCache() {
     peers.clear();
     var unzonedRoster = new Broadcast.Roster(() -> peers, () -> 0);

@@ -36,6 +36,19 @@ class ReachabilityTrackerTest {
   }
 
   @Test
+  void forgetsFailureOfALiveMemberThatIsNoLongerDialed() {
+    fail(ANN, "no response");
+    tracker.forgetOutdated(_ -> true, now);
+    advance(MINUTE);
+    tracker.forgetOutdated(_ -> false, now);
+    assertThat(tracker.unreachableTargets(_ -> true, Set.of(), now)).hasSize(1);
+
+    tracker.forgetOutdated(_ -> true, now);
+
+    assertThat(tracker.unreachableTargets(_ -> true, Set.of(), now)).isEmpty();
+  }
+
+  @Test
   void reportsOutageAfterOneMinuteWithLatestCauseAndReportsRecovery() {
     fail(ANN, "no response");
     advance(MINUTE.minusSeconds(1));

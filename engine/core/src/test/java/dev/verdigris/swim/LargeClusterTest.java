@@ -117,6 +117,17 @@ class LargeClusterTest {
   }
 
   @Test
+  void restartedNodeRelearnsAllZonesWithinSeconds() {
+    startInRegions();
+    cluster.crash(0);
+
+    cluster.start(0, 1);
+    cluster.run(Duration.ofSeconds(3));
+
+    assertThat(cluster.host(0).swim().peers()).allMatch(peer -> peer.zone() != 0);
+  }
+
+  @Test
   void stoppedNodeIsContactedByFewMembers() {
     startInRegions();
     cluster.leave(0);

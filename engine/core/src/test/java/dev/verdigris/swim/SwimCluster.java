@@ -285,8 +285,16 @@ final class SwimCluster {
   /// Kills the process and its timers, but keeps its persisted members.
   void crash(int index) {
     Host host = hosts.get(index);
-    host.persistedMembers = host.swim().membersToPersist();
+    host.persistedMembers =
+        host.swim().membersToPersist().stream().map(SwimCluster::asStored).toList();
     host.swim = null;
+  }
+
+  /// The database keeps neither accusers nor zones.
+  private static PersistedMember asStored(PersistedMember member) {
+    MemberUpdate update = member.update();
+    return new PersistedMember(
+        new MemberUpdate(update.member(), update.incarnation(), update.liveness()), member.rttMin());
   }
 
   void leave(int index) {
