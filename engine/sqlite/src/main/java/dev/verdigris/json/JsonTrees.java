@@ -11,6 +11,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.JsonTokenId;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.exc.StreamReadException;
@@ -61,14 +62,14 @@ public final class JsonTrees {
   ///
   /// @throws JacksonException if the value is malformed
   public static @Nullable Object read(JsonParser in) {
-    return switch (in.currentToken()) {
-      case START_OBJECT -> readObject(in);
-      case START_ARRAY -> readArray(in);
-      case VALUE_STRING -> in.getString();
-      case VALUE_NUMBER_INT ->
+    return switch (in.currentTokenId()) {
+      case JsonTokenId.ID_START_OBJECT -> readObject(in);
+      case JsonTokenId.ID_START_ARRAY -> readArray(in);
+      case JsonTokenId.ID_STRING -> in.getString();
+      case JsonTokenId.ID_NUMBER_INT ->
           in.getNumberValue() instanceof BigInteger large ? large : (Object) in.getLongValue();
-      case VALUE_NUMBER_FLOAT -> in.getDoubleValue() + 0.0; // so that -0.0 equals 0.0
-      case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
+      case JsonTokenId.ID_NUMBER_FLOAT -> in.getDoubleValue() + 0.0; // so that -0.0 equals 0.0
+      case JsonTokenId.ID_TRUE, JsonTokenId.ID_FALSE -> in.getBooleanValue();
       default -> null;
     };
   }
