@@ -85,9 +85,7 @@ final class Tree {
   /// Delivers the rumor to the whole cluster through hubs, if that saves connections. This node covers
   /// the share of a missing hub itself.
   void deliverThroughHubs() {
-    if (bulky
-        || map.size() <= HUBLESS_PEERS_MAX
-        || map.zones().size() > config.zonesDirectMax()) {
+    if (bulky || map.size() <= HUBLESS_PEERS_MAX || map.zones().size() > config.zonesDirectMax()) {
       deliverFromRoot();
       return;
     }

@@ -35,6 +35,12 @@ public final class HealthProtocol {
   /// The interval of anti-entropy.
   static final Duration TICK = Duration.ofSeconds(1);
 
+  /// Expiry visits every node, so a large cluster waits one tick between runs for this many
+  /// nodes. Its own timeouts are 30 s or more.
+  private static final int NODES_PER_TICK = 200;
+
+  private static final int EXPIRY_TICKS_MAX = 8;
+
   /// How long a node without a ring asks a member in every round, after it has met one.
   private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
 
@@ -57,6 +63,7 @@ public final class HealthProtocol {
   private @Nullable Presence presence;
   private Moment nextRound;
   private Moment nextTick;
+  private Moment nextExpiry;
   private Moment nextRepeat;
   private Moment searchUntil;
 
@@ -79,6 +86,7 @@ public final class HealthProtocol {
     localProber = new LocalProber(gossip, directory, out, this::markOutdated);
     monitor = new OwnerMonitor(ring, gossip, prober, localProber, directory, settings, out);
     nextRound = now;
+    nextExpiry = now;
     nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
     nextRepeat = now.plus(REPEAT_INTERVAL);
     searchUntil = now;
@@ -253,8 +261,13 @@ public final class HealthProtocol {
 
   private void tick(Moment now) {
     nextTick = now.plus(TICK);
-    gossip.expire(now);
-    monitor.sweep(now);
+    if (!nextExpiry.isAfter(now)) {
+      nextExpiry =
+          now.plus(TICK.multipliedBy(Math.min(ring.size() / NODES_PER_TICK, EXPIRY_TICKS_MAX)));
+      gossip.expire(now);
+      monitor.sweep(now);
+    }
+    monitor.markProbedOutdated();
     gossip.sendDigest(ring.nextRelay(), now);
     gossip.sendDigest(ring.sampleOffRing(random), now);
     if (!nextRepeat.isAfter(now)) {

@@ -301,6 +301,10 @@ final class OwnerMonitor {
         outdated.add(owner.actor);
       }
     }
+  }
+
+  /// Revisits the owners whose instances are being probed.
+  void markProbedOutdated() {
     outdated.addAll(prober.owners());
     outdated.addAll(remotelyProbed);
   }

@@ -45,21 +45,18 @@ final class LatencyZones {
 
   /// Applies a zone assignment received from a peer. It may concern this node, which has not
   /// necessarily measured the peer that found it near.
-  ///
-  /// @return whether the zone of another member has changed
-  boolean assign(ActorId actor, int zone) {
+  void assign(ActorId actor, int zone) {
     if (self.hasActorId(actor)) {
       if (self.setZone(Members.lowerZone(self.zone(), zone))) {
         members.onOwnZoneChanged();
         pending.addSelf();
       }
-      return false;
+      return;
     }
     Member member = members.assignZone(actor, zone);
     if (member != null) {
       pending.add(member);
     }
-    return member != null;
   }
 
   void discardPendingUpdates() {

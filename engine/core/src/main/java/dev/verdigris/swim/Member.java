@@ -9,6 +9,7 @@ import dev.verdigris.protocol.Peer;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The local state of another member. Only [Members] changes its membership state.
@@ -63,8 +64,11 @@ final class Member {
   /// generation has sent this node none.
   @Nullable Integer protocolVersion;
 
-  /// The round-trip time to the member's zone, if that stands in for its own; maintained by [Members].
-  @Nullable Duration zoneDistance;
+  /// The round-trip time to the member's zone, if that stands in for its own.
+  private @Nullable Duration zoneDistance;
+
+  /// The cached result of [#view]. Several components poll all members, of which few have changed.
+  private @Nullable MemberView view;
 
   /// The remaining transmissions of the member's zone; maintained by [LocalityUpdateQueue].
   int zoneTransmissionsLeft;
@@ -155,6 +159,31 @@ final class Member {
     return rtt;
   }
 
+  /// @return whether the measured distance has changed
+  boolean addRoundTrip(Duration sample) {
+    view = null;
+    return rtt.add(sample);
+  }
+
+  /// @return whether it has changed
+  boolean setZoneDistance(@Nullable Duration distance) {
+    if (Objects.equals(zoneDistance, distance)) {
+      return false;
+    }
+    zoneDistance = distance;
+    view = null;
+    return true;
+  }
+
+  MemberView view() {
+    if (view == null) {
+      view =
+          new MemberView(
+              identity(), state.incarnation(), liveness(), rtt.newestFirst(), ring(), zoneDistance);
+    }
+    return view;
+  }
+
   /// Returns the measured or estimated round-trip time, or null if there is neither.
   @Nullable Duration distance() {
     return zoneDistance != null ? zoneDistance : rtt.min();
@@ -208,6 +237,7 @@ final class Member {
         "a member's generation and incarnation must not decrease");
     if (!update.member().address().equals(state.member().address())) {
       rtt = new Rtt();
+      zoneDistance = null;
     }
     if (!sameGeneration) {
       protocolVersion = null;
@@ -219,5 +249,6 @@ final class Member {
     failedSilently = state.liveness() == Liveness.SUSPECT && update.liveness() == Liveness.DOWN;
     state = update;
     zone = update.zone();
+    view = null;
   }
 }

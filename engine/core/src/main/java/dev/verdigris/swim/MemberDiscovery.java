@@ -23,7 +23,13 @@ final class MemberDiscovery {
   private final PacketSender sender;
   private final RandomGenerator random;
 
-  MemberDiscovery(SwimConfig.Joining config, LocalMember self, Members members, MemberComparison comparison, PacketSender sender, RandomGenerator random) {
+  MemberDiscovery(
+      SwimConfig.Joining config,
+      LocalMember self,
+      Members members,
+      MemberComparison comparison,
+      PacketSender sender,
+      RandomGenerator random) {
     this.config = config;
     this.self = self;
     this.members = members;
@@ -57,9 +63,11 @@ final class MemberDiscovery {
   /// them what has changed since.
   void announceAfterStart(Consumer<? super Effect> out) {
     List<Member> neighbors = members.neighbors().sample(config.bootstrapFanout(), random);
-    announce(neighbors, out);
-    if (members.activeCount() > Neighbors.ALL_MAX) { // otherwise the probes soon show it
-      comparison.request(members.neighbors().sample(config.announceFanout(), random), out);
+    if (members.activeCount() <= Neighbors.ALL_MAX) {
+      announce(neighbors, out); // The feeds and the first probes cover all members.
+    } else {
+      neighbors.forEach(neighbor -> sender.send(neighbor, new SwimBody.Gossip(), out));
+      comparison.request(neighbors.stream().limit(config.announceFanout()).toList(), out);
     }
   }
 

@@ -51,6 +51,9 @@ final class Members {
   /// The active members whose entry in `ordered` is missing or outdated, without duplicates.
   private final ArrayList<Member> outdated = new ArrayList<>();
 
+  /// The cached result of [#all]; null if a member was added or removed since.
+  private @Nullable List<Member> sorted;
+
   /// The cached result of [#peers]; null if a peer has changed since.
   private @Nullable List<Peer> peers;
 
@@ -200,6 +203,7 @@ final class Members {
     }
     var member = new Member(update);
     byActor.put(member.actor(), member);
+    sorted = null;
     addToIndexes(member);
     if (member.isActive()) {
       neighbors.onActivityChanged(member);
@@ -222,6 +226,7 @@ final class Members {
     if (member != null && !member.isActive()) {
       removeFromIndexes(member, false);
       byActor.remove(actor);
+      sorted = null;
     }
   }
 
@@ -257,16 +262,15 @@ final class Members {
   void recordRoundTrip(Member member, Duration roundTrip) {
     Integer ring = member.rtt().ring();
     boolean distanceChanged =
-        member.rtt().add(roundTrip) || !Objects.equals(ring, member.rtt().ring());
+        member.addRoundTrip(roundTrip) || !Objects.equals(ring, member.rtt().ring());
     if (distanceChanged && member.isActive()) {
       updateProximity(member);
     }
   }
 
-  /// Sets the [Member#zoneDistance] of an active member.
+  /// Sets the distance of an active member's zone, or null to use the member's own.
   void setZoneDistance(Member member, @Nullable Duration distance) {
-    if (!Objects.equals(member.zoneDistance, distance)) {
-      member.zoneDistance = distance;
+    if (member.setZoneDistance(distance)) {
       markOutdated(member);
     }
   }
@@ -439,7 +443,10 @@ final class Members {
 
   /// Returns all members ordered by actor ID.
   List<Member> all() {
-    return byActor.values().stream().sorted(Comparator.comparing(Member::actor)).toList();
+    if (sorted == null) {
+      sorted = byActor.values().stream().sorted(Comparator.comparing(Member::actor)).toList();
+    }
+    return sorted;
   }
 
   /// Returns the active members ordered by actor ID. The same list instance is returned until any

@@ -103,7 +103,9 @@ final class MembershipUpdater {
     removeImplausibleGeneration(update.member(), out);
     MemberChange change = members.apply(update, direct);
     if (change == null) {
-      return update.zone() != 0 && zones.assign(update.member().actor(), update.zone());
+      // The zone is not news to others if it comes from a list of members.
+      return update.zone() != 0
+          && members.assignZone(update.member().actor(), update.zone()) != null;
     }
     if (change.isSuspicion()) {
       change.member().suspectedAt = now;

@@ -24,7 +24,13 @@ final class PacketBuilder {
   private final LocalityUpdateQueue localityUpdates;
   private final RandomGenerator random;
 
-  PacketBuilder(SwimConfig config, LocalMember self, Members members, Dissemination dissemination, LocalityUpdateQueue localityUpdates, RandomGenerator random) {
+  PacketBuilder(
+      SwimConfig config,
+      LocalMember self,
+      Members members,
+      Dissemination dissemination,
+      LocalityUpdateQueue localityUpdates,
+      RandomGenerator random) {
     this.config = config;
     this.self = self;
     this.members = members;

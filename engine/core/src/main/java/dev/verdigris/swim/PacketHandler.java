@@ -26,7 +26,17 @@ final class PacketHandler {
   private final SkewedPeers skewedPeers;
   private final SwimCounters counters;
 
-  PacketHandler(LocalMember self, Members members, MembershipUpdater updater, LatencyZones zones, Refuter refuter, FailureDetector detector, PacketResponder responder, PacketSender sender, SkewedPeers skewedPeers, SwimCounters counters) {
+  PacketHandler(
+      LocalMember self,
+      Members members,
+      MembershipUpdater updater,
+      LatencyZones zones,
+      Refuter refuter,
+      FailureDetector detector,
+      PacketResponder responder,
+      PacketSender sender,
+      SkewedPeers skewedPeers,
+      SwimCounters counters) {
     this.self = self;
     this.members = members;
     this.updater = updater;

@@ -20,7 +20,15 @@ final class PacketResponder {
   private final StrangerProbes strangers;
   private final PacketSender sender;
 
-  PacketResponder(LocalMember self, Members members, Probe probe, FailureDetector detector, MemberDiscovery discovery, MemberComparison comparison, StrangerProbes strangers, PacketSender sender) {
+  PacketResponder(
+      LocalMember self,
+      Members members,
+      Probe probe,
+      FailureDetector detector,
+      MemberDiscovery discovery,
+      MemberComparison comparison,
+      StrangerProbes strangers,
+      PacketSender sender) {
     this.self = self;
     this.members = members;
     this.probe = probe;

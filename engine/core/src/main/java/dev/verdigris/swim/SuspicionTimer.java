@@ -18,7 +18,8 @@ final class SuspicionTimer {
   private final Members members;
   private final FlapDamping damping;
 
-  SuspicionTimer(SwimConfig.Suspecting config, LocalMember self, Members members, FlapDamping damping) {
+  SuspicionTimer(
+      SwimConfig.Suspecting config, LocalMember self, Members members, FlapDamping damping) {
     this.config = config;
     this.self = self;
     this.members = members;

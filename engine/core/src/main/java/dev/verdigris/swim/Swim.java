@@ -313,17 +313,7 @@ public final class Swim {
 
   /// Returns all other known members, including those that are down, ordered by actor ID.
   public List<MemberView> members() {
-    return members.all().stream()
-        .map(
-            member ->
-                new MemberView(
-                    member.identity(),
-                    member.state().incarnation(),
-                    member.liveness(),
-                    member.rtt().newestFirst(),
-                    member.ring(),
-                    member.zoneDistance))
-        .toList();
+    return members.all().stream().map(Member::view).toList();
   }
 
   /// Returns the member list to persist and pass to [#start] after a restart.
@@ -340,6 +330,9 @@ public final class Swim {
   /// Returns the statistics without counting as down the `removed` members, and those that
   /// another actor has replaced at their address.
   public SwimStats stats(List<ActorId> removed) {
+    if (members.downCount() == 0) {
+      return counters.stats(members, List.of(), health, dissemination, damping);
+    }
     var inUse = new HashSet<NodeAddress>(List.of(self().address()));
     var gone = new TreeSet<>(removed);
     for (Member member : members.all()) {

@@ -294,7 +294,8 @@ final class SwimCluster {
   private static PersistedMember asStored(PersistedMember member) {
     MemberUpdate update = member.update();
     return new PersistedMember(
-        new MemberUpdate(update.member(), update.incarnation(), update.liveness()), member.rttMin());
+        new MemberUpdate(update.member(), update.incarnation(), update.liveness()),
+        member.rttMin());
   }
 
   void leave(int index) {

@@ -73,13 +73,13 @@ class SwimTest extends SwimFixture {
   }
 
   @Test
-  void periodicallyAnnouncesToSomeActiveMembers() {
+  void periodicallyComparesMembersWithSomeNeighbors() {
     receive(BOB, new SwimBody.Gossip(), alive(CYN, 0), alive(identity(4, 1), 0));
     fire(new TimerKey.AnnounceToActive());
 
     assertThat(sent())
         .hasSize(CONFIG.joining().announceFanout())
-        .allMatch(packet -> packet.body() instanceof SwimBody.Announce);
+        .allMatch(packet -> packet.body() instanceof SwimBody.CompareMembers);
     assertThat(started(new TimerKey.AnnounceToActive()))
         .singleElement()
         .extracting(Effect.StartTimer::after)

@@ -32,7 +32,7 @@ public final class MemoryPlan {
   public static final long PEER_CONNECTION_BYTES = 50L << 10;
 
   /// About the most connections that one node has, in a cluster of any size.
-  private static final int PEER_CONNECTIONS_MAX = 512;
+  private static final int PEER_CONNECTIONS_MAX = 256;
 
   /// The JVM's compiled code, class data and threads, without what the kernel can reclaim.
   private static final long RUNTIME_BYTES = 80L << 20;

@@ -59,6 +59,9 @@ public record ProtocolSample(
   }
 
   private static long missingMembers(NodeStateMachine machine, List<MemberView> members) {
+    if (members.stream().allMatch(member -> member.liveness().isActive())) {
+      return 0;
+    }
     Set<NodeAddress> inUse = new HashSet<>(Set.of(machine.self().address()));
     members.stream()
         .filter(member -> member.liveness().isActive())

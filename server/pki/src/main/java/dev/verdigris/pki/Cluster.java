@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,6 +33,11 @@ interface Cluster {
 
   /// Returns this node, followed by the members that have not been declared down.
   List<Member> running();
+
+  /// Returns a number that changes when the [#running] members do. It is cheap enough to poll.
+  default long runningVersion() {
+    return Set.copyOf(running()).hashCode();
+  }
 
   /// Stops the cluster from waiting for an actor that is down. Does nothing for any other.
   void remove(String actor);
@@ -91,6 +97,23 @@ interface Cluster {
         throw new NodeStoppingException();
       }
       return running;
+    }
+
+    @Override
+    public long runningVersion() {
+      try {
+        long version = node.actor().hashCode();
+        for (MemberView each : node.members()) {
+          if (each.liveness().isActive()) {
+            version +=
+                31L * each.identity().actor().hashCode() + each.identity().address().hashCode();
+          }
+        }
+        return version;
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new NodeStoppingException();
+      }
     }
 
     @Override

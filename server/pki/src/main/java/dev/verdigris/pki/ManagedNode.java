@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -66,7 +65,7 @@ final class ManagedNode implements AutoCloseable {
   private final List<Scheduler.Task> tasks = new ArrayList<>();
   private final RenewalSchedule schedule = new RenewalSchedule(); // confined to the renewal task
   private @Nullable Long lastStatusNanos; // likewise, as are the next two fields
-  private Set<Cluster.Member> lastRunning = Set.of();
+  private long lastRunningVersion;
   private boolean mayBePartitioned;
   private volatile List<NodeProblem> clusterIdProblem = List.of();
   private volatile Credentials own;
@@ -268,9 +267,9 @@ final class ManagedNode implements AutoCloseable {
     if (isRevoked() || elapsed.compareTo(STATUS_INTERVAL_ISOLATED) < 0) {
       return;
     }
-    Set<Cluster.Member> running = Set.copyOf(pki.cluster().running());
+    long runningVersion = pki.cluster().runningVersion();
     boolean isDue = elapsed.compareTo(STATUS_INTERVAL) >= 0;
-    if (!isDue && !mayBePartitioned && running.equals(lastRunning)) {
+    if (!isDue && !mayBePartitioned && runningVersion == lastRunningVersion) {
       return;
     }
     boolean isFirst = lastStatusNanos == null;
@@ -280,7 +279,7 @@ final class ManagedNode implements AutoCloseable {
       return;
     }
     lastStatusNanos = System.nanoTime();
-    lastRunning = running;
+    lastRunningVersion = runningVersion;
     try {
       Roster roster = pki.roster();
       List<Ledger.Entry> signers = roster.signers("");
@@ -291,7 +290,7 @@ final class ManagedNode implements AutoCloseable {
               .toList();
       // A node that is with a signer learns from it what that signer learns.
       mayBePartitioned =
-          running.size() == 1
+          pki.cluster().running().size() == 1
               || (!down.isEmpty() && (signer != null || down.size() == signers.size()));
       if (isUninformed || mayBePartitioned || (isDue && !down.isEmpty())) {
         compareClusterId(

@@ -168,7 +168,7 @@ public final class MemoryCatalog implements Catalog {
 
   /// Replaces the round-trip times, in nanoseconds by node name.
   public void setRoundTrips(Map<String, Long> nanosByNode) {
-    roundTrips = Map.copyOf(nanosByNode);
+    roundTrips = new HashMap<>(nanosByNode); // much faster than Map.copyOf for similar names
   }
 
   @Override
