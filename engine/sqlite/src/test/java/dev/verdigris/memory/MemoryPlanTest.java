@@ -84,11 +84,11 @@ class MemoryPlanTest {
   void peerConnectionsTakeTheirMemoryFromNetworkBuffersAndCachedStatements() {
     var sized = new MemoryPlan(128 * MIB, 0, "512");
 
-    sized.open(MemoryUse.PEERS).set(512 * MemoryPlan.PEER_CONNECTION_BYTES);
+    sized.open(MemoryUse.PEERS).set(256 * MemoryPlan.PEER_CONNECTION_BYTES);
 
     assertThat(sized.availableBytes(MemoryUse.PEERS)).isZero();
     assertThat(sized.availableBytes(MemoryUse.NETWORK) + sized.availableBytes(MemoryUse.SQL_CACHE))
-        .isEqualTo((38 + 38 - 25) * MIB);
+        .isEqualTo((38 + 38) * MIB - 256 * MemoryPlan.PEER_CONNECTION_BYTES);
     assertThat(sized.availableBytes(MemoryUse.STATEMENTS)).isEqualTo(128 * MIB);
   }
 
