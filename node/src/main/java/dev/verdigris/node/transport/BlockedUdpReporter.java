@@ -21,7 +21,9 @@ public final class BlockedUdpReporter {
   public void update(List<InetSocketAddress> peers) {
     if (peers.isEmpty()) {
       if (problems.clear(ProblemCode.UDP_BLOCKED)) {
-        LOG.log(Level.INFO, "no peer is reached only over TCP any more");
+        LOG.log(
+            Level.INFO,
+            "no traffic to peers uses TCP any more: UDP works again, or those peers are down");
       }
       return;
     }
