@@ -99,7 +99,8 @@ public final class SimNetwork {
   }
 
   private boolean isRoundTripLost() {
-    return losses.nextDouble() < conditions.loss() || losses.nextDouble() < conditions.loss();
+    double delivered = 1 - conditions.loss();
+    return losses.nextDouble() >= delivered * delivered;
   }
 
   /// Returns the number of packets sent so far.
