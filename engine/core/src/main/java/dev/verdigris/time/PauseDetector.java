@@ -44,4 +44,9 @@ public final class PauseDetector {
     }
     return token;
   }
+
+  /// Returns whether any [#tick] has found a pause.
+  public synchronized boolean hasPaused() {
+    return token != 0;
+  }
 }

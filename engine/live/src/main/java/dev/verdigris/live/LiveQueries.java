@@ -400,6 +400,23 @@ public final class LiveQueries implements AutoCloseable {
     query.markSynced(id);
   }
 
+  /// Rejects resumes after changes that another copy of this node may have sent. Call it when peers
+  /// have revealed such a copy, just before [#close].
+  ///
+  /// @param mayBeMemoryCopy whether the copy may have been made while this process was running
+  /// @throws SubscriptionRejectedException if live queries have stopped
+  public void suspendAfterFork(boolean mayBeMemoryCopy) {
+    Session current = session;
+    call(
+        current,
+        engine -> {
+          for (LiveQuery query : current.registry.all()) {
+            engine.subscriptionIds().suspendAfterFork(query, mayBeMemoryCopy);
+          }
+          return true;
+        });
+  }
+
   /// Subscribes to the updates of a replicated table.
   ///
   /// @throws SubscriptionRejectedException if there is no such table

@@ -6,9 +6,11 @@ import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.StatementOrigin;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ final class LiveQuery {
   private volatile boolean hasUnpublishedMoves;
 
   private final SequencedMap<UUID, Long> subscriptionIds = LinkedHashMap.newLinkedHashMap(1);
+  private final Map<UUID, Long> liftedSuspensions = new HashMap<>();
   private boolean isDurable;
   private List<SqlValue> routingValues = List.of();
   private long lastRow;
@@ -213,6 +216,11 @@ final class LiveQuery {
   /// Returns the subscription IDs, oldest first, each with the change at which it is suspended.
   SequencedMap<UUID, Long> subscriptionIds() {
     return subscriptionIds;
+  }
+
+  /// Returns the IDs that clients have reactivated, each with the change at which it was suspended.
+  Map<UUID, Long> liftedSuspensions() {
+    return liftedSuspensions;
   }
 
   void addSubscriptionId(UUID newest, long suspendedAt) {

@@ -17,6 +17,9 @@ import java.util.UUID;
 /// subscription ID at the last stored change. A client that resumes at or before that change
 /// reactivates the ID, and one that resumes after it revokes the ID. New subscribers never get a
 /// suspended ID, because their resumes would look like those of a client with lost changes.
+///
+/// Clients that share an ID cannot be told apart, so one can reactivate it for another that has lost
+/// changes. The reactivation is therefore [undone][#suspendAfterFork] if peers reveal an older image.
 final class SubscriptionIds {
   private static final System.Logger LOG = System.getLogger(SubscriptionIds.class.getName());
 
@@ -133,14 +136,36 @@ final class SubscriptionIds {
     }
   }
 
-  private void activate(LiveQuery query, UUID id) {
-    if (!Objects.equals(query.subscriptionIds().put(id, ACTIVE), ACTIVE)) {
-      results
-          .write("UPDATE subscription SET suspended_at = ?2 WHERE uuid = ?1")
-          .bindText(1, id.toString())
-          .bindLong(2, ACTIVE)
-          .run();
+  /// Suspends the IDs of a query under which clients may have received another copy's changes.
+  ///
+  /// @param mayBeMemoryCopy whether the copy may have been made while this process was running. That
+  ///     also affects the IDs that it has issued itself, from an unknown change on.
+  void suspendAfterFork(LiveQuery query, boolean mayBeMemoryCopy) {
+    for (UUID id : List.copyOf(query.subscriptionIds().keySet())) {
+      Long limit = query.liftedSuspensions().remove(id);
+      if (limit != null) {
+        setLimit(query, id, limit);
+      } else if (mayBeMemoryCopy && Objects.equals(query.subscriptionIds().get(id), ACTIVE)) {
+        setLimit(query, id, 0);
+      }
     }
+  }
+
+  private void activate(LiveQuery query, UUID id) {
+    long limit = Objects.requireNonNull(query.subscriptionIds().get(id));
+    if (limit != ACTIVE) {
+      query.liftedSuspensions().put(id, limit);
+      setLimit(query, id, ACTIVE);
+    }
+  }
+
+  private void setLimit(LiveQuery query, UUID id, long suspendedAt) {
+    query.subscriptionIds().put(id, suspendedAt);
+    results
+        .write("UPDATE subscription SET suspended_at = ?2 WHERE uuid = ?1")
+        .bindText(1, id.toString())
+        .bindLong(2, suspendedAt)
+        .run();
   }
 
   private void issue(LiveQuery query) {
@@ -169,6 +194,7 @@ final class SubscriptionIds {
   private void remove(LiveQuery query, UUID id) {
     results.write("DELETE FROM subscription WHERE uuid = ?1").bindText(1, id.toString()).run();
     query.subscriptionIds().remove(id);
+    query.liftedSuspensions().remove(id);
     registry.removeId(id);
   }
 }

@@ -141,6 +141,38 @@ class SubscriptionIdsTest {
   }
 
   @Test
+  void forkRejectsClientWhoseIdAnotherClientHadReactivated() {
+    UUID fresh = node.subscribe(ALL).subscription().id();
+    assertThat(resumes(id, 1)).isTrue();
+
+    node.live().suspendAfterFork(false);
+    restart();
+
+    assertThat(resumes(id, 3)).isFalse();
+    assertThat(resumes(fresh, 4)).isTrue();
+  }
+
+  @Test
+  void forkKeepsClientThatHasReceivedNothingSinceTheImage() {
+    assertThat(resumes(id, 1)).isTrue();
+
+    node.live().suspendAfterFork(false);
+    restart();
+
+    assertThat(resumes(id, 1)).isTrue();
+  }
+
+  @Test
+  void forkOfMemoryCopyAlsoRejectsIdsThatTheProcessHasIssued() {
+    UUID fresh = node.subscribe(ALL).subscription().id();
+
+    node.live().suspendAfterFork(true);
+    restart();
+
+    assertThat(resumes(fresh, 4)).isFalse();
+  }
+
+  @Test
   void earlierIdExpiresUnlessAClientHasResumed() {
     UUID resumed = node.subscribe(ALL).subscription().id();
     restart();

@@ -71,7 +71,7 @@ record ActorResetHandler(
     lockWriter.execute(
         () -> {
           endActor(lastSafeVersion);
-          termination.requestActorEnd();
+          termination.requestActorEndAfterFork();
         });
   }
 

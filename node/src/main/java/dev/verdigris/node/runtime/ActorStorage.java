@@ -62,6 +62,14 @@ record ActorStorage(
     // Live queries must be open before any row can change.
     LiveQueries liveQueries =
         resources.add("live queries", LiveQueryStorage.open(store, settings.storage()));
+    // Runs after the listeners have closed, so no client can reactivate an ID afterwards.
+    resources.add(
+        "subscriptions after a fork",
+        () -> {
+          if (resets.termination().isForked()) {
+            liveQueries.suspendAfterFork(clock.pauses().hasPaused());
+          }
+        });
     return new ActorStorage(store, publisher, schema, liveQueries, initialHead);
   }
 

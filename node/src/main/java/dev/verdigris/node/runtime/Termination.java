@@ -13,6 +13,7 @@ final class Termination {
 
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final CountDownLatch signalled = new CountDownLatch(1);
+  private volatile boolean isForked;
 
   /// Fails the node. Only the first cause is logged and kept.
   void fail(Throwable cause) {
@@ -32,6 +33,16 @@ final class Termination {
   /// Ends the actor without a failure. Unless the node is closed, it restarts as a new actor.
   void requestActorEnd() {
     signalled.countDown();
+  }
+
+  /// Ends the actor because another copy of this node has written as the same actor.
+  void requestActorEndAfterFork() {
+    isForked = true;
+    requestActorEnd();
+  }
+
+  boolean isForked() {
+    return isForked;
   }
 
   /// Returns null if the node has not failed.

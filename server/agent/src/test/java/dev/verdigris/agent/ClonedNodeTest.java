@@ -1,15 +1,22 @@
 package dev.verdigris.agent;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.live.Start;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +48,62 @@ class ClonedNodeTest {
                 return String.valueOf(row.columnText(0));
               }
             });
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path target = to.resolve(from.relativize(file));
+        Files.createDirectories(requireNonNull(target.getParent()));
+        Files.copy(file, target);
+      }
+    }
+  }
+
+  @Test
+  void restoredNodeRejectsLostChangeUnderAnIdThatAnotherClientHadResumed() throws Exception {
+    try (var cluster = new TestCluster(2, directory, SCHEMA)) {
+      Agent agent = cluster.agent(1);
+      UUID id = subscribe(agent);
+      insertAndPublish(agent, "INSERT INTO t VALUES (1, 'a')");
+      cluster.stop(1);
+      copy(directory.resolve("1"), directory.resolve("image"));
+      cluster.start(1);
+      insertAndPublish(cluster.agent(1), "INSERT INTO t VALUES (2, 'b')");
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(values(cluster.agent(0))).isEqualTo("a,b"));
+      cluster.stop(1);
+      Files.move(directory.resolve("1"), directory.resolve("lost"));
+      Files.move(directory.resolve("image"), directory.resolve("1"));
+      cluster.partition(List.of(0), List.of(1));
+      cluster.start(1);
+      Agent restored = cluster.agent(1);
+      ActorId actor = restored.actor();
+      assertThat(resumes(restored, id, 1)).isTrue();
+      insertAndPublish(restored, "INSERT INTO t VALUES (3, 'c')");
+
+      cluster.heal();
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> !restored.actor().equals(actor));
+
+      assertThat(resumes(restored, id, 2)).isFalse();
+    }
+  }
+
+  private static UUID subscribe(Agent agent) {
+    LiveQueries live = agent.node().liveQueries();
+    UUID id = live.subscribe("SELECT v FROM t", Statement::expandedSql, new Start.Changes()).id();
+    live.awaitPublished();
+    return id;
+  }
+
+  private static void insertAndPublish(Agent agent, String sql) {
+    execute(agent, sql);
+    agent.node().liveQueries().awaitPublished();
+  }
+
+  private static boolean resumes(Agent agent, UUID id, long after) {
+    return agent.node().liveQueries().subscribeExisting(id, new Start.After(after)) != null;
   }
 
   @Test
