@@ -9,6 +9,7 @@ import dev.verdigris.sim.DiscoveryInstance.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,23 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void hostWithAFlappingLinkTestsPortsBeforeItSuspectsTheirOwners() {
+    DiscoveryAgent agent = Objects.requireNonNull(owner.agent);
+    int flaps = 5;
+    int wrongSamples = 0;
+    for (int i = 0; i < flaps; i++) {
+      Runnable heal = cluster.cut(List.of(owner), hosts.subList(0, HOSTS - 1), true, true);
+      wrongSamples += countSamples(15, () -> agent.returns(webs.getFirst()));
+      heal.run();
+      // The cycle takes 7.2 s, so each flap meets the probes in another phase.
+      wrongSamples += countSamples(21, () -> !agent.returns(webs.getFirst()));
+    }
+
+    assertThat(DiscoveryOracle.SAMPLE_INTERVAL.multipliedBy(wrongSamples).dividedBy(flaps))
+        .isLessThan(Duration.ofMillis(2_600));
+  }
+
+  @Test
   void answersAreRightTenSecondsAfterAPartitionHeals() {
     Runnable heal = cluster.cut(hosts.subList(0, 2), hosts.subList(2, HOSTS), true, true);
     observe(13);
@@ -287,6 +305,15 @@ class DiscoveryScenarioTest {
 
   private void observe(int seconds) {
     oracle.observe(Duration.ofSeconds(seconds));
+  }
+
+  private int countSamples(int samples, BooleanSupplier condition) {
+    int count = 0;
+    for (int i = 0; i < samples; i++) {
+      oracle.observe(DiscoveryOracle.SAMPLE_INTERVAL);
+      count += condition.getAsBoolean() ? 1 : 0;
+    }
+    return count;
   }
 
   /// Waits until all running agents return an instance, or until none does.

@@ -152,7 +152,7 @@ public final class HealthProtocol {
       ring.put(member, true);
       gossip.place(member.actor(), now);
       monitor.onSuspected(member, now);
-    } else if (event instanceof Event.MemberReachedIndirectly(var member)) {
+    } else if (event instanceof Event.PingUnanswered(var member)) {
       if (gossip.logOf(member.actor()) != null) { // others answer no ping
         localProber.watch(member);
       }

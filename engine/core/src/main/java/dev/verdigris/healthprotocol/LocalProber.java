@@ -13,15 +13,18 @@ import java.util.function.Consumer;
 
 /// Finds the instances that this node cannot use, although other nodes reach their owner.
 ///
-/// When a member answers only through a helper, this node pings it until it answers. Meanwhile it tests
-/// the ports of that member's instances. The member still announces its check results, so peers need
-/// not run the checks. The findings are never announced.
+/// When a member misses a direct ping, this node pings it until it answers. Meanwhile it tests the
+/// ports of that member's instances. It runs no checks: either the member still announces their
+/// results, or its probers take over. The findings are never announced.
 final class LocalProber {
   /// At this limit, further members are not watched.
   static final int MEMBERS_MAX = 64;
 
-  /// Ports are tested after this many unanswered pings, so that one lost packet causes no tests.
-  private static final int PINGS_BEFORE_TESTS = 4;
+  /// Ports are tested together with this ping, so that one lost packet causes no tests.
+  private static final int PINGS_BEFORE_TESTS = 2;
+
+  /// Most outages are short, so the first five seconds have a ping in every round.
+  private static final int FREQUENT_PINGS = 5 * PeerProber.ATTEMPTS;
 
   private static final class Watched {
     final Identity member;
@@ -89,6 +92,10 @@ final class LocalProber {
         now);
   }
 
+  boolean isReachable(ActorId owner, String instance) {
+    return prober.findingOn(owner, instance).confirms();
+  }
+
   /// Once the first tests have had time to fail, an instance that appears or recovers must pass one.
   boolean isUnreachable(ActorId owner, String instance) {
     Finding finding = prober.findingOn(owner, instance);
@@ -101,15 +108,14 @@ final class LocalProber {
     return !watched.isEmpty();
   }
 
-  /// Pings in every round until the first tests have ended, and then once per second.
+  /// Pings in every round at first, and then once per second.
   void runRound(Moment now) {
     watched.forEach(
         (actor, each) -> {
           if (++each.rounds == PINGS_BEFORE_TESTS) {
             onChange.accept(actor);
           }
-          if (each.rounds <= PINGS_BEFORE_TESTS + PeerProber.ATTEMPTS
-              || each.rounds % PeerProber.ATTEMPTS == 0) {
+          if (each.rounds <= FREQUENT_PINGS || each.rounds % PeerProber.ATTEMPTS == 0) {
             gossip.send(each.member, new HealthPacket.Ping());
           }
         });

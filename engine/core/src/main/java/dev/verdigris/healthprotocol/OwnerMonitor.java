@@ -411,7 +411,9 @@ final class OwnerMonitor {
         tested.add(id);
       }
     }
-    if ((isDown && isolation.isCutOffFrom(actor))
+    boolean isAnyUnconfirmed = tested.stream().anyMatch(id -> !localProber.isReachable(actor, id));
+    // The probers answer for an owner that is down, unless this node has a problem of its own.
+    if ((isDown && (isolation.isCutOffFrom(actor) || !isAnyUnconfirmed))
         || (tested.isEmpty() && ring.find(actor) == null)
         || !directory.isOwner(actor)) {
       localProber.unwatch(actor, now);

@@ -23,8 +23,8 @@ public sealed interface Event {
   /// A suspected member has refuted the suspicion.
   record MemberCleared(Identity member) implements Event {}
 
-  /// A member has answered a probe of this node only through a helper.
-  record MemberReachedIndirectly(Identity member) implements Event {}
+  /// A member has not answered a direct ping of this node in time. It may still answer a helper.
+  record PingUnanswered(Identity member) implements Event {}
 
   record MemberDown(Identity member, DownReason reason) implements Event {}
 

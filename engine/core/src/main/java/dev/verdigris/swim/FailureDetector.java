@@ -98,8 +98,6 @@ final class FailureDetector {
       if (round.isFailed()) {
         penalty += round.localHealthPenalty();
         suspect(round.pinged, now, out);
-      } else if (round.isAnsweredOnlyIndirectly()) {
-        out.accept(new Effect.EmitEvent(new Event.MemberReachedIndirectly(round.pinged.member())));
       }
     }
     // Any timely response shows that this node is not slow. Silent helpers have then failed too.
@@ -148,6 +146,7 @@ final class FailureDetector {
     for (Probe.Round round : probe.unanswered()) {
       Member target = members.find(round.target());
       if (target != null && target.isActive()) {
+        out.accept(new Effect.EmitEvent(new Event.PingUnanswered(target.identity())));
         List<Member> helpers =
             members.neighbors().helpersFor(target, config.probing().helpers(), random);
         round.recordHelpers(helpers);

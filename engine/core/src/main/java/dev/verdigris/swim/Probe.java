@@ -170,10 +170,6 @@ final class Probe {
       return directAck || indirectAck;
     }
 
-    boolean isAnsweredOnlyIndirectly() {
-      return indirectAck && !directAck;
-    }
-
     boolean hasHelperAck() {
       return !acknowledgedHelpers.isEmpty();
     }

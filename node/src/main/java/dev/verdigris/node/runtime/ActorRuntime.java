@@ -617,7 +617,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         && (event instanceof Event.MemberUp
             || event instanceof Event.MemberSuspected
             || event instanceof Event.MemberCleared
-            || event instanceof Event.MemberReachedIndirectly
+            || event instanceof Event.PingUnanswered
             || event instanceof Event.Rejoined
             || event instanceof Event.MemberDown)) {
       membershipListeners.forEach(listener -> listener.accept(event));

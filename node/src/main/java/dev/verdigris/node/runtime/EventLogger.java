@@ -30,8 +30,8 @@ final class EventLogger {
           LOG.log(Level.INFO, "member suspected {0} by={1}", memberFields(member), accusers);
       case Event.MemberCleared(var member) ->
           LOG.log(Level.INFO, "member no longer suspected {0}", memberFields(member));
-      case Event.MemberReachedIndirectly(var member) ->
-          LOG.log(Level.DEBUG, "member reached only indirectly {0}", memberFields(member));
+      case Event.PingUnanswered(var member) ->
+          LOG.log(Level.DEBUG, "member did not answer a direct ping {0}", memberFields(member));
       case Event.MemberDown(var member, var reason) ->
           LOG.log(Level.INFO, "member down {0} reason={1}", memberFields(member), reason);
       case Event.SuspicionRefuted(var incarnation) ->

@@ -156,7 +156,7 @@ public interface NodeContext {
   void addMergeListener(MergeListener listener);
 
   /// Adds a listener for [Event.MemberUp], [Event.MemberSuspected], [Event.MemberCleared],
-  /// [Event.MemberReachedIndirectly], [Event.MemberDown] and [Event.Rejoined], for the rest of this
+  /// [Event.PingUnanswered], [Event.MemberDown] and [Event.Rejoined], for the rest of this
   /// actor's lifetime. It runs on the event loop and must not block.
   void addMembershipListener(Consumer<Event> listener);
 
