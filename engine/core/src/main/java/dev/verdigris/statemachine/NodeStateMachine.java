@@ -19,6 +19,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.ProtocolVersion;
@@ -45,6 +46,7 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -569,10 +571,15 @@ public final class NodeStateMachine {
     return lag.view(now);
   }
 
-  /// Returns how far the peer was behind this node at the start of the last outgoing sync with it,
+  /// Returns the active members. The list is cached, so this is cheap enough to poll.
+  public List<Peer> peers() {
+    return swim.peers();
+  }
+
+  /// Returns how far each peer was behind this node at the start of the last outgoing sync with it,
   /// if there was one.
-  public Optional<PeerLag.Behind> peerLag(ActorId peer, Moment now) {
-    return peerLag.of(peer, now);
+  public Map<ActorId, PeerLag.Behind> peerLags(Moment now) {
+    return peerLag.all(now);
   }
 
   /// Returns the nodes that this node tries to reach but cannot.

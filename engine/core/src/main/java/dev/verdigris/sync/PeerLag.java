@@ -9,7 +9,7 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /// Tracks how far each peer is behind this node, based on the state that it sent in the last
 /// outgoing sync. Not thread-safe.
@@ -25,7 +25,11 @@ public final class PeerLag {
 
   /// @param since when the peer's current period of lag was first observed or, if it is not behind,
   ///     the time of its report
-  private record Report(long versions, Moment since, Moment at) {}
+  private record Report(long versions, Moment since, Moment at) {
+    Behind behindAt(Moment now) {
+      return new Behind(versions, versions == 0 ? Duration.ZERO : now.since(since), now.since(at));
+    }
+  }
 
   /// @param versions the number of versions that were complete on this node but not on the peer
   /// @param age how long the peer has been continuously behind; zero if it was not behind
@@ -75,14 +79,10 @@ public final class PeerLag {
     }
   }
 
-  /// Returns the peer's lag, or empty if this node has not synced with it yet.
-  public Optional<Behind> of(ActorId peer, Moment now) {
-    return Optional.ofNullable(peers.get(peer))
-        .map(
-            report ->
-                new Behind(
-                    report.versions(),
-                    report.versions() == 0 ? Duration.ZERO : now.since(report.since()),
-                    now.since(report.at())));
+  /// Returns the lag of each peer that this node has synced with.
+  public Map<ActorId, Behind> all(Moment now) {
+    var all = new LinkedHashMap<ActorId, Behind>();
+    peers.forEach((peer, report) -> all.put(peer, report.behindAt(now)));
+    return all;
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -40,11 +41,15 @@ class PeerLagTest {
     lag.onPeerState(PEER, new SyncState(new TreeMap<>(versions)), List.of(ActorGroup.ALL), now);
   }
 
+  private Optional<Behind> lagOf(ActorId peer) {
+    return Optional.ofNullable(lag.all(now).get(peer));
+  }
+
   @Test
   void lagIsKnownOnlyForSyncedPeers() {
     lag.onEqualState(A, now);
-    assertThat(lag.of(A, now)).isPresent();
-    assertThat(lag.of(PEER, now)).isEmpty();
+    assertThat(lagOf(A)).isPresent();
+    assertThat(lagOf(PEER)).isEmpty();
   }
 
   @Test
@@ -52,14 +57,14 @@ class PeerLagTest {
     lag.onEqualState(A, now);
     now = now.plus(Duration.ofDays(3));
     lag.onEqualState(B, now);
-    assertThat(lag.of(A, now)).isEmpty();
-    assertThat(lag.of(B, now)).isPresent();
+    assertThat(lagOf(A)).isEmpty();
+    assertThat(lagOf(B)).isPresent();
   }
 
   @Test
   void countsLocalVersionsMissingOnPeer() {
     peerReports(Map.of(A, actorVersions(7, RangeSet.of(1, 2))));
-    assertThat(lag.of(PEER, now))
+    assertThat(lagOf(PEER))
         .map(Behind::versions)
         .as("1, 2, 8, 9, 10 of A; 1, 4, 5 of B")
         .contains(8L);
@@ -68,7 +73,7 @@ class PeerLagTest {
   @Test
   void peerThatIsAheadHasNoLag() {
     peerReports(Map.of(A, actorVersions(12, RangeSet.EMPTY), B, actorVersions(5, RangeSet.EMPTY)));
-    assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ZERO));
+    assertThat(lagOf(PEER)).contains(new Behind(0, Duration.ZERO, Duration.ZERO));
   }
 
   @Test
@@ -77,12 +82,11 @@ class PeerLagTest {
     now = now.plus(Duration.ofSeconds(20));
     peerReports(Map.of(A, actorVersions(10, RangeSet.EMPTY)));
     now = now.plus(Duration.ofSeconds(3));
-    assertThat(lag.of(PEER, now))
-        .contains(new Behind(3, Duration.ofSeconds(23), Duration.ofSeconds(3)));
+    assertThat(lagOf(PEER)).contains(new Behind(3, Duration.ofSeconds(23), Duration.ofSeconds(3)));
     lag.onEqualState(PEER, now);
     now = now.plus(Duration.ofSeconds(4));
-    assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ofSeconds(4)));
+    assertThat(lagOf(PEER)).contains(new Behind(0, Duration.ZERO, Duration.ofSeconds(4)));
     peerReports(Map.of());
-    assertThat(lag.of(PEER, now)).map(Behind::age).contains(Duration.ZERO);
+    assertThat(lagOf(PEER)).map(Behind::age).contains(Duration.ZERO);
   }
 }

@@ -3,16 +3,20 @@ package dev.verdigris.node.runtime;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.LagView;
+import dev.verdigris.sync.PeerLag;
 import dev.verdigris.time.Moment;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
-/// The state of replication, as the event loop reported it at one moment.
+/// The state of replication, as the event loop reported it at one moment. It is taken every second, so
+/// it shares the list of peers instead of visiting each.
 ///
 /// @param missingMembers the members that are down and have been neither removed nor replaced by
 ///     another actor at the same address
@@ -23,45 +27,42 @@ import java.util.Set;
 public record ProtocolSample(
     ProtocolStats stats,
     LagView lag,
-    List<PeerBehind> peersBehind,
+    List<Peer> peers,
+    Map<ActorId, PeerLag.Behind> peerLags,
     long missingMembers,
     boolean isIsolated,
     boolean mayHaveParked,
     List<ActorId> staleLegacyMembers,
     List<Identity> outdatedMembers) {
   public ProtocolSample {
-    peersBehind = List.copyOf(peersBehind);
     staleLegacyMembers = List.copyOf(staleLegacyMembers);
     outdatedMembers = List.copyOf(outdatedMembers);
   }
 
   /// Must be called on the event loop, or before it starts.
   static ProtocolSample of(NodeStateMachine machine, Moment now) {
-    List<MemberView> members = machine.members();
+    ProtocolStats stats = machine.stats();
     return new ProtocolSample(
-        machine.stats(),
+        stats,
         machine.lag(now),
-        members.stream()
-            .filter(member -> member.liveness().isActive())
-            .map(MemberView::identity)
-            .map(
-                peer ->
-                    new PeerBehind(
-                        peer.actor(),
-                        peer.address(),
-                        machine.peerLag(peer.actor(), now).orElse(null)))
-            .toList(),
-        missingMembers(machine, members),
+        machine.peers(),
+        machine.peerLags(now),
+        stats.swim().down() == 0 ? 0 : missingMembers(machine),
         machine.isIsolated(),
         machine.hasParkedVersions(),
         machine.shared().gate().staleLegacyMembers(),
         machine.outdatedMembers());
   }
 
-  private static long missingMembers(NodeStateMachine machine, List<MemberView> members) {
-    if (members.stream().allMatch(member -> member.liveness().isActive())) {
-      return 0;
-    }
+  /// Returns every active member with its lag.
+  public List<PeerBehind> peersBehind() {
+    return peers.stream()
+        .map(peer -> new PeerBehind(peer.actor(), peer.address(), peerLags.get(peer.actor())))
+        .toList();
+  }
+
+  private static long missingMembers(NodeStateMachine machine) {
+    List<MemberView> members = machine.members();
     Set<NodeAddress> inUse = new HashSet<>(Set.of(machine.self().address()));
     members.stream()
         .filter(member -> member.liveness().isActive())

@@ -1,6 +1,8 @@
 package dev.verdigris.node.verify;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.protocol.Identity;
@@ -10,34 +12,57 @@ import dev.verdigris.time.HybridClock;
 import dev.verdigris.wire.VerifyCodec;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /// The members at one moment, and the means to reach them.
-///
-/// @param members all known members, including those that are down
-record ClusterView(
-    Identity self, List<MemberView> members, QuicTransport transport, HybridClock clock) {
+final class ClusterView {
+  private final Identity self;
+  private final List<MemberView> members;
+  private final QuicTransport transport;
+  private final HybridClock clock;
+
+  /// The latest generation of an active member at each address.
+  private final Map<NodeAddress, Timestamp> latestAt = new HashMap<>();
+
+  /// @param members all known members, including those that are down
+  ClusterView(Identity self, List<MemberView> members, QuicTransport transport, HybridClock clock) {
+    this.self = self;
+    this.members = members;
+    this.transport = transport;
+    this.clock = clock;
+    BinaryOperator<Timestamp> later = BinaryOperator.maxBy(Timestamp::compareTo);
+    notDown().forEach(member -> latestAt.merge(member.address(), member.generation(), later));
+  }
+
+  Identity self() {
+    return self;
+  }
+
+  List<MemberView> members() {
+    return members;
+  }
 
   /// Returns the members that are not down, with one for each address, so that no node has two votes.
   List<Identity> active() {
+    return notDown().filter(peer -> !isReplaced(peer)).toList();
+  }
+
+  private Stream<Identity> notDown() {
     return members.stream()
         .filter(member -> member.liveness().isActive())
-        .map(MemberView::identity)
-        .filter(peer -> !isReplaced(peer))
-        .toList();
+        .map(MemberView::identity);
   }
 
   /// Returns whether a later node has taken the member's address, as after a rebuild.
   boolean isReplaced(Identity member) {
+    Timestamp latest = latestAt.get(member.address());
     return member.address().equals(self.address())
-        || members.stream()
-            .filter(other -> other.liveness().isActive())
-            .map(MemberView::identity)
-            .anyMatch(
-                other ->
-                    other.address().equals(member.address())
-                        && other.generation().isAfter(member.generation()));
+        || (latest != null && latest.isAfter(member.generation()));
   }
 
   /// Returns the replicas for one run, with the peers in random order.

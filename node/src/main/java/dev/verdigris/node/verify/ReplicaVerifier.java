@@ -158,16 +158,7 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   private ClusterView cluster() throws InterruptedException {
     return node.inspect(
         machine ->
-            new ClusterView(
-                machine.self(),
-                machine.members().stream()
-                    .filter(
-                        member ->
-                            member.liveness().isActive()
-                                || !machine.isRemoved(member.identity().actor()))
-                    .toList(),
-                transport,
-                clock));
+            new ClusterView(machine.self(), machine.membersExceptRemoved(), transport, clock));
   }
 
   private void runInBackground() {

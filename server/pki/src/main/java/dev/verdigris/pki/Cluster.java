@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.swim.MemberView;
+import dev.verdigris.swim.SwimStats;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,14 +103,8 @@ interface Cluster {
     @Override
     public long runningVersion() {
       try {
-        long version = node.actor().hashCode();
-        for (MemberView each : node.members()) {
-          if (each.liveness().isActive()) {
-            version +=
-                31L * each.identity().actor().hashCode() + each.identity().address().hashCode();
-          }
-        }
-        return version;
+        SwimStats membership = node.protocolStats().swim();
+        return membership.ups() + membership.downs();
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         throw new NodeStoppingException();

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,10 @@ public final class CatalogLoader implements AutoCloseable {
 
   /// The interval at which round-trip times are refreshed and a failed load is retried.
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /// While no member comes or goes, the member list is read only for its round-trip times. A large
+  /// cluster skips one poll between two readings for this many members.
+  private static final int MEMBERS_PER_SKIPPED_POLL = 100;
 
   /// How long a starting node tries to catch up before it serves its stored catalog. Lookups wait too.
   private static final Duration CATCH_UP_WAIT_MAX = Duration.ofSeconds(2);
@@ -80,6 +85,7 @@ public final class CatalogLoader implements AutoCloseable {
   private final HealthTracker health;
   private final Map<String, ActorId> owners = new HashMap<>();
   private final KeptNodes kept;
+  private final AtomicBoolean hasMembershipChanged = new AtomicBoolean(true);
 
   private final Listener listener;
   private volatile Map<ActorId, NodeAddress> activeAddresses = Map.of();
@@ -96,6 +102,7 @@ public final class CatalogLoader implements AutoCloseable {
   private boolean isAnnounced;
   private boolean hasWaitedToCatchUp;
   private boolean hadStoredCatalog;
+  private int pollsToSkip;
   private long firstLoadNanos;
   private long reloadAtNanos;
 
@@ -122,6 +129,7 @@ public final class CatalogLoader implements AutoCloseable {
         (_, _) -> {},
         event -> {
           if (event instanceof Event.MemberUp || event instanceof Event.MemberDown) {
+            hasMembershipChanged.set(true);
             wakeForMembers.run();
           }
         });
@@ -194,7 +202,14 @@ public final class CatalogLoader implements AutoCloseable {
     if (!hasCurrentData()) {
       return;
     }
-    readMembers();
+    boolean readsMembers =
+        hasMembershipChanged.getAndSet(false) || !isAnnounced || pollsToSkip-- == 0;
+    if (readsMembers) {
+      readMembers();
+    }
+    health.setDistrustsSelf(
+        !node.isCaughtUp()
+            || (node.localHealthScore() >= FAILING_PROBES_SCORE && !members.isEmpty()));
     boolean hasTables = reader().read(CatalogRows::hasImportedTables);
     mayHaveImportedTables = hasTables;
     long now = node.now().nanos();
@@ -215,7 +230,9 @@ public final class CatalogLoader implements AutoCloseable {
       overflow = new Problem(node.unixMillis(), Catalog.INCOMPLETE);
       LOG.log(Level.ERROR, "lookups of some services fail reason={0}", Catalog.INCOMPLETE);
     }
-    updateRoundTrips();
+    if (readsMembers) {
+      updateRoundTrips();
+    }
     startServingIfInformed();
   }
 
@@ -257,7 +274,7 @@ public final class CatalogLoader implements AutoCloseable {
 
   private void readMembers() {
     List<MemberView> all = node.members();
-    int score = node.localHealthScore();
+    pollsToSkip = all.size() / MEMBERS_PER_SKIPPED_POLL;
     var active = new HashMap<ActorId, MemberView>();
     var addresses = new HashMap<ActorId, NodeAddress>();
     var known = new HashSet<ActorId>();
@@ -271,8 +288,6 @@ public final class CatalogLoader implements AutoCloseable {
     }
     members = active;
     knownActors = known;
-    health.setDistrustsSelf(
-        !node.isCaughtUp() || (score >= FAILING_PROBES_SCORE && !active.isEmpty()));
     if (!addresses.equals(activeAddresses)) {
       activeAddresses = addresses;
       listener.membershipChanged();
