@@ -3,8 +3,8 @@ package dev.verdigris.cli;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.agent.AgentException;
+import dev.verdigris.cli.agent.LibraryPreloader;
 import dev.verdigris.cli.agent.NodeLauncher;
-import dev.verdigris.cli.agent.SqlitePreloader;
 import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.cli.nodes.Ports;
 import dev.verdigris.cli.service.ServiceManager;
@@ -147,9 +147,9 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
 
   /// Performs the steps that `agent --dev` takes before it starts its node.
   private static void prepare(Path directory) throws IOException {
-    var sqlite = SqlitePreloader.start();
-    sqlite.markLoggingReady();
-    sqlite.await();
+    var libraries = LibraryPreloader.start();
+    libraries.markLoggingReady();
+    libraries.await();
     AgentArguments.parse("agent", "--dev");
     DevNode.config(directory, Map.of(), List.of());
     TlsIdentity.ephemeral();

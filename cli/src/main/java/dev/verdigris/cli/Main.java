@@ -1,7 +1,7 @@
 package dev.verdigris.cli;
 
+import dev.verdigris.cli.agent.LibraryPreloader;
 import dev.verdigris.cli.agent.NodeLauncher;
-import dev.verdigris.cli.agent.SqlitePreloader;
 import dev.verdigris.cli.support.ApiAddress;
 import dev.verdigris.cli.support.CliEnvironment;
 import dev.verdigris.cli.support.CommandGroup;
@@ -111,9 +111,9 @@ public final class Main extends CommandGroup implements GlobalOptions {
   }
 
   private static int run(NodeLauncher node, PrintWriter out) {
-    var sqlite = SqlitePreloader.start();
+    var libraries = LibraryPreloader.start();
     System.getLogger(Main.class.getName()); // initializes logging
-    sqlite.markLoggingReady();
+    libraries.markLoggingReady();
     try {
       node.run(out);
       return ExitCode.OK;
@@ -121,7 +121,7 @@ public final class Main extends CommandGroup implements GlobalOptions {
       return ErrorReporter.reportFailure(
           failure, out, new PrintWriter(System.err, true, System.err.charset()));
     } finally {
-      sqlite.await();
+      libraries.await();
     }
   }
 

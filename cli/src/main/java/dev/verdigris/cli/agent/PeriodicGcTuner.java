@@ -1,19 +1,23 @@
 package dev.verdigris.cli.agent;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// Makes G1's periodic collections rare while the heap size is stable.
+/// Turns G1's periodic collections on once the node has started, and makes them rare while the heap
+/// size is stable. An interval in the JVM's options is the operator's choice, and is left alone.
 ///
 /// They return memory after a load, which takes several in a row. Once the heap has shrunk, they
-/// only pause the node and mark the same objects again.
+/// only pause the node and mark the same objects again. During a slow start, they would shrink the
+/// heap that the start is about to fill.
 final class PeriodicGcTuner {
   private static final String OPTION = "G1PeriodicGCInterval";
 
-  /// The interval that the launcher sets. Any other is the operator's choice, and is left alone.
   static final Duration FREQUENT = Duration.ofSeconds(5);
+
+  private static final Duration START_DELAY = Duration.ofSeconds(3);
 
   static final Duration RARE = Duration.ofSeconds(30);
 
@@ -38,11 +42,12 @@ final class PeriodicGcTuner {
 
   private static void run() {
     try {
-      Thread.sleep(FREQUENT); // The management classes would slow the node's start.
+      Thread.sleep(START_DELAY); // The management classes would slow the node's start.
       var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-      if (jvm == null || !jvm.getVMOption(OPTION).getValue().equals(millis(FREQUENT))) {
+      if (jvm == null || jvm.getVMOption(OPTION).getOrigin() != VMOption.Origin.DEFAULT) {
         return;
       }
+      jvm.setVMOption(OPTION, millis(FREQUENT));
       var tuner = new PeriodicGcTuner(interval -> jvm.setVMOption(OPTION, millis(interval)));
       while (true) {
         tuner.poll(Runtime.getRuntime().totalMemory());

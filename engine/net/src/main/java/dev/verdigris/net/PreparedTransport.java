@@ -15,7 +15,7 @@ import java.util.List;
 /// A transport that is initialized but not yet listening. The slow part of start-up is done, and no
 /// peer can reach it yet.
 public final class PreparedTransport implements AutoCloseable {
-  /// The number of sockets for outbound connections when no client port is configured.
+  /// The most sockets for outbound connections. More sockets than threads would gain nothing.
   private static final int CLIENT_SOCKETS = 2;
 
   private final TransportContext context;
@@ -43,7 +43,8 @@ public final class PreparedTransport implements AutoCloseable {
           "the native QUIC library cannot be loaded on this platform", Quic.unavailabilityCause());
     }
     var context = new TransportContext(config, handler, new Counters(), new ThrottledLog());
-    int sockets = config.clientBindAddress().getPort() == 0 ? CLIENT_SOCKETS : 1;
+    int sockets =
+        config.clientBindAddress().getPort() == 0 ? Math.min(CLIENT_SOCKETS, threadsMax()) : 1;
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
             Math.min(1 + sockets, threadsMax()),

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reloads the gossip certificates when their files or their configuration change, and logs expiry
-/// warnings once a day. Thread-safe.
+/// Reloads the gossip certificates when their files or their configuration change, and logs their
+/// problems once a day. Thread-safe.
 public final class Certificates implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Certificates.class.getName());
 
@@ -30,12 +30,13 @@ public final class Certificates implements AutoCloseable {
   private final CertificateReloader reloader;
   private final Consumer<TlsIdentity> listener;
   private final InetAddress advertised;
-  private final Scheduler.Task expiryWarnings;
+  private final Scheduler.Task checks;
   private volatile @Nullable TlsFiles files;
   private volatile TlsIdentity identity;
   private volatile List<X509CRL> unsavedRevocations = List.of();
 
-  /// Logs any reason why peers would reject the certificates, and watches the files until closed.
+  /// Watches the files until closed. The first check runs in the background, because verifying a chain
+  /// would delay the start.
   ///
   /// @param files null if peers are not authenticated
   /// @param identity the content of the files at startup
@@ -53,12 +54,11 @@ public final class Certificates implements AutoCloseable {
     this.identity = identity;
     this.listener = listener;
     this.advertised = advertised;
-    logProblems();
+    warnIfUnauthenticated();
     reloader = new CertificateReloader(scheduler, "gossip.tls");
     reloader.watch(new FileWatcher(paths(files)), () -> load(files));
-    expiryWarnings =
-        scheduler.repeat(
-            "certificate-expiry", Duration.ZERO, WARNING_INTERVAL, this::warnAboutExpiry);
+    checks =
+        scheduler.repeat("certificate-check", Duration.ZERO, WARNING_INTERVAL, this::logProblems);
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
@@ -102,11 +102,11 @@ public final class Certificates implements AutoCloseable {
         Level.INFO,
         "reloaded the gossip certificates; new connections use them valid_until={0}",
         next.server().certificate().getNotAfter().toInstant());
+    warnIfUnauthenticated();
     logProblems();
-    warnAboutExpiry();
   }
 
-  private void logProblems() {
+  private void warnIfUnauthenticated() {
     if (!identity.authenticatesPeers()) {
       LOG.log(
           Level.WARNING,
@@ -114,12 +114,12 @@ public final class Certificates implements AutoCloseable {
               + " {0} can join the cluster",
           advertised.getHostAddress());
     }
+  }
+
+  private void logProblems() {
     for (String problem : CertificateValidator.problemsWithOwnCertificates(identity, advertised)) {
       LOG.log(Level.ERROR, "peers with the same gossip.tls.ca_file will reject {0}", problem);
     }
-  }
-
-  private void warnAboutExpiry() {
     if (files != null) {
       CertificateExpiryWarner.logWarnings(identity, Instant.now());
     }
@@ -127,7 +127,7 @@ public final class Certificates implements AutoCloseable {
 
   @Override
   public void close() {
-    expiryWarnings.close();
+    checks.close();
     reloader.close();
   }
 }

@@ -180,13 +180,17 @@ public final class ConfigSchema {
 
   /// Returns whether `path` starts with `prefix`. A `*` on either side matches any name.
   private static boolean startsWith(List<String> path, List<String> prefix) {
-    return prefix.size() <= path.size()
-        && IntStream.range(0, prefix.size())
-            .allMatch(
-                i ->
-                    prefix.get(i).equals(WILDCARD)
-                        || path.get(i).equals(WILDCARD)
-                        || normalize(path.get(i)).equals(normalize(prefix.get(i))));
+    if (prefix.size() > path.size()) {
+      return false;
+    }
+    for (int i = 0; i < prefix.size(); i++) {
+      if (!prefix.get(i).equals(WILDCARD)
+          && !path.get(i).equals(WILDCARD)
+          && !normalize(path.get(i)).equals(normalize(prefix.get(i)))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Suggests the key that an unknown key was probably meant to be: one with the same name in

@@ -1,5 +1,6 @@
 package dev.verdigris.cli.agent;
 
+import dev.verdigris.net.QuicTransport;
 import dev.verdigris.sqlite.SqliteLibrary;
 import dev.verdigris.sqlite.SqliteUnavailableException;
 import dev.verdigris.sqlite.UnpackDirectory;
@@ -7,20 +8,20 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/// Loads SQLite on a background thread while the node initializes logging and reads its
+/// Loads SQLite and QUIC on a background thread while the node initializes logging and reads its
 /// configuration.
 ///
-/// If the library cannot be loaded from the temporary directory, the node later loads it from the
+/// If the libraries cannot be loaded from the temporary directory, the node later loads them from the
 /// database directory.
 ///
 /// @param loggingReady released once logging is initialized. A logger requested during
 ///     initialization would discard its messages
-public record SqlitePreloader(Thread thread, CountDownLatch loggingReady) {
-  public static SqlitePreloader start() {
+public record LibraryPreloader(Thread thread, CountDownLatch loggingReady) {
+  public static LibraryPreloader start() {
     var loggingReady = new CountDownLatch(1);
-    return new SqlitePreloader(
+    return new LibraryPreloader(
         Thread.ofPlatform()
-            .name("sqlite-preload")
+            .name("library-preload")
             .daemon()
             .start(
                 () -> {
@@ -29,6 +30,7 @@ public record SqlitePreloader(Thread thread, CountDownLatch loggingReady) {
                     loggingReady.await();
                     UnpackDirectory.find(List.of(UnpackDirectory.temporary()));
                     SqliteLibrary.load();
+                    var _ = QuicTransport.isAvailable();
                   } catch (IOException | SqliteUnavailableException _) {
                     // The node reports the error if loading fails again when it opens the database.
                   } catch (InterruptedException _) {
