@@ -70,31 +70,31 @@
     <store.fixtures>${maven.multiModuleProjectDirectory}/engine/store/src/test/java/dev/verdigris/store/testing</store.fixtures>
 
     <assertj.version>3.27.7</assertj.version>
-    <aws.version>2.59.7</aws.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <aws.version>2.61.7</aws.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <envoy-api.version>1.0.49</envoy-api.version>
     <!-- grpc-netty must be built for the same minor version of Netty. -->
-    <grpc.version>1.85.1</grpc.version>
-    <jackson.version>3.2.4</jackson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jackson.version>3.3.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jline.version>4.6.0</jline.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <opentelemetry.version>1.69.0</opentelemetry.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <!-- The version that Micrometer is built with. -->
-    <prometheus.version>1.7.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <re2j.version>1.8</re2j.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <re2j.version>1.9</re2j.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <tomlj.version>2.2.0</tomlj.version>
-    <zstd-jni.version>1.5.7-28</zstd-jni.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
 
     <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
 
