@@ -2,6 +2,7 @@ package dev.verdigris.healthprotocol;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /// A statement that a node announces. It replaces that node's earlier statement on the same subject.
@@ -71,6 +72,18 @@ public sealed interface HealthEntry {
   record Observation(ActorId owner, String instance, Finding finding, long atMillis)
       implements HealthEntry {}
 
+  /// An entry of a later release, which this node only stores and passes on.
+  ///
+  /// @param subject the bytes that identify the statement among those of its kind, in [#CHARSET]
+  /// @param fields the remaining bytes, likewise
+  record Unknown(int kind, String subject, String fields) implements HealthEntry {
+    /// Maps each byte to one character.
+    public static final Charset CHARSET = StandardCharsets.ISO_8859_1;
+
+    /// The most bytes that follow the kind. One entry then always fits in a datagram.
+    public static final int BYTES_MAX = 960;
+  }
+
   /// The status of a check. The order is part of the wire format.
   enum CheckStatus {
     PASSING,
@@ -78,7 +91,7 @@ public sealed interface HealthEntry {
     CRITICAL
   }
 
-  /// The result of a peer's probes.
+  /// The result of a peer's probes. The order is part of the wire format.
   enum Finding {
     /// The peer has no result, or no longer probes the instance.
     WITHDRAWN,
@@ -127,6 +140,7 @@ public sealed interface HealthEntry {
       case Restart each -> prefixed + utf8Length(each.instance);
       case Unchecked unchecked -> 16 + utf8Length(unchecked.instance);
       case Observation observation -> 43 + utf8Length(observation.instance);
+      case Unknown unknown -> 16 + unknown.subject.length() + unknown.fields.length();
     };
   }
 

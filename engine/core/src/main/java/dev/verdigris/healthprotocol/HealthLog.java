@@ -8,6 +8,7 @@ import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.healthprotocol.HealthEntry.Registration;
 import dev.verdigris.healthprotocol.HealthEntry.Restart;
 import dev.verdigris.healthprotocol.HealthEntry.Unchecked;
+import dev.verdigris.healthprotocol.HealthEntry.Unknown;
 import dev.verdigris.healthprotocol.HealthPacket.Head;
 import dev.verdigris.healthprotocol.HealthPacket.Numbered;
 import dev.verdigris.model.ActorId;
@@ -38,6 +39,8 @@ final class HealthLog {
   /// @param owner null for an instance of the log's source
   private record Subject(
       Class<? extends HealthEntry> kind, @Nullable ActorId owner, String instance) {}
+
+  private record UnknownSubject(int kind, String subject) {}
 
   private record Stored(long sequence, HealthEntry entry, Moment at) {}
 
@@ -129,6 +132,7 @@ final class HealthLog {
       case Observation each -> new Subject(Observation.class, each.owner(), each.instance());
       case DeregistrationRequest each ->
           new Subject(DeregistrationRequest.class, each.owner(), each.instance());
+      case Unknown each -> new UnknownSubject(each.kind(), each.subject());
     };
   }
 
@@ -172,12 +176,13 @@ final class HealthLog {
     }
   }
 
-  /// Removes the oldest entries that rows can stand in for, until the log takes at most `bytesMax`.
+  /// Removes the oldest entries that rows can stand in for or that this node cannot read, until the log
+  /// takes at most `bytesMax`.
   void trim(long bytesMax) {
     for (Iterator<Stored> oldest = entries.values().iterator();
         bytes > bytesMax && oldest.hasNext(); ) {
       Stored each = oldest.next();
-      if (each.entry instanceof HealthEntry.Change) {
+      if (each.entry instanceof HealthEntry.Change || each.entry instanceof Unknown) {
         oldest.remove();
         bytes -= bytesOf(each);
       }

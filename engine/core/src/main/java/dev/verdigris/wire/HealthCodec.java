@@ -1,19 +1,13 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.healthprotocol.HealthEntry;
-import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
-import dev.verdigris.healthprotocol.HealthEntry.Finding;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.HealthPacket.Delta;
 import dev.verdigris.healthprotocol.HealthPacket.Head;
 import dev.verdigris.healthprotocol.HealthPacket.Numbered;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes [HealthPacket]s.
@@ -26,21 +20,6 @@ public final class HealthCodec {
   private static final int HEADS = 3;
   private static final int PING = 4;
   private static final int PONG = 5;
-
-  private static final int PRESENCE = 1;
-  private static final int CHECK_RESULT = 2;
-  private static final int UNCHECKED = 3;
-  private static final int OBSERVATION = 4;
-
-  private static final List<CheckStatus> STATUSES = List.of(CheckStatus.values());
-
-  /// The findings that release 0.3.0 knows, by their numbers.
-  private static final List<Finding> FINDINGS =
-      List.of(Finding.WITHDRAWN, Finding.OPEN, Finding.UNREACHABLE, Finding.LOST);
-
-  /// What those numbers mean with one more byte, which that release ignores.
-  private static final List<Finding> REFINED_FINDINGS =
-      List.of(Finding.FAILING, Finding.PASSING, Finding.EXPIRED, Finding.LOST);
 
   private HealthCodec() {}
 
@@ -94,50 +73,9 @@ public final class HealthCodec {
     for (Numbered each : delta.entries()) {
       out.counter(each.sequence(), "sequence number");
       int section = out.beginSection();
-      writeEntry(out, each.entry());
+      Release040Entries.write(out, each.entry());
       out.endSection(section);
     }
-  }
-
-  private static void writeEntry(WireWriter out, HealthEntry entry) {
-    switch (entry) {
-      case HealthEntry.Presence(var generation, var hasLeft) -> {
-        out.u8(PRESENCE);
-        out.fixed64(generation.ntp64());
-        out.u8(hasLeft ? 1 : 0);
-      }
-      case HealthEntry.CheckResult(var id, var status, var changedAt, var output) -> {
-        out.u8(CHECK_RESULT);
-        writeText(out, id);
-        out.u8(STATUSES.indexOf(status));
-        out.signed(changedAt);
-        writeText(out, output);
-      }
-      case HealthEntry.Unchecked(var instance, var isUnchecked) -> {
-        out.u8(UNCHECKED);
-        writeText(out, instance);
-        out.u8(isUnchecked ? 1 : 0);
-      }
-      case HealthEntry.Observation(var owner, var instance, var finding, var at) -> {
-        out.u8(OBSERVATION);
-        SwimCodec.writeActor(out, owner);
-        writeText(out, instance);
-        boolean isRefined = !FINDINGS.contains(finding);
-        out.u8((isRefined ? REFINED_FINDINGS : FINDINGS).indexOf(finding));
-        out.signed(at);
-        if (isRefined) {
-          out.u8(1);
-        }
-      }
-      case HealthEntry.Maintenance each -> writeEntry(out, ReservedCheckIds.wrap(each));
-      case HealthEntry.Registration each -> writeEntry(out, ReservedCheckIds.wrap(each));
-      case HealthEntry.Restart each -> writeEntry(out, ReservedCheckIds.wrap(each));
-      case HealthEntry.DeregistrationRequest each -> writeEntry(out, ReservedCheckIds.wrap(each));
-    }
-  }
-
-  private static void writeText(WireWriter out, String text) {
-    out.lengthAndBytes(text.getBytes(StandardCharsets.UTF_8), HealthEntry.TEXT_BYTES_MAX, "text");
   }
 
   /// @return null if the packet has a body of a later release
@@ -214,51 +152,9 @@ public final class HealthCodec {
       }
       previous = sequence;
       int outer = in.enterSection("entry");
-      HealthEntry entry = readEntry(in);
+      entries.add(new Numbered(sequence, Release040Entries.read(in.u8("entry kind"), in)));
       in.leaveSection(outer);
-      if (entry != null) {
-        entries.add(new Numbered(sequence, entry));
-      }
     }
     return new Delta(head, after, through, entries);
-  }
-
-  /// @return null if the kind is unknown
-  private static @Nullable HealthEntry readEntry(WireReader in) throws MalformedMessageException {
-    return switch (in.u8("entry kind")) {
-      case PRESENCE ->
-          new HealthEntry.Presence(new Timestamp(in.fixed64("generation")), in.u8("flag") != 0);
-      case CHECK_RESULT ->
-          ReservedCheckIds.unwrap(
-              new HealthEntry.CheckResult(
-                  readText(in), readConstant(in, STATUSES), in.signed("time"), readText(in)));
-      case UNCHECKED -> new HealthEntry.Unchecked(readText(in), in.u8("flag") != 0);
-      case OBSERVATION -> readObservation(in);
-      default -> null;
-    };
-  }
-
-  private static HealthEntry readObservation(WireReader in) throws MalformedMessageException {
-    ActorId owner = SwimCodec.readActor(in);
-    String instance = readText(in);
-    Finding finding = readConstant(in, FINDINGS);
-    long at = in.signed("time");
-    boolean isRefined = in.remaining() > 0 && in.u8("flag") != 0;
-    return new HealthEntry.Observation(
-        owner, instance, isRefined ? REFINED_FINDINGS.get(FINDINGS.indexOf(finding)) : finding, at);
-  }
-
-  private static <T> T readConstant(WireReader in, List<T> constants)
-      throws MalformedMessageException {
-    int number = in.u8("state");
-    if (number >= constants.size()) {
-      throw new MalformedMessageException("state", number);
-    }
-    return constants.get(number);
-  }
-
-  private static String readText(WireReader in) throws MalformedMessageException {
-    return new String(
-        in.lengthAndBytes(HealthEntry.TEXT_BYTES_MAX, "text"), StandardCharsets.UTF_8);
   }
 }

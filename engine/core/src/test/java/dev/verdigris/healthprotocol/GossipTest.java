@@ -5,8 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
 import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
+import dev.verdigris.healthprotocol.HealthEntry.Unknown;
+import dev.verdigris.healthprotocol.HealthPacket.Delta;
+import dev.verdigris.healthprotocol.HealthPacket.Head;
+import dev.verdigris.healthprotocol.HealthPacket.Numbered;
+import dev.verdigris.healthprotocol.HealthPacket.Updates;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Event;
@@ -80,12 +86,20 @@ class GossipTest implements InstanceDirectory {
 
   private void perform(HealthEffect effect) {
     if (effect instanceof HealthEffect.Send(_, var packet)) {
-      assertThat(HealthCodec.encode(packet))
-          .hasSizeLessThanOrEqualTo(WireFormat.DATAGRAM_BYTES_SAFE);
+      byte[] encoded = HealthCodec.encode(packet);
+      assertThat(encoded).hasSizeLessThanOrEqualTo(WireFormat.DATAGRAM_BYTES_SAFE);
       datagrams++;
-      inTransit.add(packet);
+      inTransit.add(decode(encoded));
     } else {
       otherEffects.add(effect);
+    }
+  }
+
+  private static HealthPacket decode(byte[] encoded) {
+    try {
+      return requireNonNull(HealthCodec.decode(encoded));
+    } catch (MalformedMessageException malformed) {
+      throw new AssertionError(malformed);
     }
   }
 
@@ -148,6 +162,50 @@ class GossipTest implements InstanceDirectory {
     assertThat(node(2).changesOf(actor(1)))
         .contains(result("check 999", 1))
         .doesNotContain(result("check 0", 1));
+  }
+
+  @Test
+  void peerSuppliesTheLatestEntryOnEachSubjectOfAnUnknownKind() {
+    var longest = new Unknown(200, "a", "\u00ff".repeat(Unknown.BYTES_MAX - 2));
+    var otherSubject = new Unknown(200, "b", "");
+    var otherKind = new Unknown(201, "a", "");
+    announceOnlyToNode2(new Unknown(200, "a", "replaced"), otherSubject, otherKind, longest);
+
+    run(Duration.ofSeconds(5));
+
+    assertThat(entriesThatAPeerGetsFrom(3)).containsExactly(otherSubject, otherKind, longest);
+  }
+
+  @Test
+  void unknownEntriesCountTowardsTheMemoryLimit() {
+    announceOnlyToNode2(new Unknown(200, "a", "x".repeat(500)));
+
+    assertThat(node(2).trimLogs(Long.MAX_VALUE)).isGreaterThan(500);
+    assertThat(node(2).trimLogs(100)).isZero();
+  }
+
+  /// Continues the log of node 1, which has only its presence, as a later release would. The node then dies.
+  private void announceOnlyToNode2(HealthEntry... entries) {
+    running.remove(actor(1));
+    Identity source = identity(1, 1_000);
+    for (int i = 0; i < entries.length; i++) {
+      var head = new Head(source.actor(), source.generation().unixMillis(), i + 2);
+      var delta = new Delta(head, i + 1, i + 2, List.of(new Numbered(i + 2, entries[i])));
+      var packet = new HealthPacket(source, actor(2), new Updates(List.of(delta), null));
+      node(2).onPacket(decode(HealthCodec.encode(packet)), now);
+    }
+  }
+
+  /// Asks a node for the log of node 1, and returns what follows the presence.
+  private List<HealthEntry> entriesThatAPeerGetsFrom(int node) {
+    var request = new HealthPacket.Heads(actor(1), actor(1), List.of(), false);
+    node(node).onPacket(new HealthPacket(identity(4, 1_000), actor(node), request), now);
+    return inTransit.stream()
+        .flatMap(packet -> ((Updates) packet.body()).deltas().stream())
+        .flatMap(delta -> delta.entries().stream())
+        .skip(1)
+        .map(Numbered::entry)
+        .toList();
   }
 
   @Test

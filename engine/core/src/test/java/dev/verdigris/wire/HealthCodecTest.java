@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.healthprotocol.HealthEntry;
+import dev.verdigris.healthprotocol.HealthEntry.Finding;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.HealthPacket.Head;
 import dev.verdigris.healthprotocol.HealthPacket.Numbered;
@@ -43,7 +44,7 @@ class HealthCodecTest {
             new Numbered(
                 2, new HealthEntry.CheckResult("c", HealthEntry.CheckStatus.CRITICAL, 5, "no")),
             new Numbered(4, new HealthEntry.Unchecked("w", true)),
-            new Numbered(5, new HealthEntry.Observation(TWO, "w", HealthEntry.Finding.LOST, 6)));
+            new Numbered(5, new HealthEntry.Observation(TWO, "w", Finding.LOST, 6)));
     return Stream.of(
         Arguments.of(
             new HealthPacket.Updates(
@@ -93,38 +94,106 @@ class HealthCodecTest {
     }
   }
 
-  static Stream<Arguments> entriesThatOlderRelaysKeep() {
+  /// Each entry with its own kind, and in the form that release 0.4.0 writes and reads.
+  static Stream<Arguments> entries() {
+    String ofTwo = "12" + TWO_HEX + "0177";
     return Stream.of(
-        Arguments.of(new HealthEntry.Maintenance("", true, 5, "why"), "_node_maintenance"),
-        Arguments.of(new HealthEntry.Maintenance("w", false, 5, ""), "_service_maintenance:w"),
-        Arguments.of(new HealthEntry.Registration("w", false, 0), "_deregistration\nw"),
-        Arguments.of(new HealthEntry.Registration("w", true, Long.MIN_VALUE), "_deregistration\nw"),
-        Arguments.of(new HealthEntry.Restart("w", 30_000), "_restart\nw"),
         Arguments.of(
-            new HealthEntry.DeregistrationRequest(TWO, "w", -1, Long.MAX_VALUE),
-            "_request\n" + TWO.toUuidString() + "w"));
+            new HealthEntry.Maintenance("", true, 5, "why"),
+            "05" + "00" + "01" + "0a" + text("why"),
+            "02" + text("_node_maintenance") + "02" + "0a" + text("why")),
+        Arguments.of(
+            new HealthEntry.Maintenance("w", false, 5, ""),
+            "05" + "0177" + "00" + "0a" + "00",
+            "02" + text("_service_maintenance:w") + "00" + "0a" + "00"),
+        Arguments.of(
+            new HealthEntry.Registration("w", false, 0),
+            "06" + "0177" + "00" + "0000000000000000",
+            "02" + text("_deregistration\nw") + "02" + "00" + "00"),
+        Arguments.of(
+            new HealthEntry.Registration("w", true, Long.MIN_VALUE),
+            "06" + "0177" + "01" + "8000000000000000",
+            "02" + text("_deregistration\nw") + "00" + "ffffffffffffffffff01" + "00"),
+        Arguments.of(
+            new HealthEntry.Restart("w", 30_000),
+            "07" + "0177" + "e0d403",
+            "02" + text("_restart\nw") + "00" + "e0d403" + "00"),
+        Arguments.of(
+            new HealthEntry.DeregistrationRequest(TWO, "w", -1, 5),
+            "08" + ofTwo + "ffffffffffffffff" + "0a",
+            "02" + text("_request\n" + TWO.toUuidString() + "w") + "000a" + text("f".repeat(16))),
+        observation(Finding.WITHDRAWN, "00", "000c"),
+        observation(Finding.OPEN, "01", "010c"),
+        observation(Finding.PASSING, "02", "010c01"),
+        observation(Finding.FAILING, "03", "000c01"),
+        observation(Finding.EXPIRED, "04", "020c01"),
+        observation(Finding.UNREACHABLE, "05", "020c"),
+        observation(Finding.LOST, "06", "030c"),
+        Arguments.of(
+            new HealthEntry.Unknown(200, "w\u00ff", "\0\u0080"), "c80277ff0080", "c80277ff0080"));
+  }
+
+  private static Arguments observation(Finding finding, String number, String endIn040) {
+    return Arguments.of(
+        new HealthEntry.Observation(TWO, "w", finding, 6),
+        "09" + "12" + TWO_HEX + "0177" + number + "0c",
+        "04" + TWO_HEX + "0177" + endIn040);
+  }
+
+  private static String text(String ascii) {
+    return HexFormat.of().toHexDigits((byte) ascii.length())
+        + HexFormat.of().formatHex(ascii.getBytes(StandardCharsets.US_ASCII));
   }
 
   @ParameterizedTest
-  @MethodSource("entriesThatOlderRelaysKeep")
-  void entryTravelsAsACheckResultWithAReservedId(HealthEntry entry, String id) throws Exception {
+  @MethodSource("entries")
+  void entryHasAKindOfItsOwn(HealthEntry entry, String hex) throws Exception {
+    var out = new WireWriter(64, WireFormat.DATAGRAM_BYTES_MAX);
+    HealthEntryCodec.write(out, entry);
+
+    assertThat(HexFormat.of().formatHex(out.toBytes())).isEqualTo(hex);
+    assertThat(HealthCodec.decode(datagramOf(hex))).isEqualTo(packetOf(entry));
+  }
+
+  @ParameterizedTest
+  @MethodSource("entries")
+  void entryIsSentInTheFormOfRelease040(HealthEntry entry, String ownForm, String hex)
+      throws Exception {
     byte[] encoded = HealthCodec.encode(packetOf(entry));
 
-    assertThat(new String(encoded, StandardCharsets.ISO_8859_1))
-        .contains("\2" + (char) id.length() + id);
-    assertThat(encoded.length - HealthCodec.encode(packetOf()).length)
-        .isLessThanOrEqualTo(entry.sizeBytes());
+    assertThat(encoded).isEqualTo(datagramOf(hex));
     assertThat(HealthCodec.decode(encoded)).isEqualTo(packetOf(entry));
+    int emptyBytes = HealthCodec.encode(packetOf()).length;
+    assertThat(encoded.length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
+    assertThat(datagramOf(ownForm).length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
   }
 
   @Test
-  void failingFindingIsAWithdrawnOneWithAnExtraByte() throws Exception {
-    HealthPacket packet =
-        packetOf(new HealthEntry.Observation(TWO, "w", HealthEntry.Finding.FAILING, 6));
-    byte[] encoded = HealthCodec.encode(packet);
+  void unknownEntryWithoutASubjectOrAboveTheSizeLimitIsMalformed() {
+    for (String hex :
+        List.of("c8", "c80277", "c800" + "00".repeat(HealthEntry.Unknown.BYTES_MAX))) {
+      assertThatThrownBy(() -> HealthCodec.decode(datagramOf(hex)))
+          .isInstanceOf(MalformedMessageException.class);
+    }
+  }
 
-    assertThat(HexFormat.of().formatHex(encoded)).endsWith("0177" + "00" + "0c" + "01");
-    assertThat(HealthCodec.decode(encoded)).isEqualTo(packet);
+  @Test
+  void instanceIdThatLeavesNoSpaceForAReservedPrefixIsMalformed() {
+    var out = new WireWriter(64, WireFormat.DATAGRAM_BYTES_MAX);
+    HealthEntryCodec.write(out, new HealthEntry.Restart("w".repeat(HealthEntry.TEXT_BYTES_MAX), 0));
+
+    assertThatThrownBy(
+            () -> HealthCodec.decode(datagramOf(HexFormat.of().formatHex(out.toBytes()))))
+        .isInstanceOf(MalformedMessageException.class);
+  }
+
+  /// Returns the encoding of [#packetOf] one entry.
+  private static byte[] datagramOf(String entryHex) {
+    var out = new WireWriter(64, WireFormat.DATAGRAM_BYTES_MAX);
+    out.raw(HexFormat.of().parseHex(HEADER + "01" + "00".repeat(16) + "01"));
+    out.raw(HexFormat.of().parseHex(ONE_HEX + "0701" + "0001" + "01" + "01"));
+    out.lengthAndBytes(HexFormat.of().parseHex(entryHex), WireFormat.DATAGRAM_BYTES_MAX, "entry");
+    return out.toBytes();
   }
 
   private static HealthPacket packetOf(HealthEntry... entries) {
