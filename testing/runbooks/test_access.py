@@ -49,29 +49,19 @@ def test_compromised_host_is_shut_out_despite_full_disks(cluster: Cluster) -> No
     await_equal(partial(peers, other), 0)
 
 
-def test_release_0_3_0_rejects_a_user_with_a_policy(cluster: Cluster) -> None:
-    new, old = cluster.create("new", "old", launcher=launchers.release("0.3.0"))
-    old.launcher = launchers.current()  # The package is upgraded before the node restarts.
-    old.run_rejected("user", "add", "early", "--services", "blog")
-    old.launcher = launchers.release("0.3.0")
-    new.stop()
-    new.launcher = launchers.current()
-    cluster.start(new)
-    token = new.run("user", "add", "blog", "--role", "write", "--register").strip()
-    await_equal(partial(old.accepts, token), True)
+def test_running_node_without_policies_rejects_a_user_with_one(cluster: Cluster) -> None:
+    (host,) = cluster.create("a", launcher=launchers.release("0.3.0"))
+    host.launcher = launchers.current()  # The package is upgraded before the node restarts.
+    host.run_rejected("user", "add", "blog", "--services", "blog")
 
-    new.run("user", "set", "blog", "--services", "blog")
-    await_equal(partial(old.accepts, token), False)
-    old.run("user", "set", "blog", "--role", "admin", "--all-tables")
-    await_equal(lambda: "unknown" in new.run("user", "list", "--changes"), True)
-    assert not old.accepts(token)
-
-    old.stop()
-    old.launcher = launchers.current()
-    cluster.start(old)
-    for host in new, old:
-        register = partial(host.consul, "PUT", "/v1/agent/service/register", token=token)
-        assert [register({"Name": name}).status for name in ("blog", "payments")] == [200, 403]
+    host.stop()
+    cluster.start(host)
+    token = host.run(
+        "user", "add", "blog", "--role", "write", "--register", "--services", "blog"
+    ).strip()
+    await_equal(partial(host.accepts, token), True)
+    register = partial(host.consul, "PUT", "/v1/agent/service/register", token=token)
+    assert [register({"Name": name}).status for name in ("blog", "payments")] == [200, 403]
 
 
 def test_console_command_forwards_to_the_node(cluster: Cluster) -> None:

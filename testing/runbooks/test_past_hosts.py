@@ -23,7 +23,7 @@ def add_past_hosts(host: Host, actors: list[bytes], epoch: int) -> None:
             database.execute("INSERT INTO __vg_epoch VALUES (?, ?, 1, 5, 0)", [actor, epoch])
 
 
-def test_rolling_upgrade_recovers_from_the_actor_limit(cluster: Cluster) -> None:
+def test_upgrade_recovers_from_the_actor_limit(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.release("0.3.0"))
     cluster.stop()
     actors = [uuid.uuid4().bytes for _ in range(ACTORS_MAX)]
@@ -42,8 +42,11 @@ def test_rolling_upgrade_recovers_from_the_actor_limit(cluster: Cluster) -> None
 
     for host in a, b, c:
         host.stop()
+    for host in a, b, c:
         host.launcher = launchers.current()
-        host.start()
+        host.launch()
+    for host in a, b, c:
+        host.await_ready()
     cluster.await_column(NAMES, ["before the upgrade", "from an old host"])
     c.register(SERVICE)
     cluster.await_healthy()

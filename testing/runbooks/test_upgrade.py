@@ -99,18 +99,17 @@ def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
     b.run("node", "renew")
 
 
-def test_peer_of_0_2_0_is_reported_until_it_is_upgraded_to_0_3_0(cluster: Cluster) -> None:
-    a, b = cluster.create("a", "b", launcher=launchers.release("0.2.0"))
+def test_peer_of_0_3_0_is_reported_until_it_is_upgraded(cluster: Cluster) -> None:
+    a, b = cluster.create("a", "b", launcher=launchers.release("0.3.0"))
     a.stop()
     a.launcher = launchers.current()
     a.start()
-    message = f"upgrade them to 0.3.0 first: [{b.address}]"
+    message = f"upgrade them to 0.4.0 first: [{b.address}]"
     await_true(message, lambda: any(message in each["message"] for each in a.health()["problems"]))
     await_true("the warning", lambda: message in a.log.read_text())
-    assert "to 0.3.0 first" in b.run_rejected("node", "renew")
 
-    switch(cluster, b, launchers.release("0.3.0"))
-    b.run("node", "renew")
+    switch(cluster, b, launchers.release("0.4.0"))
+    await_equal(lambda: a.health()["problems"], [])
 
 
 def test_upgrade_repairs_a_database_that_0_2_0_has_reseeded(cluster: Cluster) -> None:

@@ -51,7 +51,7 @@ record ExplanationPrinter(PrintWriter out, Instant now) {
     table.end();
   }
 
-  /// Names the rank unless it is the usual one. A node of release 0.3.0 reports none.
+  /// Names the rank unless it is the usual one.
   private static String evidence(Map<?, ?> instance) {
     return instance.get("evidence") instanceof String rank
             && !List.of("none", "current").contains(rank)

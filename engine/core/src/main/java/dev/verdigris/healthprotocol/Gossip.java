@@ -138,7 +138,6 @@ final class Gossip {
       log = new HealthLog(source, delta.head().run(), now);
       logs.put(source, log);
       reportRemoved(replaced, now);
-      out.accept(new HealthEffect.AnnouncementsStarted(source));
     }
     log.highest = Math.max(log.highest, delta.head().sequence());
     if (delta.after() <= log.sequence && log.sequence < delta.through()) {

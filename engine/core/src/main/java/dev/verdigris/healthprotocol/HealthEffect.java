@@ -31,9 +31,6 @@ public sealed interface HealthEffect {
   record DeregistrationRequested(HealthEntry.DeregistrationRequest request)
       implements HealthEffect {}
 
-  /// A run of a peer that this node did not know has begun to announce. Its entries follow.
-  record AnnouncementsStarted(ActorId owner) implements HealthEffect {}
-
   /// A peer runs but no longer announces, as after a downgrade. Only its rows count from now on.
   record AnnouncementsEnded(ActorId owner) implements HealthEffect {}
 

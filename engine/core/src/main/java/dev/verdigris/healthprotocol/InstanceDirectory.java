@@ -17,9 +17,6 @@ public interface InstanceDirectory {
   /// Returns whether the instance exists, and its owner last reported no critical check for it.
   boolean isPassing(ActorId owner, String instance);
 
-  /// Returns whether an owner runs a release that shares no checks and announces no restart.
-  boolean keepsByPort(ActorId owner);
-
   /// Returns whether the instance exists, and lets peers keep it while its owner is down.
   boolean mayOutliveOwner(ActorId owner, String instance);
 

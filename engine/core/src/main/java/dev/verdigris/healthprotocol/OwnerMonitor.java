@@ -170,7 +170,7 @@ final class OwnerMonitor {
       judge(owner, now); // the instances that pass now are kept
       boolean isDoubted = reason == Event.DownReason.REPORTED && !owner.isSuspected;
       outage.downAt = isDoubted ? now.plus(DOUBT_PERIOD) : now;
-      if (!owner.isSuspected || directory.keepsByPort(owner.actor)) { // probers have had no time
+      if (!owner.isSuspected) { // probers have had no time
         List.copyOf(outage.kept.keySet()).forEach(id -> outage.back(id, now));
       }
     }

@@ -1,7 +1,6 @@
 package dev.verdigris.position;
 
 import dev.verdigris.fork.ForkDetector;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Position;
 import dev.verdigris.protocol.Effect;
@@ -10,7 +9,6 @@ import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.WaitGoal;
-import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Tracks the waits of this node's clients, and the positions that peers want acknowledged. It does
-/// nothing, and sends nothing, while no client in the cluster waits and no peer runs an earlier release.
+/// nothing, and sends nothing, while no client in the cluster waits.
 ///
 /// The driver limits the number of local waits, and ends them with [#cancel] at their deadlines.
 public final class PositionWaits {
@@ -38,7 +36,6 @@ public final class PositionWaits {
   private final Sender sender = new Sender();
   private final RecoveryBarriers barriers;
   private final AppliedPositions applied;
-  private final ReleaseCheck releases;
 
   /// The positions that each local wait still needs. It is queued in `awaited` under the first.
   private final Map<Long, Deque<Position>> reads = new TreeMap<>();
@@ -59,17 +56,6 @@ public final class PositionWaits {
     this.cluster = cluster;
     barriers = new RecoveryBarriers(cluster, versions, forks, sender);
     applied = new AppliedPositions(versions, forks, barriers);
-    releases = new ReleaseCheck(cluster, versions, sender);
-  }
-
-  /// Finds out whether a peer that runs 0.3.0 or earlier is one of the [#outdatedMembers].
-  public void checkRelease(ActorId peer, Moment now) {
-    releases.ask(peer, now);
-  }
-
-  /// Returns the live members that are known to run a release before 0.3.0.
-  public List<Identity> outdatedMembers() {
-    return releases.outdated();
   }
 
   /// Begins a wait, which ends with an [Effect.WaitEnded].
@@ -136,7 +122,6 @@ public final class PositionWaits {
         }
       }
       case ProgressBody.Ack(var positions) -> {
-        releases.onAck(from, positions);
         for (Position position : positions) {
           for (ReplicaWait wait : unconfirmed.at(position)) {
             wait.confirm(from.actor());

@@ -2,13 +2,8 @@ package dev.verdigris.protocol;
 
 import dev.verdigris.model.Timestamp;
 
-/// Distinguishes members that run a release after 0.1.0 by a fixed pattern in the lowest bits of
-/// their [generation][Identity#generation].
-///
-/// Nodes of 0.1.0 drop the fields that later versions append when they relay a membership update,
-/// but they relay and store the generation unchanged. So every node that knows a member also knows
-/// its mark. The bits span 244 microseconds, and one in a million generations of 0.1.0 has the
-/// pattern by coincidence; use the mark only where that does no harm.
+/// A fixed pattern in the lowest bits of a [generation][Identity#generation], which span 244
+/// microseconds. Release 0.4.0 takes a member without it for one of 0.1.0, and reports it as outdated.
 public final class ReleaseMark {
   private static final long SPAN = 1L << 20;
   private static final long PATTERN = 0x5_a3c9;

@@ -77,6 +77,7 @@ public final class NodeStateMachine {
   private final Bootstrap bootstrap;
   private final MembershipView membership;
   private final PositionWaits waits;
+  private final OutdatedMembers outdatedMembers;
   private final ReachabilityTracker reachability = new ReachabilityTracker();
   private final MemberPersistence memberPersistence;
   private final List<PersistedMember> persistedMembers;
@@ -140,6 +141,7 @@ public final class NodeStateMachine {
         new SyncServer(
             config.sync(), self.actor(), self.cluster(), localState, shared.gate(), clock);
     membership = new MembershipView(swim, shared.removals(), catchUp);
+    outdatedMembers = new OutdatedMembers(membership);
     waits = new PositionWaits(membership, this.versionVector, forks);
     bootstrap = new Bootstrap(this.persistedMembers, random);
     memberPersistence = new MemberPersistence(this.persistedMembers);
@@ -206,9 +208,7 @@ public final class NodeStateMachine {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
           sendNotices(id, first, now, out);
-          if (first.recordsHash() == 0) { // releases up to 0.3.0 send none
-            waits.checkRelease(first.from(), now);
-          }
+          outdatedMembers.onSyncAccepted(first);
           if (!syncServer.comparesGroups(first)) {
             forks.sendEpochs(id, first.epochDigest(), out);
           }
@@ -544,9 +544,9 @@ public final class NodeStateMachine {
     return swim.members();
   }
 
-  /// See [PositionWaits#outdatedMembers].
+  /// Returns the live members that are known to run a release before 0.4.0.
   public List<Identity> outdatedMembers() {
-    return waits.outdatedMembers();
+    return outdatedMembers.live();
   }
 
   /// Returns the [#members] without those that an operator has removed, unless they have returned.

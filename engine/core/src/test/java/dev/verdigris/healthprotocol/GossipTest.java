@@ -299,11 +299,6 @@ class GossipTest implements InstanceDirectory {
   }
 
   @Override
-  public boolean keepsByPort(ActorId owner) {
-    return false;
-  }
-
-  @Override
   public boolean mayOutliveOwner(ActorId owner, String instance) {
     return true;
   }

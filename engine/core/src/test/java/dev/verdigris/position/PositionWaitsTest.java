@@ -20,7 +20,6 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.ProgressBody;
-import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -149,45 +148,6 @@ class PositionWaitsTest {
   }
 
   @Test
-  void memberThatConfirmsAPositionButNotItsRangeIsOutdatedUntilItRestarts() {
-    learn(new Epoch(WRITER, EPOCH, 1, 5));
-    var whole = new Position(WRITER, EPOCH, 2);
-    checkRelease(Moment.START);
-    assertThat(sent()).containsExactly(new ProgressBody.AckRequest(List.of(whole.from(2), whole)));
-    assertThat(waits.outdatedMembers()).isEmpty();
-
-    receive(1, new ProgressBody.Ack(List.of(whole)));
-    assertThat(waits.outdatedMembers()).containsExactly(identity(1));
-
-    Identity old = members.getFirst();
-    members.set(0, old.withGeneration(ReleaseMark.after(old.generation()), old.cluster()));
-    assertThat(waits.outdatedMembers()).isEmpty();
-  }
-
-  @Test
-  void releaseIsCheckedPeriodicallyUntilTheRangeIsConfirmed() {
-    learn(new Epoch(WRITER, EPOCH, 1, 5));
-    var whole = new Position(WRITER, EPOCH, 2);
-    checkRelease(Moment.START);
-    checkRelease(Moment.START);
-    assertThat(sent()).hasSize(1);
-    checkRelease(Moment.START.plus(ReleaseCheck.REPEAT_PERIOD));
-    assertThat(sent()).hasSize(2);
-
-    receive(1, new ProgressBody.Ack(List.of(whole.from(2))));
-    receive(1, new ProgressBody.Ack(List.of(whole)));
-    checkRelease(Moment.START.plus(ReleaseCheck.REPEAT_PERIOD.multipliedBy(2)));
-    assertThat(sent()).hasSize(2);
-    assertThat(waits.outdatedMembers()).isEmpty();
-  }
-
-  @Test
-  void memberWithoutTheReleaseMarkIsOutdated() {
-    members.set(0, identity(1).withGeneration(new Timestamp(1), ClusterId.DEFAULT));
-    assertThat(waits.outdatedMembers()).containsExactly(members.getFirst());
-  }
-
-  @Test
   void nodeWithoutWaitsHasNoEffects() {
     store(WRITER, 1, RangeSet.EMPTY);
     assertThat(effects).isEmpty();
@@ -197,7 +157,7 @@ class PositionWaitsTest {
     return new Identity(
         new ActorId(1, index),
         NodeAddress.of(new byte[] {127, 0, 0, 1}, 1000 + index),
-        ReleaseMark.after(new Timestamp(1)),
+        new Timestamp(1),
         ClusterId.DEFAULT);
   }
 
@@ -208,11 +168,6 @@ class PositionWaitsTest {
 
   private void learn(Epoch epoch) {
     forks.onEpochs(List.of(epoch), Moment.START, _ -> {});
-    waits.flush(effects::add);
-  }
-
-  private void checkRelease(Moment now) {
-    waits.checkRelease(WRITER, now);
     waits.flush(effects::add);
   }
 

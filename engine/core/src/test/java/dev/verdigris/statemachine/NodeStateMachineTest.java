@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
+import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +54,25 @@ class NodeStateMachineTest {
       assertThat(host.node().stats().broadcast().duplicates()).isZero();
       assertThat(host.node().stats().broadcast().relayed()).isZero();
     }
+  }
+
+  @Test
+  void memberThatSyncsLikeAReleaseBefore040IsOutdatedUntilItRestarts() {
+    TestCluster cluster = joined(3, 1);
+    cluster.run(Duration.ofSeconds(20));
+    Host observer = cluster.hosts.get(0);
+    Host old = cluster.hosts.get(1);
+    assertThat(observer.node().outdatedMembers()).isEmpty();
+
+    var start = new SyncMessage.Start(old.actor, ClusterId.DEFAULT, Timestamp.ZERO, 0);
+    observer.feed(new Input.SyncAccepted(new SyncId(SyncId.Role.SERVER, 1_000), start));
+    assertThat(observer.node().outdatedMembers()).containsExactly(old.node().self());
+
+    old.crash();
+    old.start();
+    cluster.run(Duration.ofSeconds(20));
+    assertThat(cluster.isFullyConnected()).isTrue();
+    assertThat(observer.node().outdatedMembers()).isEmpty();
   }
 
   @Test

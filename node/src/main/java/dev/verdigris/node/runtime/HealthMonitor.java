@@ -146,8 +146,8 @@ final class HealthMonitor {
             ? "members that run release 0.4.0 have missed collected deletions, and cannot sync with"
                 + " this node until you upgrade them: "
                 + stale.stream().limit(ADDRESSES_SHOWN_MAX).map(ActorId::toUuidString).toList()
-            : "members run a Verdigris release before 0.3.0, which cannot share a cluster with this"
-                + " one; upgrade them to 0.3.0 first: "
+            : "members run a Verdigris release before 0.4.0, which cannot share a cluster with this"
+                + " one; upgrade them to 0.4.0 first: "
                 + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
     if (report(ProblemCode.OUTDATED_PEER, isPresent, message) && isPresent) {
       LOG.log(Level.WARNING, "{0} problem={1}", message, ProblemCode.OUTDATED_PEER.code());

@@ -18,8 +18,8 @@ public final class UserRecordNames {
   /// Follows an account ID in the record with the user's policy.
   public static final String POLICY = "policy";
 
-  /// Follows an account ID in the record that marks a user with a policy. Version 0.3.0 knows no
-  /// policies, and skips such a user because it finds no token's hash in the record.
+  /// Follows an account ID in the record that marks a user with a policy. It is stored among the
+  /// tokens, but is none.
   public static final String POLICY_MARK = "token/policy";
 
   /// Follows an account ID in the record with the time at which the user's tokens expire. Version 0.4.0

@@ -1,6 +1,5 @@
 package dev.verdigris.bridge;
 
-import dev.verdigris.component.RegionTables;
 import dev.verdigris.discovery.bridge.BridgeLimits;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
@@ -23,8 +22,8 @@ public record BridgeConfig(
   static final String EXPORT = "discovery-export";
   static final String IMPORT = "discovery-import";
   static final String DETAIL_EXPORT = "discovery-detail-export";
-  static final List<String> BUILT_IN =
-      List.of(EXPORT, IMPORT, DETAIL_EXPORT, RegionTables.DETAIL_IMPORT);
+  static final String DETAIL_IMPORT = "discovery-detail-import";
+  static final List<String> BUILT_IN = List.of(EXPORT, IMPORT, DETAIL_EXPORT, DETAIL_IMPORT);
 
   /// The HTTP API of one of the gateway's two nodes.
   record Api(URI url, @Nullable String token, @Nullable Path caFile) {

@@ -184,7 +184,7 @@ public final class BridgeSection implements ComponentType<BridgeConfig> {
       queries.add(new Query(EXPORT, true, up, table, health, limits(values, EXPORT, true)));
       queries.add(new Query(IMPORT, false, down, table, health, limits(values, IMPORT, false)));
       queries.add(details(values, BridgeConfig.DETAIL_EXPORT, true));
-      queries.add(details(values, RegionTables.DETAIL_IMPORT, false));
+      queries.add(details(values, BridgeConfig.DETAIL_IMPORT, false));
     }
     for (String name : values.names(QUERIES)) {
       if (Stream.of(DIRECTION, QUERY, TABLE).allMatch(key -> values.find(key, name).isPresent())) {

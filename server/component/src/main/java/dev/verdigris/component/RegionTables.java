@@ -23,9 +23,6 @@ public final class RegionTables {
   /// milliseconds until which they are exported in full. The empty service stands for everything.
   public static final String INTERESTS = "discovery_interests";
 
-  /// The bridge that fills [#REMOTE_DETAILS] in a region.
-  public static final String DETAIL_IMPORT = "discovery-detail-import";
-
   /// The freshness and distance of each region, as this region's gateways see it.
   public static final String REGIONS = "bridge_regions";
 

@@ -124,11 +124,6 @@ record NodeTables(TableNode node, LongSupplier unixMillis) implements GatewayTab
   }
 
   @Override
-  public boolean importsDetails() {
-    return true;
-  }
-
-  @Override
   public Map<String, Set<String>> interests() {
     return node.rows(Table.INTERESTS)
         .collect(

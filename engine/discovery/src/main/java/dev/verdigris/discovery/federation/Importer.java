@@ -64,7 +64,7 @@ public final class Importer {
     settings = next;
   }
 
-  /// Reads the regions, the interests and the state of the gateways again, and what depends on them.
+  /// Reads the regions and the interests again, and what depends on them.
   ///
   /// @param readsAll whether to read every service too
   public void loadRegions(RegionStore store, boolean readsAll) {
@@ -76,7 +76,7 @@ public final class Importer {
         Objects.requireNonNull(regions.remove(name)).clear();
       }
     }
-    Map<String, Set<String>> interests = store.importsDetails() ? store.interests() : Map.of();
+    Map<String, Set<String>> interests = store.interests();
     for (RegionStore.Region row : rows) {
       RemoteRegion region =
           regions.computeIfAbsent(row.name(), name -> new RemoteRegion(name, this::onChange, host));

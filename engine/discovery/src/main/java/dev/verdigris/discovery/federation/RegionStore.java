@@ -24,9 +24,6 @@ public interface RegionStore {
   /// Returns a service's rows by item, or none if they exceed `charsMax` together.
   Map<String, Detail> remoteDetails(String region, String service, long charsMax);
 
-  /// Returns whether this region's gateways keep [#remoteDetails] current.
-  boolean importsDetails();
-
   /// Returns the services that this region's hosts have looked up lately, by their region.
   Map<String, Set<String>> interests();
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// rendezvous hash, so the failure or removal of an instance that is not chosen changes nothing.
 ///
 /// @param instances the column of that name; empty if the service has no row
-/// @param options the column of that name, which a gateway of 0.3.0 leaves as `{}`
+/// @param options the column of that name
 public record Summary(String instances, String options) {
   public static final Summary ABSENT = new Summary("", "");
   public static final int INSTANCES_MAX = 32;

@@ -14,7 +14,6 @@ import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
 import dev.verdigris.healthprotocol.HealthEntry.CheckStatus;
 import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
 import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
-import dev.verdigris.healthprotocol.HealthEntry.Registration;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.healthprotocol.HealthProtocol;
 import dev.verdigris.healthprotocol.OwnerStatus;
@@ -174,15 +173,6 @@ public final class HealthTracker implements AutoCloseable {
           directory
               .namesOf(owner)
               .forEach(name -> thread.editor().putAnnounced(name, change, false));
-      case HealthEffect.AnnouncementsStarted(var owner) -> {
-        if (directory.keepsByPort(
-            owner)) { // a new run of 0.3.0 does not announce its registrations
-          directory
-              .namesOf(owner)
-              .forEach(
-                  name -> thread.editor().removeAnnounced(name, Registration.class::isInstance));
-        }
-      }
       case HealthEffect.AnnouncementsEnded(var owner) ->
           directory
               .namesOf(owner)
@@ -321,10 +311,8 @@ public final class HealthTracker implements AutoCloseable {
   }
 
   /// In a task: sets the owner of a node that has been added, or null if it is external or removed.
-  ///
-  /// @param sharesChecks false for an owner of release 0.3.0
-  public void setOwner(String name, @Nullable ActorId owner, boolean sharesChecks) {
-    ActorId before = directory.setOwner(name, owner, sharesChecks);
+  public void setOwner(String name, @Nullable ActorId owner) {
+    ActorId before = directory.setOwner(name, owner);
     if (before != null && !before.equals(owner)) {
       protocol().onOwnerReplaced(before, owner, node.now());
       thread.editor().removeAnnounced(name, _ -> true);

@@ -10,7 +10,6 @@ import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,17 +27,13 @@ final class OwnerDirectory implements InstanceDirectory {
   /// An actor has a second name only while it is being renamed, or if a user forges a row.
   private final Map<ActorId, List<String>> names = new HashMap<>();
 
-  /// The nodes whose owners run release 0.3.0.
-  private final Set<String> keptByPort = new HashSet<>();
-
   OwnerDirectory(Supplier<CatalogEditor> editor, Probes probes) {
     this.probes = probes;
     this.editor = editor;
   }
 
   /// @return the previous owner
-  @Nullable ActorId setOwner(String name, @Nullable ActorId owner, boolean sharesChecks) {
-    var _ = owner == null || sharesChecks ? keptByPort.remove(name) : keptByPort.add(name);
+  @Nullable ActorId setOwner(String name, @Nullable ActorId owner) {
     ActorId before = owner == null ? owners.remove(name) : owners.put(name, owner);
     if (before != null && !before.equals(owner)) {
       names.computeIfPresent(before, (_, all) -> all.remove(name) && all.isEmpty() ? null : all);
@@ -74,8 +69,7 @@ final class OwnerDirectory implements InstanceDirectory {
     if (service == null || address == null) {
       return null;
     }
-    boolean isByPort =
-        keepsByPort(owner) || "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
+    boolean isByPort = "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
     return PeerTests.of(
         service, address, isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance));
   }
@@ -108,11 +102,6 @@ final class OwnerDirectory implements InstanceDirectory {
   public boolean isPassing(ActorId owner, String instance) {
     return instancesOf(owner).contains(instance)
         && editor.get().reportedStatus(nameOf(owner), instance) != Status.CRITICAL;
-  }
-
-  @Override
-  public boolean keepsByPort(ActorId owner) {
-    return keptByPort.contains(nameOf(owner));
   }
 
   @Override

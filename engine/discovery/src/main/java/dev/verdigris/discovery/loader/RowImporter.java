@@ -211,7 +211,7 @@ final class RowImporter {
           } else {
             editor.removeNode(name);
           }
-          health.setOwner(name, owner, row != null && row.sharesChecks());
+          health.setOwner(name, owner);
         });
   }
 

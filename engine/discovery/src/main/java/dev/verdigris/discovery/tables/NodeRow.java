@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// A row of `discovery_nodes`.
 ///
 /// @param owner the actor that writes the node's rows; null for an external node
-/// @param sharesChecks false for an owner of release 0.3.0, whose instances peers keep by their ports
+/// @param sharesChecks whether the row has the mark that every owner writes. Only release 0.4.0 reads it,
+///     and tests nothing but the ports of an owner without it
 public record NodeRow(Node node, @Nullable ActorId owner, boolean sharesChecks) {
   /// The key in the `meta` column that stores [#sharesChecks]. It is no part of the node's metadata.
   static final String SHARES_CHECKS_KEY = "verdigris-shares-checks";

@@ -87,7 +87,7 @@ class ReconcilerTest implements Reconciler.Sides, GatewayTables, Breaker.SharedR
 
   @Test
   void holdsBackOnlyAdditionsWhenTheRowsExceedTheMemory() {
-    start("paused"); // as a gateway of 0.3.0 may leave it
+    start("paused");
     reconciler.onSource(events(RowEvent.Kind.INSERT, 1000, 3000, "up"));
     reconciler.onSource(events(RowEvent.Kind.DELETE, 0, 1, "up"));
 

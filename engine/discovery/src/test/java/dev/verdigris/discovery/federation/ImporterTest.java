@@ -172,14 +172,9 @@ class ImporterTest implements Importer.Host {
   }
 
   @Test
-  void detailsAreNotTrustedIfAnOldGatewayMayHaveTakenOver() {
+  void summaryWithoutOptionsStaysPartial() {
     lookUp("db");
     exchange();
-    store.importsDetails = false;
-    exchange();
-    assertThat(lookUp("db").isPartial()).isTrue();
-
-    store.importsDetails = true;
     store.summaries.put("db", new Summary(store.exportedSummary("db").instances(), "{}"));
     importer.loadRegions(store, true);
     assertThat(lookUp("db").isPartial()).isTrue();

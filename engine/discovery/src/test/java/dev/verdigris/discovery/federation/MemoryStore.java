@@ -12,7 +12,6 @@ final class MemoryStore implements RegionStore {
   final Map<String, Map<String, Detail>> details = new TreeMap<>();
   final Set<String> interests = new TreeSet<>();
   Region region = new Region("eu", "current", 0);
-  boolean importsDetails = true;
 
   /// Returns the services whose rows have changed.
   Set<String> apply(Exporter.Changes changes) {
@@ -53,11 +52,6 @@ final class MemoryStore implements RegionStore {
   @Override
   public Map<String, Detail> remoteDetails(String name, String service, long charsMax) {
     return exportedDetails(service);
-  }
-
-  @Override
-  public boolean importsDetails() {
-    return importsDetails;
   }
 
   @Override

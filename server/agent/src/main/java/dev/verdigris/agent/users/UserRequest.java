@@ -96,7 +96,8 @@ public sealed interface UserRequest extends AdminRequest {
           false);
     }
 
-    /// Version 0.3.0 would ignore the fields of a policy, but rejects a command that it does not know.
+    /// The command may be newer than the running node. One without policies would ignore their
+    /// fields and grant too much, but rejects a request that it does not know.
     private String command(String verb) {
       return policy == null && !noPolicy ? verb : verb + "WithPolicy";
     }

@@ -102,13 +102,6 @@ record RegionRows(CatalogRows rows, String actor) implements RegionStore {
     return details;
   }
 
-  /// A gateway of 0.3.0 keeps the region's status current, but not the details.
-  @Override
-  public boolean importsDetails() {
-    String sql = "SELECT 1 FROM bridge_gateways WHERE state = 'active' AND NOT instr(bridges, ?)";
-    return rows.names(sql, '"' + RegionTables.DETAIL_IMPORT + '"').isEmpty();
-  }
-
   @Override
   public Map<String, Set<String>> interests() {
     return rows

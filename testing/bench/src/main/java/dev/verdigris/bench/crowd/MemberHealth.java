@@ -187,11 +187,6 @@ final class MemberHealth {
     }
 
     @Override
-    public boolean keepsByPort(ActorId owner) {
-      return false;
-    }
-
-    @Override
     public boolean mayOutliveOwner(ActorId owner, String instance) {
       return false;
     }
