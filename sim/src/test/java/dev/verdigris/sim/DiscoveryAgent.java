@@ -37,6 +37,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   static final Duration KEEP_UNSUPERVISED = Duration.ofMinutes(10);
   static final Duration RESTART_GRACE = Duration.ofSeconds(30);
 
+  /// Larger clusters skip the expensive invariants, whose cost grows with the square of the size.
+  private static final int CHECKED_HOSTS_MAX = 20;
+
   private static final RegistrySettings SETTINGS =
       new RegistrySettings(
           1_000,
@@ -271,6 +274,11 @@ final class DiscoveryAgent implements Environment, CatalogStore {
     if (message != null) {
       reportBug(new AssertionError(message));
     }
+  }
+
+  @Override
+  public boolean checksAllInvariants() {
+    return cluster.hosts.size() <= CHECKED_HOSTS_MAX;
   }
 
   @Override

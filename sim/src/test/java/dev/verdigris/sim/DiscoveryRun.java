@@ -5,6 +5,7 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.tables.CatalogTables;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.store.ContentDigest;
 import java.time.Duration;
 import java.util.Locale;
@@ -60,7 +61,7 @@ final class DiscoveryRun {
           oracle.required,
           oracle.forbidden,
           oracle.free);
-    } catch (RuntimeException | AssertionError failure) {
+    } catch (RuntimeException | AssertionError | InvariantViolationError failure) {
       throw new AssertionError(
           String.format(
               Locale.ROOT,

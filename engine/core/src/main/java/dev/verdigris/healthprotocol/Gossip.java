@@ -1,6 +1,7 @@
 package dev.verdigris.healthprotocol;
 
 import static dev.verdigris.hash.SplitMix64.avalanche;
+import static dev.verdigris.model.InvariantViolationError.check;
 
 import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.healthprotocol.HealthPacket.Delta;
@@ -330,5 +331,16 @@ final class Gossip {
   void send(Identity to, HealthPacket.Body body) {
     out.accept(
         new HealthEffect.Send(to.address(), new HealthPacket(ring.self(), to.actor(), body)));
+  }
+
+  void checkInvariants() {
+    check(
+        own.isComplete() && announcedThrough <= own.sequence,
+        "a node has all of its own log, and announces nothing else");
+    logs.values().forEach(HealthLog::checkInvariants);
+    for (ActorId source : incomplete.keySet()) {
+      HealthLog log = logs.get(source);
+      check(log != null && !log.isComplete(), "only an incomplete health log awaits repair");
+    }
   }
 }

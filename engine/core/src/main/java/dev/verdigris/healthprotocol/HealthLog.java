@@ -1,5 +1,7 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.model.InvariantViolationError.check;
+
 import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
 import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
 import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
@@ -63,6 +65,7 @@ final class HealthLog {
   private final Set<String> unchecked = new LinkedHashSet<>();
   private @Nullable Stored presence;
   private long bytes;
+  private long lastStored;
 
   HealthLog(ActorId source, long run, Moment now) {
     this.source = source;
@@ -110,6 +113,8 @@ final class HealthLog {
 
   /// Adds an entry whose number is above all that are stored.
   void put(long number, HealthEntry entry, Moment now) {
+    check(number > lastStored, "a health log is applied in order");
+    lastStored = number;
     var stored = new Stored(number, entry, now);
     if (entry instanceof Presence) {
       presence = stored;
@@ -187,5 +192,23 @@ final class HealthLog {
         bytes -= bytesOf(each);
       }
     }
+  }
+
+  void checkInvariants() {
+    check(
+        lastStored <= sequence && sequence <= highest,
+        "a health log has no entry beyond its head, and no head beyond its source's");
+    long countedBytes = 0;
+    int uncheckedCount = 0;
+    for (Stored each : entries.values()) {
+      countedBytes += bytesOf(each);
+      if (each.entry instanceof Unchecked(var instance, var isUnchecked) && isUnchecked) {
+        check(unchecked.contains(instance), "an unchecked instance is listed");
+        uncheckedCount++;
+      }
+    }
+    check(
+        unchecked.size() == uncheckedCount, "an instance is unchecked only while its log says so");
+    check(bytes == countedBytes, "a health log's size is that of its entries");
   }
 }

@@ -5,6 +5,7 @@ import dev.verdigris.healthprotocol.HealthEntry.Finding;
 import dev.verdigris.healthprotocol.HealthEntry.Observation;
 import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -302,6 +304,24 @@ public final class HealthProtocol {
           ring.asksDirectly(awaited) ? ring.find(awaited) : ring.sampleRelay(random), now);
     } else if (isSearching(now)) {
       gossip.sendDigest(ring.sampleOffRing(random), now);
+    }
+  }
+
+  /// Checks the invariants whose cost grows with the cluster. Call it directly after [#poll].
+  ///
+  /// @throws InvariantViolationError if one does not hold
+  public void checkInvariants() {
+    ring.checkInvariants();
+    gossip.checkInvariants();
+    prober.checkInvariants();
+    monitor.checkInvariants();
+    HealthLog own = Objects.requireNonNull(gossip.logOf(ring.self().actor()));
+    for (HealthPacket.Numbered each : own.after(0)) {
+      if (each.entry() instanceof Observation seen) {
+        InvariantViolationError.check(
+            seen.finding() == prober.findingOn(seen.owner(), seen.instance()),
+            "a node announces its current findings, and withdraws them when it stops probing");
+      }
     }
   }
 

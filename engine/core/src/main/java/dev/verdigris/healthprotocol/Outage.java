@@ -1,5 +1,7 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.model.InvariantViolationError.check;
+
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -99,6 +101,7 @@ final class Outage {
 
   /// Keeps an instance in the answers for the [#GRACE] period.
   void back(String instance, Moment now) {
+    check(!dropped.contains(instance), "a dropped instance returns only with its owner");
     kept.put(instance, new Backing(now.plus(GRACE), now));
   }
 

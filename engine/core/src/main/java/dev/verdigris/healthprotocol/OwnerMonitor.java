@@ -1,5 +1,7 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.model.InvariantViolationError.check;
+
 import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
@@ -585,6 +587,38 @@ final class OwnerMonitor {
     if (!status.equals(owner.status)) {
       owner.status = status;
       out.accept(new HealthEffect.StatusChanged(owner.actor, status));
+    }
+  }
+
+  /// Requires that no owner is outdated.
+  void checkInvariants() {
+    for (Owner owner : owners.values()) {
+      owner
+          .status
+          .exceptions()
+          .forEach(
+              (id, verdict) ->
+                  check(
+                      (verdict != Verdict.UNSUPERVISED && verdict != Verdict.LAST_KNOWN)
+                          || directory.isPassing(owner.actor, id),
+                      "peers never bring in an instance that its owner reported as critical"));
+      Outage outage = owner.outage;
+      if (outage == null) {
+        check(
+            owner.status.agent() == Agent.UP || owner.hasLeft, "an owner without an outage is up");
+        continue;
+      }
+      check(
+          outage.kept.isEmpty() || pending.contains(owner.actor),
+          "a kept instance is judged in every round");
+      for (String id : outage.dropped) {
+        Verdict verdict = owner.status.verdictOf(id);
+        check(
+            (verdict != Verdict.SUPERVISED && verdict != Verdict.UNSUPERVISED)
+                || !directory.isPassing(owner.actor, id)
+                || isolation.isCutOffFrom(owner.actor),
+            "a dropped instance is in the answers only of a node that is cut off");
+      }
     }
   }
 }

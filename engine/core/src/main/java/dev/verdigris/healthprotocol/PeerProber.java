@@ -1,5 +1,7 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.model.InvariantViolationError.check;
+
 import dev.verdigris.healthprotocol.HealthEntry.Finding;
 import dev.verdigris.healthprotocol.HealthEntry.Observation;
 import dev.verdigris.healthprotocol.ProbePlan.Outcome;
@@ -304,6 +306,7 @@ final class PeerProber {
   }
 
   void onCheckRun(HealthEffect.RunCheck run, Outcome outcome, Moment now) {
+    check(checksRunning > 0, "only a check that was started has an outcome");
     checksRunning--;
     Target target = find(run.owner(), run.instance());
     if (target != null) {
@@ -413,5 +416,16 @@ final class PeerProber {
         }
       }
     }
+  }
+
+  void checkInvariants() {
+    int targets = 0;
+    for (Duty duty : duties.values()) {
+      for (Target target : duty.targets.values()) {
+        check(!target.isActive || target.isQueued, "an assigned instance is probed");
+        targets++;
+      }
+    }
+    check(targetCount == targets, "the count of probed instances is that of the targets");
   }
 }

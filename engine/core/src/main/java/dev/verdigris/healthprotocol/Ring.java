@@ -1,5 +1,7 @@
 package dev.verdigris.healthprotocol;
 
+import static dev.verdigris.model.InvariantViolationError.check;
+
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
@@ -196,5 +198,20 @@ final class Ring {
     ActorId chosen =
         offRing.stream().skip(random.nextInt(offRing.size())).findFirst().orElseThrow();
     return asksDirectly(chosen) ? find(chosen) : null;
+  }
+
+  void checkInvariants() {
+    int suspected = 0;
+    for (Member member : members.values()) {
+      ActorId actor = member.identity.actor();
+      boolean isOnRing = ring.containsKey(actor);
+      check(isOnRing != offRing.contains(actor), "a member is either on the ring or off it");
+      check(!(isOnRing && member.isSuspected), "a suspected member is not on the ring");
+      suspected += member.isSuspected ? 1 : 0;
+    }
+    check(
+        ring.size() + offRing.size() == members.size() + 1,
+        "only this node and the active members have a place on or off the ring");
+    check(suspects == suspected, "the count of suspects is that of the suspected members");
   }
 }

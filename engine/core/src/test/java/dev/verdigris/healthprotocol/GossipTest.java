@@ -106,7 +106,10 @@ class GossipTest implements InstanceDirectory {
   private void run(Duration duration) {
     Duration step = duration.toSeconds() > 30 ? Duration.ofSeconds(1) : STEP;
     for (Moment end = now.plus(duration); end.isAfter(now); now = now.plus(step)) {
-      running.values().forEach(each -> each.poll(now));
+      for (HealthProtocol each : running.values()) {
+        each.poll(now);
+        each.checkInvariants();
+      }
       while (!inTransit.isEmpty()) {
         HealthPacket packet = inTransit.remove();
         if (running.containsKey(packet.to()) && !deaf.contains(packet.to())) {

@@ -70,6 +70,11 @@ public interface Environment {
   /// Raises the problem that another node has this node's name, or clears it if `message` is null.
   void reportNameConflict(@Nullable String message);
 
+  /// Returns whether to check the expensive invariants too, as the simulator does.
+  default boolean checksAllInvariants() {
+    return false;
+  }
+
   /// Reports an unexpected exception. It makes the node unhealthy, or stops it.
   void reportBug(Throwable failure);
 }

@@ -156,6 +156,9 @@ public final class HealthTracker implements AutoCloseable {
       return null;
     }
     Moment next = protocol.poll(now);
+    if (node.checksAllInvariants()) {
+      protocol.checkInvariants();
+    }
     if (now.since(trimmedAt).compareTo(TRIM_INTERVAL) >= 0) {
       trimmedAt = now;
       logMemory.set(protocol.trimLogs(Math.max(0, logMemory.bytes() + logMemory.availableBytes())));
