@@ -95,6 +95,7 @@ final class Cluster {
     if (call instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(sockets);
     }
+    call.setInstanceFollowRedirects(false);
     call.setConnectTimeout(PROBE_MILLIS);
     call.setReadTimeout(PROBE_MILLIS);
     if (api.token() != null) {
@@ -107,6 +108,11 @@ final class Cluster {
         call.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
       }
       try (InputStream body = call.getInputStream()) {
+        int status = call.getResponseCode();
+        if (status >= HttpURLConnection.HTTP_MULT_CHOICE) { // errors have thrown already
+          throw new IOException(
+              "it responds with a redirect (" + status + "); configure the node's own URL");
+        }
         return body.readAllBytes();
       }
     } catch (IOException failure) {
