@@ -1,5 +1,6 @@
 package dev.verdigris.sim.regions;
 
+import dev.verdigris.discovery.bridge.BridgeDescriptions;
 import dev.verdigris.discovery.bridge.Coordinator;
 import dev.verdigris.discovery.bridge.GatewayView;
 import dev.verdigris.discovery.catalog.Catalog;
@@ -130,7 +131,7 @@ final class SimGateway {
             live.size() + 1L,
             isBehind,
             live,
-            "{}"),
+            BridgeDescriptions.NONE),
         world.tables(regional),
         world.tables(global));
     GatewayView view = coordinator.view(now);

@@ -1,7 +1,5 @@
 package dev.verdigris.discovery.bridge;
 
-import java.util.Locale;
-
 /// The state of a bridge. While it runs, this is the state of its [Breaker]. The package
 /// `dev.verdigris.bridge` has the transition table.
 public enum BridgeState {
@@ -18,20 +16,12 @@ public enum BridgeState {
   /// A value that a later release or a client has stored.
   UNKNOWN;
 
-  private final String label = name().toLowerCase(Locale.ROOT);
-
   static BridgeState of(String label) {
-    for (BridgeState each : values()) {
-      if (each.label.equals(label)) {
-        return each;
-      }
-    }
-    return UNKNOWN;
+    return Labels.parse(label, values(), UNKNOWN);
   }
 
-  /// Returns the value that tables, logs and the admin socket use.
   @Override
   public String toString() {
-    return label;
+    return Labels.of(this);
   }
 }

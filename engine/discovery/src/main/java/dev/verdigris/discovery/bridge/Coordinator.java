@@ -32,28 +32,7 @@ public final class Coordinator {
       long globalNodes,
       boolean isBehind,
       Map<String, List<Duration>> live,
-      BridgeDescriptions bridges) {
-    /// @param bridges as stored in `bridge_gateways`
-    public Observation(
-        long nanos,
-        long unixMillis,
-        String regionalActor,
-        long regionalNodes,
-        long globalNodes,
-        boolean isBehind,
-        Map<String, List<Duration>> live,
-        String bridges) {
-      this(
-          nanos,
-          unixMillis,
-          regionalActor,
-          regionalNodes,
-          globalNodes,
-          isBehind,
-          live,
-          BridgeDescriptions.parse(bridges));
-    }
-  }
+      BridgeDescriptions bridges) {}
 
   private final String id;
   private final String name;

@@ -1,7 +1,5 @@
 package dev.verdigris.discovery.bridge;
 
-import java.util.Locale;
-
 /// The state of a gateway, as in `bridge_gateways`. The package `dev.verdigris.bridge` has the
 /// transition table.
 public enum GatewayState {
@@ -20,20 +18,12 @@ public enum GatewayState {
   /// A value that a later release or a client has stored.
   UNKNOWN;
 
-  private final String label = name().toLowerCase(Locale.ROOT);
-
   static GatewayState of(String label) {
-    for (GatewayState each : values()) {
-      if (each.label.equals(label)) {
-        return each;
-      }
-    }
-    return UNKNOWN;
+    return Labels.parse(label, values(), UNKNOWN);
   }
 
-  /// Returns the value that tables, logs and the admin socket use.
   @Override
   public String toString() {
-    return label;
+    return Labels.of(this);
   }
 }
