@@ -61,6 +61,9 @@ public final class Broadcast {
   /// member.
   private boolean isSmallCluster;
 
+  /// Whether some peers are not neighbors, so that a message to them may have to open a connection.
+  private boolean isLargeCluster;
+
   private @Nullable Peer remoteLazyPeer;
 
   /// Rumor IDs to advertise a second time, at `readvertiseAt`.
@@ -86,12 +89,16 @@ public final class Broadcast {
   /// Supplies the membership information that broadcasting needs.
   ///
   /// @param peers all active peers; returns the same list instance until any of them changes
+  /// @param neighbors the peers with which connections are open in both directions
   /// @param zone this node's latency zone
   /// @param supportsShares whether nearly all peers follow [RelayInstruction.Share]
   public record Roster(
-      Supplier<List<Peer>> peers, IntSupplier zone, BooleanSupplier supportsShares) {
+      Supplier<List<Peer>> peers,
+      Supplier<List<Peer>> neighbors,
+      IntSupplier zone,
+      BooleanSupplier supportsShares) {
     public Roster(Supplier<List<Peer>> peers, IntSupplier zone) {
-      this(peers, zone, () -> true);
+      this(peers, peers, zone, () -> true);
     }
   }
 
@@ -124,13 +131,13 @@ public final class Broadcast {
     if (active != peers || zone != ClusterMap.zoneOf(position)) {
       mapBuiltAt = now;
       peers = active;
-      useMap(new ClusterMap(active), zone);
+      useMap(new ClusterMap(active), roster.neighbors().get(), zone);
     }
   }
 
   /// Uses the given map until the roster's peer list changes. Simulations call this so that
   /// thousands of nodes with the same membership can share one map.
-  public void useMap(ClusterMap shared, int zone) {
+  public void useMap(ClusterMap shared, List<Peer> neighbors, int zone) {
     map = shared;
     timeouts.setZone(zone);
     position = ClusterMap.positionOf(self, zone);
@@ -141,7 +148,11 @@ public final class Broadcast {
                 && zone != 0
                 && map.zones().stream().allMatch(each -> each.number() == zone));
     lazyPeers = Tree.lazyPeers(map, position, config.tree().lazyPeers());
-    remoteLazyPeer = Tree.remoteLazyPeer(map, position, config.tree().remoteLazyZones());
+    isLargeCluster = neighbors.size() < map.size();
+    remoteLazyPeer =
+        isLargeCluster
+            ? Tree.remoteLazyNeighbor(map, position, neighbors)
+            : Tree.remoteLazyPeer(map, position, config.tree().remoteLazyZones());
   }
 
   /// Sets the mode for local changesets that are broadcast from now on.
@@ -182,9 +193,6 @@ public final class Broadcast {
     if (config.mode() == BroadcastConfig.Mode.PLUMTREE) {
       cacheAndAdvertise(rumor.changeset(), find(sender), now);
       if (wasRequested) {
-        if (remoteLazyPeer != null && map.size() > Tree.HUBLESS_PEERS_MAX) {
-          sendQueues.advertise(remoteLazyPeer, id, false, now); // all hubs may have failed
-        }
         Tree.adjacentPeers(map, position)
             .forEach(peer -> sendQueues.advertise(peer, id, false, now));
       }
@@ -244,8 +252,14 @@ public final class Broadcast {
         }
       }
     }
-    boolean fromOtherZone = from != null && !timeouts.isSameZone(from);
-    if (remoteLazyPeer != null && fromOtherZone && !remoteLazyPeer.actor().equals(chunk.actor())) {
+    // The entry nodes of a large cluster are too few to have neighbors in every zone. Bulky rumors
+    // still rely on them, because many requests would overload a link that is merely slow.
+    boolean advertisesRemotely =
+        isLargeCluster && !isBulky(chunk.estimatedBytes())
+            || from != null && !timeouts.isSameZone(from);
+    if (remoteLazyPeer != null
+        && advertisesRemotely
+        && !remoteLazyPeer.actor().equals(chunk.actor())) {
       sendQueues.advertise(remoteLazyPeer, id, false, now);
     }
   }
@@ -281,6 +295,9 @@ public final class Broadcast {
     refreshMap(now);
     Peer peer = find(advertiser);
     if (peer != null) {
+      if (isLargeCluster) {
+        missing.dropDistantAdvertisers(id, peer);
+      }
       missing.onAdvertised(id, peer, now);
     }
   }
@@ -382,7 +399,7 @@ public final class Broadcast {
 
   private long sendAlongTree(BroadcastState state, Consumer<Tree> delivery, Moment now) {
     ActorId writer = state.changeset.actor();
-    boolean bulky = state.bytes >= config.tree().bulkyBytes();
+    boolean bulky = isBulky(state.bytes);
     // Small rumors from one zone share a tree so that they are batched into few messages. Bulky
     // rumors use one tree per writer to spread the load.
     long salt = bulky ? writer.high() ^ writer.low() : zoneOf(writer);
@@ -401,6 +418,10 @@ public final class Broadcast {
             });
     delivery.accept(tree);
     return copies[0];
+  }
+
+  private boolean isBulky(long bytes) {
+    return bytes >= config.tree().bulkyBytes();
   }
 
   private void deliverToSlice(Tree tree, RelayInstruction.Slice slice) {

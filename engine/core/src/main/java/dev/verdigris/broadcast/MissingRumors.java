@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -76,6 +77,20 @@ final class MissingRumors {
     if (item.advertisers.size() < ADVERTISERS_MAX
         && item.advertisers.stream().noneMatch(known -> known.actor().equals(advertiser.actor()))) {
       item.advertisers.add(advertiser);
+    }
+  }
+
+  /// Discards the advertisers and requests of a rumor if a new advertiser is less than half as far
+  /// away as each of them. Its response would arrive before the pending request times out.
+  void dropDistantAdvertisers(RumorId id, Peer newAdvertiser) {
+    Item item = items.get(id);
+    if (item == null) {
+      return;
+    }
+    Duration limit = timeouts.roundTrip(newAdvertiser).multipliedBy(2);
+    if (item.advertisers.stream()
+        .allMatch(known -> timeouts.roundTrip(known).compareTo(limit) > 0)) {
+      remove(item);
     }
   }
 

@@ -413,6 +413,26 @@ final class Tree {
     return firstUnsuspected(map, remoteZone, start, self, List.of());
   }
 
+  /// Replaces [#remoteLazyPeer] in a cluster in which a request to any other peer would first have to
+  /// open a connection. Members of small zones are preferred, so that every zone has about as many
+  /// advertisers as any other.
+  static @Nullable Peer remoteLazyNeighbor(ClusterMap map, long self, List<Peer> neighbors) {
+    Peer chosen = null;
+    long lowestRank = Long.MAX_VALUE;
+    for (Peer neighbor : neighbors) {
+      ClusterMap.Zone zone = map.find(neighbor.zone());
+      if (zone == null || zone.number() == ClusterMap.zoneOf(self) || neighbor.suspected()) {
+        continue;
+      }
+      long rank = (mix(self, ClusterMap.positionOf(neighbor)) >>> Integer.SIZE) * zone.size();
+      if (rank < lowestRank) {
+        chosen = neighbor;
+        lowestRank = rank;
+      }
+    }
+    return chosen;
+  }
+
   private static @Nullable Peer firstUnsuspected(
       ClusterMap map, ClusterMap.Zone zone, int start, long self, List<Peer> excluded) {
     for (int i = 0; i < zone.size(); i++) {

@@ -24,7 +24,8 @@ import java.time.Duration;
 /// @param lazyPeers how many peers in the local zone receive advertisements. More peers repair more
 ///     losses at once, but each costs one short message per round trip while there is traffic.
 ///     Recommended: 2 to 4
-/// @param remoteLazyZones how many other zones the entry nodes of one zone advertise to in total
+/// @param remoteLazyZones how many other zones the entry nodes of one zone advertise to in total,
+///     while all peers are neighbors
 /// @param readvertiseAfter the interval at which recent rumor IDs are advertised again to random
 ///     peers in the local zone, so that nodes missed by every other path eventually learn of them.
 ///     Each interval costs two messages, or five in a cluster of 800 nodes

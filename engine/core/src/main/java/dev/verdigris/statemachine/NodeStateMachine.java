@@ -114,7 +114,10 @@ public final class NodeStateMachine {
             self.actor(),
             self.cluster(),
             new Broadcast.Roster(
-                swim::peers, swim::zone, () -> swim.doNeighborsSupport(ProtocolVersion.SHARES)),
+                swim::peers,
+                swim::neighbors,
+                swim::zone,
+                () -> swim.doNeighborsSupport(ProtocolVersion.SHARES)),
             random);
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
     forks =

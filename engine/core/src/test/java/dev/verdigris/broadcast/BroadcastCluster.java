@@ -9,6 +9,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.Moment;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,11 @@ class BroadcastCluster {
 
   private static final double JITTER_MAX = 0.15;
 
+  /// With up to this many other hosts, all of them are neighbors.
+  private static final int ALL_NEIGHBORS_MAX = 48;
+
+  private static final int NEIGHBORS_PER_SIDE = 12;
+
   final SplittableRandom random;
   final Topology topology;
   final double loss;
@@ -63,6 +70,9 @@ class BroadcastCluster {
   long messages;
   long idOnlyMessages;
   long requests;
+
+  /// Requests that would have to open a connection to another zone.
+  long remoteRequestsToNonNeighbors;
 
   /// The time of each write and its delivery delay to each host.
   final List<WriteRecord> written = new ArrayList<>();
@@ -111,7 +121,19 @@ class BroadcastCluster {
       hosts.add(host);
       byActor.put(host.actor, host);
     }
+    chooseNeighbors();
     setMembership(new BitSet(), new BitSet());
+  }
+
+  /// Makes hosts neighbors if they are close to each other in the order of their random actor IDs.
+  private void chooseNeighbors() {
+    List<Host> ring = hosts.stream().sorted(Comparator.comparing(host -> host.actor)).toList();
+    int perSide = ring.size() - 1 <= ALL_NEIGHBORS_MAX ? ring.size() : NEIGHBORS_PER_SIDE;
+    for (int i = 0; i < ring.size(); i++) {
+      for (int offset = -perSide; offset <= perSide; offset++) {
+        ring.get(i).neighbors.set(ring.get(Math.floorMod(i + offset, ring.size())).index);
+      }
+    }
   }
 
   int zone(int host) {
@@ -147,7 +169,11 @@ class BroadcastCluster {
                 }
                 return new ClusterMap(peers);
               });
-      host.broadcast.useMap(map, zone(host.index));
+      List<Peer> neighbors =
+          map.peers().stream()
+              .filter(peer -> host.neighbors.get((int) peer.address().low()))
+              .toList();
+      host.broadcast.useMap(map, neighbors, zone(host.index));
     }
   }
 
@@ -160,6 +186,11 @@ class BroadcastCluster {
 
     /// The hosts with which this one has exchanged a message.
     final BitSet contacts = new BitSet();
+
+    final BitSet neighbors = new BitSet();
+
+    /// Whether this host has been told to relay a rumor by a host in another zone.
+    boolean isEntryNode;
 
     boolean down;
     long version;
@@ -232,6 +263,13 @@ class BroadcastCluster {
         }
         millis += rtt * 1.5 + 25;
       }
+      if (zone(index) != zone(to.index) && !neighbors.get(to.index)) {
+        remoteRequestsToNonNeighbors += push.requested().size();
+      }
+      to.isEntryNode |=
+          zone(index) != zone(to.index)
+              && push.rumors().stream()
+                  .anyMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Slice);
       at(now + (long) (millis * 1e6), () -> to.receive(push));
     }
 

@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -163,6 +165,56 @@ class PlumtreeTest {
     }
   }
 
+  /// The announcement, its delays, the request and the response take two round trips between the zones.
+  /// Opening a connection would take two more.
+  @Test
+  void zoneWhoseEntryNodesHaveCrashedIsRepairedOverOpenConnections() {
+    int[] regions = IntStream.range(0, 300).map(host -> host % 3).toArray();
+    double[][] rttMillis = {{1, 200, 200}, {200, 1, 200}, {200, 200, 1}};
+    var cluster =
+        new BroadcastCluster(
+            new BroadcastCluster.Topology(regions, rttMillis, false),
+            BroadcastConfig.DEFAULT,
+            0,
+            BroadcastCluster.Loss.DROPPED,
+            1);
+    BroadcastCluster.Host writer = cluster.hosts.getFirst();
+    writer.write();
+    cluster.run(2);
+    var entryNodes = new BitSet();
+    cluster.hosts.forEach(host -> entryNodes.set(host.index, host.isEntryNode));
+    assertThat(entryNodes.cardinality()).isEqualTo(2 * TreeConfig.DEFAULT.entries());
+    cluster.crash(entryNodes);
+
+    writer.write();
+    cluster.run(2);
+
+    assertThat(cluster.statistics(1, null).max()).isLessThan(500);
+    assertThat(cluster.remoteRequestsToNonNeighbors).isZero();
+  }
+
+  @Test
+  void zonesOfAllSizesHaveSimilarNumbersOfRemoteAdvertisers() {
+    int[] sizes = {300, 200, 200, 90, 10};
+    var members = new ArrayList<Peer>();
+    for (int zone = 1; zone <= sizes.length; zone++) {
+      for (int i = 0; i < sizes[zone - 1]; i++) {
+        members.add(new Peer(actor(members.size()), NEAR.address(), null, null, zone, false));
+      }
+    }
+    var map = new ClusterMap(members);
+    var random = new SplittableRandom(1);
+
+    var advertisers = new int[sizes.length];
+    for (Peer member : members) {
+      List<Peer> neighbors = random.ints(24, 0, members.size()).mapToObj(members::get).toList();
+      Peer chosen = Tree.remoteLazyNeighbor(map, ClusterMap.positionOf(member), neighbors);
+      advertisers[Objects.requireNonNull(chosen).zone() - 1]++;
+    }
+
+    assertThat(IntStream.of(advertisers)).allMatch(count -> count > 80 && count < 240);
+  }
+
   @Test
   void treeAvoidsSuspectedRelays() {
     for (long seed = 1; seed <= 2; seed++) {
@@ -244,6 +296,58 @@ class PlumtreeTest {
     now = now.plus(Duration.ofMillis(20));
     List<Message.Push> sent = flush(broadcast);
     assertThat(requested(sent)).containsExactly(id);
+  }
+
+  @Test
+  void nearAdvertiserIsAskedWhileRequestToFarOneIsPending() {
+    Broadcast broadcast = broadcastWithOnlyNeighbor(FAR);
+    RumorId id = RumorId.of(completeVersion(actor(9), 1));
+    broadcast.onAdvertised(id, FAR.actor(), now);
+    now = now.plus(Duration.ofMillis(20));
+    assertThat(requested(flushTo(FAR, broadcast))).containsExactly(id);
+
+    broadcast.onAdvertised(id, NEAR.actor(), now);
+    now = now.plus(Duration.ofMillis(2));
+
+    assertThat(requested(flushTo(NEAR, broadcast))).containsExactly(id);
+  }
+
+  @Test
+  void rumorFromOwnZoneIsAdvertisedToRemoteNeighborUnlessBulky() {
+    var remote =
+        new Peer(actor(3), new NodeAddress(0, 3, 1), Duration.ofMillis(90), null, 2, false);
+    peers.add(remote);
+    Broadcast broadcast = broadcastWithOnlyNeighbor(remote);
+    Changeset.Full small = completeVersion(actor(9), 1);
+    Changeset.Full bulky = chunk(actor(9), 2, 0, 99, 99);
+
+    broadcast.relay(new Message.Rumor(small, RelayInstruction.NONE), NEAR.actor(), now);
+    broadcast.relay(new Message.Rumor(bulky, RelayInstruction.NONE), NEAR.actor(), now);
+    now = now.plus(Duration.ofMillis(100));
+
+    assertThat(flushTo(remote, broadcast))
+        .flatMap(Message.Push::advertised)
+        .containsExactly(RumorId.of(small));
+  }
+
+  private Broadcast broadcastWithOnlyNeighbor(Peer neighbor) {
+    var roster = new Broadcast.Roster(() -> peers, () -> List.of(neighbor), () -> 1, () -> true);
+    return new Broadcast(
+        BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));
+  }
+
+  /// Ends the step and returns the pushes that it sent to one peer.
+  private List<Message.Push> flushTo(Peer peer, Broadcast broadcast) {
+    var sent = new ArrayList<Message.Push>();
+    broadcast.flush(
+        now,
+        effect -> {
+          if (effect instanceof Effect.Send(var to, Message.Push push)
+              && to.equals(peer.address())) {
+            sent.add(push);
+          }
+        });
+    return sent;
   }
 
   @Test
@@ -551,7 +655,7 @@ class PlumtreeTest {
     for (int number = 10; number < 800; number++) {
       peers.add(peer(number, 1));
     }
-    var roster = new Broadcast.Roster(() -> peers, () -> 1, () -> false);
+    var roster = new Broadcast.Roster(() -> peers, () -> peers, () -> 1, () -> false);
     var broadcast =
         new Broadcast(
             BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));

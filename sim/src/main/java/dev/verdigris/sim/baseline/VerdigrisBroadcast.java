@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 
 /// Runs the production broadcast layer without the rest of the node, for clusters whose member
 /// tables would not fit in memory. Every node knows all members and their latency zones from the
@@ -32,6 +33,11 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
 
   /// The size of an advertised or requested message ID.
   private static final int ID_BYTES = 26;
+
+  /// With more than this many other members, a node has only [#NEIGHBORS] neighbors.
+  private static final int ALL_NEIGHBORS_MAX = 48;
+
+  private static final int NEIGHBORS = 24;
 
   private final BaselineHarness harness;
   private final Node[] nodes;
@@ -74,9 +80,21 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
     var map = new ClusterMap(peers);
     for (Node node : nodes) {
       if (node.zone == zone) {
-        node.broadcast.useMap(map, zone);
+        node.broadcast.useMap(map, neighborsOf(node, peers), zone);
       }
     }
+  }
+
+  /// Stands in for the neighbors that membership chooses. They need not be mutual, because
+  /// connections are free here.
+  private static List<Peer> neighborsOf(Node node, List<Peer> peers) {
+    if (peers.size() - 1 <= ALL_NEIGHBORS_MAX) {
+      return peers;
+    }
+    return new SplittableRandom(node.actor.low())
+        .ints(NEIGHBORS, 0, peers.size())
+        .mapToObj(peers::get)
+        .toList();
   }
 
   @Override
