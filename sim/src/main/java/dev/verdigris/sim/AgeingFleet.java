@@ -450,19 +450,25 @@ public final class AgeingFleet {
         Long.parseLong(
             String.valueOf(
                 store.query("SELECT count(*) FROM service__vg_clock").getFirst().getFirst()));
-    hosts()
-        .forEach(
-            host ->
-                host.checker.onDataLoss()); // frees the simulator's copies of the version vectors
     return new AgeingReport.Costs(
         day,
         pastHosts,
         clocks - expected.size(),
         store.usedBytes(),
-        meter.heapBytes(),
+        heapBytesWithoutChecks(),
         totals.joinBytes / totals.joins,
         totals.syncBytes / totals.writes,
         totals.cpuNanos / totals.writes / 1_000);
+  }
+
+  /// Measures the heap without the simulator's copies of the version vectors.
+  private long heapBytesWithoutChecks() {
+    hosts().forEach(host -> host.checker.onDataLoss());
+    long bytes = meter.heapBytes();
+    hosts().stream()
+        .filter(SimHost::isUp)
+        .forEach(host -> host.versionVector().forEach(host.checker::updated));
+    return bytes;
   }
 
   private final class SyncCounter implements SimObserver {

@@ -50,6 +50,10 @@ final class SimProcess {
   /// full socket buffer.
   private static final int DATAGRAMS_BUFFERED_MAX = 256;
 
+  /// The check of the member list takes linear time. So with more hosts than this, it follows only one
+  /// step in as many as there are hosts.
+  private static final int ALWAYS_CHECKED_HOSTS_MAX = 20;
+
   private final World world;
   private final SimHost host;
   private final Schedule schedule;
@@ -57,6 +61,7 @@ final class SimProcess {
   private final ServiceTimes times;
   private final LinkedHashMap<TimerKey, Schedule.Entry> timers = new LinkedHashMap<>();
   private final LinkedHashMap<SyncId, Session> sessions = new LinkedHashMap<>();
+  private long steps;
   private long acceptedCount;
   private long writerBusyUntilNanos;
 
@@ -217,6 +222,15 @@ final class SimProcess {
     decision.run();
     hasQueuedChanges = node.hasPendingChanges();
     deciding = false;
+    checkInvariants();
+  }
+
+  private void checkInvariants() {
+    host.checker.stepEnded(node.isCaughtUp());
+    int hosts = world.hosts.size();
+    if (hosts <= ALWAYS_CHECKED_HOSTS_MAX || ++steps % hosts == 0) {
+      node.checkMembershipInvariants();
+    }
   }
 
   private void send(NodeAddress to, Message message) {

@@ -8,6 +8,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sim.check.InvariantChecker;
 import dev.verdigris.sim.network.SimNetwork;
 import dev.verdigris.sim.schedule.Schedule;
@@ -88,6 +89,7 @@ final class World {
 
   void recordInput(SimHost host, Input input) {
     events++;
+    host.checker.input(input);
     worldConfig.observer().onInput(host, input);
   }
 
@@ -140,7 +142,8 @@ final class World {
     host.open(clock);
     host.initialHead =
         host.versionVector().getOrDefault(host.actor, ActorVersions.EMPTY).head().value();
-    host.checker.restarted(host.versionVector());
+    TombstoneGcState gcState = host.store.loadGcState();
+    host.checker.restarted(host.versionVector(), gcState.horizon());
     var self = new Identity(host.actor, host.address, clock.now(), ClusterId.DEFAULT);
     RandomGenerator random =
         seededRandom.stream("node " + host.index + " life " + host.processCount++);
@@ -150,7 +153,7 @@ final class World {
             self,
             host.versionVector(),
             host.store.loadMembers(),
-            host.store.loadGcState(),
+            gcState,
             host.store.loadEpochs(),
             clock,
             random);

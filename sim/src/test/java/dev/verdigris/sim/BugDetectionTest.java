@@ -120,7 +120,7 @@ class BugDetectionTest {
     assertDetected(
         Bugs.HEAD_ONE_TOO_HIGH,
         Set.of(Fault.PARTITION),
-        "is missing changes of|heads never fall|claims to have caught up");
+        "advertises .* but has|claims to have caught up");
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.check.RowKey;
@@ -70,6 +71,11 @@ final class FaultyStore extends SqliteStore {
 
   static FaultyStore of(SimHost host) {
     return (FaultyStore) host.store;
+  }
+
+  @Override
+  public GcHorizon collectTombstones(long before) {
+    return TombstoneCheck.around(replica().connection(), () -> super.collectTombstones(before));
   }
 
   private static byte[] withPrecreatedTables() {

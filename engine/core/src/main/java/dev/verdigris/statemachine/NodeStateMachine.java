@@ -670,6 +670,11 @@ public final class NodeStateMachine {
     return intake.awaitsApplied() || forks.awaitsApplied() || waits.awaitsApplied();
   }
 
+  /// See [Swim#checkInvariants].
+  public void checkMembershipInvariants() {
+    swim.checkInvariants();
+  }
+
   public ProtocolStats stats() {
     return new ProtocolStats(
         swim.peerCount(),

@@ -242,6 +242,7 @@ final class Members {
       down.add(member);
       downSince.add(member.actor());
     }
+    MembershipInvariants.checkCounts(this, byActor.size());
   }
 
   /// @param staysActive whether the member remains active and so keeps its peer entry
@@ -456,6 +457,11 @@ final class Members {
       refreshPeerEntries();
       peers = Collections.unmodifiableList(new ArrayList<>(ordered));
     }
+    return peers;
+  }
+
+  /// Returns the result of [#peers] if it is cached.
+  @Nullable List<Peer> cachedPeers() {
     return peers;
   }
 }

@@ -180,6 +180,7 @@ final class MembershipUpdater {
   }
 
   private void onChanged(MemberChange change, DownReason reason, Consumer<? super Effect> out) {
+    MembershipInvariants.checkChange(change, reason);
     if (change.evicted() != null) {
       dissemination.remove(change.evicted());
     }

@@ -122,6 +122,15 @@ final class Neighbors {
     return List.copyOf(chosen);
   }
 
+  /// Returns whether [#all] would return the members that a new choice gives. It changes nothing.
+  boolean areAsIfChosenNow() {
+    if (isOutdated) {
+      return true;
+    }
+    List<Member> chosen = new Neighbors(self, active).choose();
+    return chosen.size() == neighbors.size() && chosen.stream().allMatch(each -> each.isNeighbor);
+  }
+
   boolean contains(Member member) {
     return !all().isEmpty() && member.isNeighbor;
   }

@@ -323,6 +323,13 @@ public final class Swim {
         .toList();
   }
 
+  /// Checks the invariants that take linear time, for simulations.
+  ///
+  /// @throws InvariantViolationError if one is violated
+  public void checkInvariants() {
+    MembershipInvariants.checkAll(self.identity(), members);
+  }
+
   public SwimStats stats() {
     return stats(List.of());
   }

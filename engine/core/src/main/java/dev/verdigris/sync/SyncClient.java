@@ -304,6 +304,7 @@ public final class SyncClient {
     peerSelector.recordAttempt(peer.actor(), now);
     Timestamp startedAt = clock.now();
     sessions.put(id, new ClientSession(peer.actor(), progress, startedAt, now));
+    SyncInvariants.checkClient(config, sessions.values(), draining.size(), shared.gate());
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
     // The digests of the whole state visit all actors. Without them, a peer that cannot compare
     // groups sends its state even if it is equal.
@@ -583,8 +584,9 @@ public final class SyncClient {
             new Event.HistoryLost(peer, lostVersionReported, localState.get(self).head())));
   }
 
-  private static void request(
+  private void request(
       SyncId id, ClientSession session, List<Need> needs, Consumer<? super Effect> out) {
+    SyncInvariants.checkClient(config, sessions.values(), draining.size(), shared.gate());
     session.requestsOutstanding++;
     out.accept(new Effect.SendSync(id, new SyncMessage.Request(needs)));
   }

@@ -138,6 +138,7 @@ public final class SyncServer {
 
     session.isLegacyMember = first.isFromLegacyMember();
     sessions.put(id, session);
+    SyncInvariants.checkServer(config, sessions.size());
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, first.from())));
     // Such a client would merge its old rows into the snapshot without comparing their keys.
     boolean withholdsSnapshot = session.isLegacyMember && !gate.horizon().isEmpty();

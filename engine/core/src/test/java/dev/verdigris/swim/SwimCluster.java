@@ -38,6 +38,10 @@ final class SwimCluster {
   /// The header overhead of IP, UDP and QUIC.
   static final int DATAGRAM_OVERHEAD_BYTES = 28 + 30;
 
+  /// The check of the member list takes linear time. So with more hosts than this, it follows only one
+  /// step in as many as there are hosts.
+  private static final int ALWAYS_CHECKED_HOSTS_MAX = 20;
+
   private final long seed;
   private final SwimConfig config;
   private final RandomGenerator random;
@@ -97,6 +101,7 @@ final class SwimCluster {
     private final List<Runnable> firedMeanwhile = new ArrayList<>();
 
     private final List<Runnable> arrivedMeanwhile = new ArrayList<>();
+    private long steps;
     boolean stopped;
     @Nullable Swim swim;
 
@@ -119,6 +124,9 @@ final class SwimCluster {
         return;
       }
       action.accept(swim, new Moment(now), this::perform);
+      if (hosts.size() <= ALWAYS_CHECKED_HOSTS_MAX || ++steps % hosts.size() == 0) {
+        swim.checkInvariants();
+      }
       Long before = incarnations.put(swim.self().generation(), swim.incarnation());
       if (before != null && swim.incarnation() < before) {
         throw new AssertionError("incarnation decreased " + context());

@@ -5,28 +5,39 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcHorizon;
+import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Checks the cheap invariants of one host after every event, across restarts.
+/// Checks the invariants of one host after every event, across restarts.
 public final class InvariantChecker {
   private final String node;
   private final TreeMap<ActorId, ActorVersions> versionVector = new TreeMap<>();
+
+  private final DeletionCheck deletion;
+  private SyncCheck sync;
 
   private Timestamp generation = Timestamp.ZERO;
   private long incarnation;
   private Timestamp lastCommit = Timestamp.ZERO;
   private boolean applying;
   private boolean clockWentBack;
+  private boolean wasCaughtUp;
 
   public InvariantChecker(String node) {
     this.node = node;
+    deletion = new DeletionCheck(node);
+    sync = new SyncCheck(node, versionVector);
   }
 
   /// Records a process start and checks that no versions were lost. The new hybrid clock may be
   /// behind the previous one, because the wall clock may have jumped.
-  public void restarted(Map<ActorId, ActorVersions> stored) {
+  public void restarted(Map<ActorId, ActorVersions> stored, GcHorizon horizon) {
+    deletion.restarted(horizon);
+    sync = new SyncCheck(node, versionVector);
+    wasCaughtUp = false;
     applying = false;
     generation = Timestamp.ZERO;
     incarnation = 0;
@@ -46,9 +57,10 @@ public final class InvariantChecker {
                         + stored.get(actor)));
   }
 
-  /// Records that the host lost data, so its version vector is allowed to shrink.
+  /// Records that the host lost data, so its version vector and GC horizon are allowed to shrink.
   public void onDataLoss() {
     versionVector.clear();
+    deletion.onDataLoss();
   }
 
   /// Checks that a version vector entry never shrinks.
@@ -75,7 +87,20 @@ public final class InvariantChecker {
     applying = false;
   }
 
+  public void input(Input input) {
+    sync.input(input);
+    deletion.input(input);
+  }
+
+  /// Checks that a process that has caught up stays so.
+  public void stepEnded(boolean isCaughtUp) {
+    LazyAssert.check(isCaughtUp || !wasCaughtUp, () -> node + ": is no longer caught up");
+    wasCaughtUp = isCaughtUp;
+  }
+
   public void effect(Effect effect) {
+    sync.effect(effect);
+    deletion.effect(effect);
     switch (effect) {
       case Effect.Apply _ -> {
         LazyAssert.check(
