@@ -3,10 +3,12 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,38 @@ class ClusterBehaviorTest {
   private static final Duration SETTLING_TIME = Duration.ofSeconds(15);
   private static final Duration TWO_YEARS = Duration.ofDays(730);
   private static final Duration SINCE_1970 = Duration.ofDays(20_833);
+
+  @ParameterizedTest
+  @ValueSource(longs = 1)
+  void nodeThatRejoinsRepeatedlyRebroadcastsItsLatestVersionOnce(long seed) {
+    var effects = new ArrayList<Effect>();
+    var recorder =
+        new BugInjection() {
+          @Override
+          public List<Effect> filterEffect(int host, Effect effect) {
+            if (host == 0
+                && (effect instanceof Effect.Rebroadcast
+                    || effect instanceof Effect.EmitEvent(Event.Rejoined _))) {
+              effects.add(effect);
+            }
+            return List.of(effect);
+          }
+        };
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(4), seed, recorder)) {
+      cluster.run(SETTLING_TIME);
+      cluster.write(0, INSERT, 1, "latest", 80);
+
+      for (int outage = 0; outage < 3; outage++) {
+        cluster.isolate(0);
+        cluster.run(Duration.ofSeconds(30));
+        cluster.heal(0);
+        cluster.awaitConvergence();
+      }
+
+      assertThat(effects).filteredOn(Effect.EmitEvent.class::isInstance).hasSizeGreaterThan(2);
+      assertThat(effects).filteredOn(Effect.Rebroadcast.class::isInstance).hasSize(1);
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})

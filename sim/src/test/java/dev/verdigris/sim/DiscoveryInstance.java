@@ -4,6 +4,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.ServiceDefinition;
 import dev.verdigris.discovery.model.Instance;
+import dev.verdigris.healthprotocol.ProbePlan;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,10 @@ final class DiscoveryInstance {
 
   /// Whether packets from other hosts to the port are dropped.
   boolean isFirewalled;
+
+  /// If set, the checks of peers time out with this outcome, as when their packets are lost. Port
+  /// tests and the owner's checks are unaffected.
+  ProbePlan.@Nullable Outcome peerCheckTimeout;
 
   /// Whether a definition file has the instance, so that no request can change it.
   boolean isInFile;

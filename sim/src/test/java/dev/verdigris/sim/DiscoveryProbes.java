@@ -107,7 +107,14 @@ final class DiscoveryProbes implements Probes {
           new AssertionError(host + " runs a check that its owner must not share: " + probe));
     }
     connections++;
-    connect(Target.of(probe), address, probe.schedule().timeout(), onResult);
+    Target target = Target.of(probe);
+    DiscoveryInstance listener = cluster.listenerAt(address, target.port);
+    ProbePlan.Outcome timedOut = listener == null ? null : listener.peerCheckTimeout;
+    if (timedOut != null) {
+      after(probe.schedule().timeout(), () -> onResult.accept(timedOut));
+    } else {
+      connect(target, address, probe.schedule().timeout(), onResult);
+    }
   }
 
   private void connect(

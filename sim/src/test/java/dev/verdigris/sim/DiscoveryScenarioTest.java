@@ -4,15 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
+import dev.verdigris.healthprotocol.ProbePlan;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.sim.DiscoveryInstance.Kind;
 import dev.verdigris.sim.DiscoveryInstance.State;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Scripts the cases in which the product promises more than [DiscoveryOracle] demands, or which
 /// random faults rarely produce. The oracle watches these runs too.
@@ -277,6 +284,144 @@ class DiscoveryScenarioTest {
 
     observe(20);
     assertThat(peer.catalog.node(owner.name)).isNull();
+  }
+
+  /// A lost SYN makes a check inconclusive, and a lost response fails it.
+  @ParameterizedTest
+  @EnumSource(names = {"INCONCLUSIVE", "FAILED"})
+  void remotelyProbedInstanceStaysWhenTheChecksOfAllProbersTimeOut(ProbePlan.Outcome outcome) {
+    DiscoveryInstance remote = register(Kind.HTTP_REMOTE);
+    observe(10);
+
+    remote.peerCheckTimeout = outcome;
+    cluster.after(Duration.ofSeconds(3), () -> remote.peerCheckTimeout = null);
+
+    assertAnswersStay(10, hosts, remote, true);
+  }
+
+  @Test
+  void firstAnswerOfARestartedNodeHasItsOwnInstances() {
+    cluster.checkDurationMax = Duration.ofMillis(400);
+    cluster.crash(owner); // and back before a peer notices, so that none confirms an instance
+
+    cluster.start(owner);
+
+    DiscoveryAgent agent = Objects.requireNonNull(owner.agent);
+    for (int millis = 0; millis < 5_000 && !agent.catalog.isReady(); millis++) {
+      cluster.world.run(Duration.ofMillis(1));
+    }
+    assertThat(List.of(web, only)).allMatch(agent::returns);
+  }
+
+  @Test
+  void oldAddressOfAMovedInstanceStaysOutWhenItsOwnerRestarts() {
+    cluster.setDiskFull(hosts.getFirst(), true, false); // so that it keeps the old row
+    clients.register(add(owner, web.service, web.id, 81), web, () -> {});
+    assertAnswersWithin(2, web, false);
+    observe(5);
+
+    cluster.stop(owner, false, () -> cluster.start(owner));
+
+    assertAnswersStay(20, hosts.subList(0, 1), web, false);
+  }
+
+  @Test
+  void proberThatResumesDoesNotBringBackAnInstanceThatHasHungMeanwhile() {
+    DiscoveryHost prober = firstProberOfOwner();
+    cluster.crash(owner);
+    observe(10);
+    cluster.pause(prober, DiscoveryHost.State.OFF, Duration.ofSeconds(20));
+    observe(10);
+
+    cluster.setState(web, State.HUNG);
+
+    assertAnswersWithin(5, web, false);
+    assertAnswersStay(20, hostsExcept(owner, prober), web, false);
+  }
+
+  @Test
+  void instanceThatRecoversStaysOutAtANodeThatCannotReachItsHost() {
+    List<DiscoveryHost> severed = hosts.subList(0, 1);
+    cluster.cut(severed, List.of(owner), true, true);
+    observe(15);
+    cluster.setState(web, State.FAILING);
+    observe(5);
+
+    cluster.setState(web, State.HEALTHY);
+
+    assertAnswersStay(10, severed, web, false);
+  }
+
+  @Test
+  void nodeThatCannotSendLeavesOutTheInstancesOfAnOwnerThatRefutesItsSuspicion() {
+    DiscoveryHost mute = hosts.getFirst();
+    cluster.cut(List.of(mute), hostsExcept(mute), false, true);
+    observe(5); // the owner is suspected, but not yet down
+    assertAnswersStay(1, List.of(mute), web, false);
+
+    Identity from = Objects.requireNonNull(owner.agent).process.self();
+    var refutation =
+        new Message.SwimPacket(
+            from, 1, mute.machine.actor, mute.machine.address, new SwimBody.Gossip(), List.of());
+    cluster.world.send(owner.machine, mute.machine.address, refutation, 0);
+
+    assertAnswersStay(15, List.of(mute), web, false);
+  }
+
+  /// The other node restarts first, because one that has seen the outage begin has dropped the
+  /// instance for good.
+  @Test
+  void restartedProberGrantsALongSilentOwnerNoNewGracePeriod() {
+    DiscoveryInstance secret = register(Kind.HTTP_SECRET);
+    DiscoveryHost prober = firstProberOfOwner();
+    DiscoveryHost other = hostsExcept(owner, prober).getFirst();
+    observe(60); // so that the prober has stored the owner as alive
+    cluster.crash(prober);
+    cluster.crash(owner);
+    observe(70);
+    cluster.crash(other);
+    cluster.start(other);
+    observe(15);
+
+    cluster.start(prober);
+
+    assertAnswersStay(20, List.of(other), secret, false);
+  }
+
+  /// Registers another instance with the owner, and waits until all nodes return it.
+  private DiscoveryInstance register(Kind kind) {
+    DiscoveryInstance instance =
+        cluster.add(
+            new DiscoveryInstance(
+                owner, web.service, "extra", kind, owner.address, 84, web.period));
+    clients.register(instance, null, () -> {});
+    assertAnswersWithin(3, instance, true);
+    return instance;
+  }
+
+  /// Returns the owner's successor in the order of actor IDs.
+  private DiscoveryHost firstProberOfOwner() {
+    List<DiscoveryHost> ring =
+        hosts.stream().sorted(Comparator.comparing(host -> host.machine.actor)).toList();
+    return ring.get((ring.indexOf(owner) + 1) % HOSTS);
+  }
+
+  private List<DiscoveryHost> hostsExcept(DiscoveryHost... excluded) {
+    return hosts.stream().filter(host -> !List.of(excluded).contains(host)).toList();
+  }
+
+  /// Asserts that some hosts return an instance all the time, or never.
+  private void assertAnswersStay(
+      int seconds, List<DiscoveryHost> askers, DiscoveryInstance instance, boolean isReturned) {
+    long end = cluster.now() + Duration.ofSeconds(seconds).toNanos();
+    while (cluster.now() < end) {
+      oracle.observe(DiscoveryOracle.SAMPLE_INTERVAL);
+      assertThat(hostsThatDiffer(instance, isReturned))
+          .as(
+              () ->
+                  "hosts that differ on " + instance + oracle.history(askers.getFirst(), instance))
+          .doesNotContainAnyElementsOf(askers);
+    }
   }
 
   /// Writes what arrives from a site that has been cut off for longer than failed nodes are kept.
