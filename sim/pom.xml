@@ -27,6 +27,12 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-discovery-engine</artifactId>
     </dependency>
+    <!-- `build/simulate` runs tests with seeds of its own. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -117,10 +117,10 @@ final class AbsenceRun {
       return run.runEpisodes();
     } catch (RuntimeException | Error failure) {
       throw new AssertionError(
-          "replay with -Dtest=AbsenceSimulationTest -Dverdigris.sim.seed="
+          failure.getMessage()
+              + "\n  replay: build/simulate --seed "
               + seed
-              + ": "
-              + failure.getMessage(),
+              + " AbsenceSimulationTest",
           failure);
     } finally {
       run.world.hosts.forEach(SimHost::close);

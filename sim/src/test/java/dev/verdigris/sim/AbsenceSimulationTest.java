@@ -7,8 +7,11 @@ import dev.verdigris.protocol.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Judges tombstone collection against the same changes merged without collection.
 @Tag("long")
@@ -25,42 +28,36 @@ class AbsenceSimulationTest {
         }
       };
 
-  private static long[] seeds() {
-    Long only = Long.getLong("verdigris.sim.seed");
-    long first = Long.getLong("verdigris.sim.first-seed", 1);
-    return only != null
-        ? new long[] {only}
-        : LongStream.range(first, first + Long.getLong("verdigris.sim.reaper-seeds", 12)).toArray();
+  private static final List<AbsenceRun.Result> RESULTS = new ArrayList<>();
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.reaper-seeds", 12));
   }
 
-  @Test
-  void collectionLosesNoWriteAndListsRevivedRows() {
-    var failures = new ArrayList<AssertionError>();
-    var results = new ArrayList<AbsenceRun.Result>();
-    for (long seed : seeds()) {
-      try {
-        results.add(AbsenceRun.run(seed, BugInjection.NONE));
-      } catch (AssertionError failure) {
-        System.out.println(failure.getMessage());
-        failures.add(failure);
-      }
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void collectionLosesNoWriteAndListsRevivedRows(long seed) {
+    RESULTS.add(AbsenceRun.run(seed, BugInjection.NONE));
+  }
+
+  /// One seed alone says nothing about the share of listed rows.
+  @AfterAll
+  static void assertListingARowIsTheException() {
+    List<AbsenceRun.Result> results = List.copyOf(RESULTS);
+    RESULTS.clear();
+    if (results.size() < 2) {
+      return;
     }
     long removed = results.stream().mapToLong(AbsenceRun.Result::removed).sum();
     long untouched = results.stream().mapToLong(each -> each.revivals().untouched()).sum();
     System.out.printf(
-        "passed=%d failed=%d removed=%d revived: updated=%d untouched=%d inserted=%d%n",
+        "passed=%d removed=%d revived: updated=%d untouched=%d inserted=%d%n",
         results.size(),
-        failures.size(),
         removed,
         results.stream().mapToLong(each -> each.revivals().updated()).sum(),
         untouched,
         results.stream().mapToLong(each -> each.revivals().inserted()).sum());
-    if (!failures.isEmpty()) {
-      throw failures.getFirst();
-    }
-    if (results.size() > 1) {
-      assertThat(untouched).as("listing a row is the exception").isLessThan(removed / 20);
-    }
+    assertThat(untouched).as("listed rows").isLessThan(removed / 20);
   }
 
   @Test

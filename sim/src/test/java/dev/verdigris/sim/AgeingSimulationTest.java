@@ -3,7 +3,8 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The short version of `verdigris sim --scenario ageing`: one cycle of its faults, in fewer steps.
 @Tag("long")
@@ -21,9 +22,10 @@ class AgeingSimulationTest {
         }
       };
 
-  @Test
-  void fleetKeepsItsRowsAndCollectsTombstonesThroughAllFaults() {
-    AgeingReport report = AgeingFleet.run(104, 4, Long.getLong("verdigris.sim.seed", 1), NO_METER);
+  @ParameterizedTest
+  @ValueSource(longs = 1)
+  void fleetKeepsItsRowsAndCollectsTombstonesThroughAllFaults(long seed) {
+    AgeingReport report = AgeingFleet.run(104, 4, seed, NO_METER);
     assertThat(report.missedDeletions()).as("rows of the hosts that returned stale").isPositive();
     assertThat(report.late().tombstones()).isLessThan(report.early().tombstones() * 6 / 5);
     assertThat(report.early().tombstones())

@@ -12,8 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs clusters under random faults while clients create, alter and drop tables during network
-/// partitions. `-Dverdigris.sim.table-seeds=N` runs N seeds and `-Dverdigris.sim.table-seed=N`
-/// replays one. With both, the run starts at the given seed.
+/// partitions. `-Dverdigris.sim.table-seeds=N` runs N seeds.
 @Tag("long")
 class DdlSimulationTest {
   /// Enough seeds that each rule broken by [ReplicationRulesTest] is detected in at least two.
@@ -35,9 +34,7 @@ class DdlSimulationTest {
   private static final Duration ORPHAN_RESOLUTION_TIMEOUT = Duration.ofMinutes(2);
 
   static LongStream seeds() {
-    Long first = Long.getLong("verdigris.sim.table-seed");
-    long count = Long.getLong("verdigris.sim.table-seeds", first == null ? SEEDS : 1);
-    return LongStream.range(0, count).map(seed -> seed + (first == null ? 1 : first));
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.table-seeds", SEEDS));
   }
 
   @ParameterizedTest

@@ -12,14 +12,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares the record of discarded writes with the ground truth. Every value is unique, and every
 /// transaction also inserts the value that it replaces into a table whose rows never conflict. A
 /// value is lost if it is not the final one and no transaction has replaced it.
 ///
-/// `-Dverdigris.sim.schema-seeds=N` runs more seeds, and the totals are printed.
+/// `-Dverdigris.sim.schema-seeds=N` runs more seeds.
 @Tag("long")
 class DiscardSimulationTest {
   private static final int NODES = 5;
@@ -35,49 +38,64 @@ class DiscardSimulationTest {
     }
   }
 
-  @Test
-  void everyWriteThatLosesAcrossAPartitionIsListed() {
-    Tally total = total("partitions", DiscardSimulationTest::writeInPartitions);
+  private static final List<Tally> UNDER_FAULTS = new ArrayList<>();
 
-    assertThat(total.lost()).isPositive();
-    assertThat(total.missed()).isZero();
-    assertThat(total.wrong()).isZero();
+  static LongStream seeds() {
+    return DdlCluster.seeds(3);
   }
 
-  @Test
-  void noOverwriteIsListedUnderRandomFaults() {
-    Tally total = total("random faults", DiscardSimulationTest::writeUnderFaults);
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyWriteThatLosesAcrossAPartitionIsListed(long seed) {
+    Tally tally = run(seed, DiscardSimulationTest::writeInPartitions);
 
-    assertThat(total.lost()).isPositive();
-    assertThat(total.missed()).isLessThanOrEqualTo(total.lost() / 5);
-    assertThat(total.wrong()).isZero();
+    assertThat(tally.lost()).isPositive();
+    assertThat(tally.missed()).isZero();
+    assertThat(tally.wrong()).isZero();
   }
 
-  private static Tally total(String name, BiConsumer<SimCluster, SeededRandom> workload) {
-    var total = new Tally(0, 0, 0, 0);
-    for (long seed : DdlCluster.seeds(3).toArray()) {
-      var config =
-          new SimConfig(
-              NODES,
-              Set.of(),
-              Duration.ZERO,
-              0,
-              0,
-              true,
-              Duration.ofMinutes(10),
-              ClientDdl.NO_INITIAL_TABLES);
-      try (var sim = new SimCluster(config, seed)) {
-        sim.run(DdlCluster.STEP);
-        sim.write(0, "CREATE TABLE cell (id INTEGER PRIMARY KEY, v TEXT)");
-        sim.write(0, "CREATE TABLE history (v TEXT PRIMARY KEY, replaced TEXT, is_delete INT)");
-        sim.awaitConvergence();
-        workload.accept(sim, new SeededRandom(seed));
-        sim.awaitConvergence();
-        total = total.plus(compare(sim));
-      }
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noOverwriteIsListedUnderRandomFaults(long seed) {
+    Tally tally = run(seed, DiscardSimulationTest::writeUnderFaults);
+
+    UNDER_FAULTS.add(tally);
+    assertThat(tally.wrong()).isZero();
+  }
+
+  /// One seed alone loses too few writes to judge the share.
+  @AfterAll
+  static void assertMostWritesLostUnderFaultsAreListed() {
+    List<Tally> tallies = List.copyOf(UNDER_FAULTS);
+    UNDER_FAULTS.clear();
+    if (tallies.size() > 1) {
+      Tally total = tallies.stream().reduce(Tally::plus).orElseThrow();
+      System.out.println("discarded writes under random faults: " + total);
+      assertThat(total.lost()).isPositive();
+      assertThat(total.missed()).isLessThanOrEqualTo(total.lost() / 5);
     }
-    System.out.println("discarded writes, " + name + ": " + total);
-    return total;
+  }
+
+  private static Tally run(long seed, BiConsumer<SimCluster, SeededRandom> workload) {
+    var config =
+        new SimConfig(
+            NODES,
+            Set.of(),
+            Duration.ZERO,
+            0,
+            0,
+            true,
+            Duration.ofMinutes(10),
+            ClientDdl.NO_INITIAL_TABLES);
+    try (var sim = new SimCluster(config, seed)) {
+      sim.run(DdlCluster.STEP);
+      sim.write(0, "CREATE TABLE cell (id INTEGER PRIMARY KEY, v TEXT)");
+      sim.write(0, "CREATE TABLE history (v TEXT PRIMARY KEY, replaced TEXT, is_delete INT)");
+      sim.awaitConvergence();
+      workload.accept(sim, new SeededRandom(seed));
+      sim.awaitConvergence();
+      return compare(sim);
+    }
   }
 
   /// Writes on two sides, far enough apart in time that no two writes on one side are concurrent.

@@ -65,9 +65,8 @@ final class DiscoveryRun {
       throw new AssertionError(
           String.format(
               Locale.ROOT,
-              "seed %d, %d hosts, at %.1f s: %s%n  replay: mvn -q test -pl sim -am"
-                  + " -Dtest=DiscoverySimulationTest -Dsurefire.failIfNoSpecifiedTests=false"
-                  + " -Dverdigris.sim.seed=%d",
+              "seed %d, %d hosts, at %.1f s: %s%n  replay: build/simulate --seed %d"
+                  + " DiscoverySimulationTest",
               seed,
               size,
               cluster.now() / 1e9,

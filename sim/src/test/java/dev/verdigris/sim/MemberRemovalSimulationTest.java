@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.statemachine.ProtocolConfig;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests tombstone garbage collection after an operator has removed a member.
 class MemberRemovalSimulationTest {
@@ -18,12 +19,12 @@ class MemberRemovalSimulationTest {
   private static final String CLOCKS = "SELECT id FROM service__vg_clock ORDER BY id";
   private static final String INSERT = "INSERT INTO service VALUES (?, 'a', ?, '')";
 
-  private static SimCluster clusterWithRowsOneAndTwo() {
+  private static SimCluster clusterWithRowsOneAndTwo(long seed) {
     var cluster =
         new SimCluster(
             SimConfig.withoutFaults(4),
             ProtocolConfig.DEFAULT.withRetention(RETENTION),
-            1,
+            seed,
             BugInjection.NONE);
     cluster.run(Duration.ofSeconds(20));
     cluster.write(0, INSERT, 1, 1);
@@ -32,9 +33,10 @@ class MemberRemovalSimulationTest {
     return cluster;
   }
 
-  @Test
-  void removalReachesOfflineNodesSurvivesRestartsAndResurrectsNothing() {
-    try (SimCluster cluster = clusterWithRowsOneAndTwo()) {
+  @ParameterizedTest
+  @ValueSource(longs = 1)
+  void removalReachesOfflineNodesSurvivesRestartsAndResurrectsNothing(long seed) {
+    try (SimCluster cluster = clusterWithRowsOneAndTwo(seed)) {
       cluster.isolate(GONE);
       cluster.write(GONE, "UPDATE service SET name = 'late' WHERE id = 1");
       cluster.write(GONE, INSERT, 3, 3);
@@ -65,9 +67,10 @@ class MemberRemovalSimulationTest {
     }
   }
 
-  @Test
-  void memberThatReturnsIsNoLongerRemoved() {
-    try (SimCluster cluster = clusterWithRowsOneAndTwo()) {
+  @ParameterizedTest
+  @ValueSource(longs = 1)
+  void memberThatReturnsIsNoLongerRemoved(long seed) {
+    try (SimCluster cluster = clusterWithRowsOneAndTwo(seed)) {
       cluster.crash(GONE);
       cluster.run(Duration.ofSeconds(40));
       cluster.removeMember(0, GONE);

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests names that a drop or a rename has freed. The column `era` of the new table or column has
 /// the default 2, by which clients recognize it.
@@ -27,27 +28,39 @@ class NameReuseSimulationTest {
 
   private boolean losesPushes;
 
+  /// A statement that frees a name, and one that reuses it.
+  record Reuse(String free, String reuse) {}
+
+  static List<Reuse> reuses() {
+    String create = "CREATE TABLE job (id INTEGER PRIMARY KEY, era INT DEFAULT 2)";
+    String add = "ALTER TABLE job ADD era INT DEFAULT 2";
+    return List.of(
+        new Reuse("DROP TABLE job", create),
+        new Reuse("ALTER TABLE job RENAME TO done", create),
+        new Reuse("ALTER TABLE job DROP era", add),
+        new Reuse("ALTER TABLE job RENAME era TO past", add));
+  }
+
   /// The push of the first statement is lost, so the second can arrive before sync delivers it.
   /// Each client writes as soon as its node has received the second.
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          DROP TABLE job | CREATE TABLE job (id INTEGER PRIMARY KEY, era INT DEFAULT 2)
-          ALTER TABLE job RENAME TO done | CREATE TABLE job (id INTEGER PRIMARY KEY, era INT DEFAULT 2)
-          ALTER TABLE job DROP era | ALTER TABLE job ADD era INT DEFAULT 2
-          ALTER TABLE job RENAME era TO past | ALTER TABLE job ADD era INT DEFAULT 2
-          """)
-  void writeReachesTheNewHolderOfANameBeforeTheOldOneIsFreed(String free, String reuse) {
+  @MethodSource("reuses")
+  void writeReachesTheNewHolderOfANameBeforeTheOldOneIsFreed(Reuse statements) {
     boolean wasOvertaken = false;
     for (long seed = 1; seed <= SEEDS_MAX && !wasOvertaken; seed++) {
-      wasOvertaken = run(seed, free, reuse);
+      wasOvertaken = run(seed, statements);
     }
     assertThat(wasOvertaken).as("a node received the statements in reverse order").isTrue();
   }
 
-  private boolean run(long seed, String free, String reuse) {
+  @ParameterizedTest
+  @ValueSource(longs = SEEDS_MAX + 1)
+  void writeReachesTheNewHolderOfANameInEitherOrder(long seed) {
+    run(seed, reuses().get((int) (seed % reuses().size())));
+  }
+
+  /// Returns whether a node received the statements in reverse order.
+  private boolean run(long seed, Reuse statements) {
     var pushLoss =
         new BugInjection() {
           @Override
@@ -65,10 +78,10 @@ class NameReuseSimulationTest {
           "CREATE TABLE freed (id INTEGER PRIMARY KEY)");
       cluster.sim.awaitConvergence();
       losesPushes = true;
-      cluster.write(0, free, "INSERT INTO freed VALUES (1)");
+      cluster.write(0, statements.free(), "INSERT INTO freed VALUES (1)");
       cluster.sim.run(POLL.multipliedBy(10));
       losesPushes = false;
-      cluster.write(0, reuse);
+      cluster.write(0, statements.reuse());
 
       boolean wasOvertaken = false;
       var writers = new TreeSet<Integer>();

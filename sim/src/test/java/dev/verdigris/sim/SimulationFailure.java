@@ -24,26 +24,9 @@ public final class SimulationFailure extends AssertionError {
             + config.largeRows()
             + " rows in the large transaction, encoded "
             + config.encoded()
-            + "\n  replay: "
-            + replay(config, seed),
-        cause);
-  }
-
-  private static String replay(SimConfig config, long seed) {
-    SimConfig swarm = SimConfig.swarm(config.nodes(), seed);
-    if (config.equals(swarm.withClientDdl())) {
-      return command("DdlSimulationTest") + " -Dverdigris.sim.table-seed=" + seed;
-    }
-    return config.equals(swarm)
-        ? command("SimulationTest")
-            + " -Dverdigris.sim.seed="
+            + "\n  replay: run this test again, or build/simulate --seed "
             + seed
-            + " -Dverdigris.sim.nodes="
-            + config.nodes()
-        : "rerun the same test, which defines its own configuration";
-  }
-
-  private static String command(String test) {
-    return "mvn -q test -pl sim -am -Dtest=" + test + " -Dsurefire.failIfNoSpecifiedTests=false";
+            + " with its name",
+        cause);
   }
 }

@@ -2,23 +2,18 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs whole clusters under random faults. Some bugs need many nodes and others need few. Large
 /// clusters are expensive, so one seed in 20 has 41 to 50 nodes and the others have 5 to 19.
 ///
-/// `-Dverdigris.sim.seed=N` replays one seed, `-Dverdigris.sim.seeds=N` runs N seeds, and
-/// `-Dverdigris.sim.nodes=N` sets the cluster size.
+/// `-Dverdigris.sim.seeds=N` runs N seeds.
 @Order(1)
 class SimulationTest {
   /// Includes one large cluster. The first 16 seeds detect all [Bugs] that are visible after
@@ -30,60 +25,29 @@ class SimulationTest {
   private static final int MANY_NODES_MIN = 41;
   private static final int MANY_NODES_MAX = 50;
 
-  @Test
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.seeds", SEEDS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @Execution(ExecutionMode.CONCURRENT) // Each seed has its own cluster.
   @Tag("long")
-  void everySeedConvergesToEqualRows() throws Exception {
-    run(selectedSeeds());
-  }
-
-  @Test
-  @Tag("long")
-  void regressionSeedsConverge() throws Exception {
-    run(regressionSeeds());
-  }
-
-  private static void run(List<Swarm.Seed> seeds) throws Exception {
-    Swarm.Report report = Swarm.run(seeds);
-    System.out.println(report.summary());
-    assertThat(
-            report.failures().stream().map(Throwable::getMessage).collect(Collectors.joining("\n")))
-        .isEmpty();
-    assertThat(report.stats()).hasSameSizeAs(seeds);
-  }
-
-  private static List<Swarm.Seed> selectedSeeds() {
-    Long single = Long.getLong("verdigris.sim.seed");
-    if (single != null) {
-      return List.of(withNodes(single));
+  void everySeedConvergesToEqualRows(long seed) {
+    try (var cluster = new SimCluster(configOf(seed), seed)) {
+      assertThat(cluster.runWorkload().commits()).isPositive();
     }
-    int count = Integer.getInteger("verdigris.sim.seeds", SEEDS);
-    return LongStream.rangeClosed(1, count).mapToObj(SimulationTest::withNodes).toList();
   }
 
-  private static Swarm.Seed withNodes(long seed) {
+  private static SimConfig configOf(long seed) {
     int nodes =
         seed % 20 == 0
             ? spread(seed / 20, MANY_NODES_MIN, MANY_NODES_MAX)
             : spread(seed, FEW_NODES_MIN, FEW_NODES_MAX);
-    return new Swarm.Seed(seed, Integer.getInteger("verdigris.sim.nodes", nodes));
+    return SimConfig.swarm(nodes, seed);
   }
 
   private static int spread(long seed, int min, int max) {
     return min + (int) (seed * 7 % (max - min + 1));
-  }
-
-  private static List<Swarm.Seed> regressionSeeds() throws IOException {
-    var seeds = new ArrayList<Swarm.Seed>();
-    try (InputStream file =
-        Objects.requireNonNull(SimulationTest.class.getResourceAsStream("/seeds.txt"))) {
-      String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
-      for (String line : text.lines().toList()) {
-        if (!line.isBlank() && !line.startsWith("#")) {
-          String[] fields = line.trim().split("\\s+", 3);
-          seeds.add(new Swarm.Seed(Long.parseLong(fields[0]), Integer.parseInt(fields[1])));
-        }
-      }
-    }
-    return seeds;
   }
 }

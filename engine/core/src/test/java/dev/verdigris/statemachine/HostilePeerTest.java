@@ -33,9 +33,12 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Feeds a node anything that the codecs accept, in any order. The node must never throw, never
 /// emit an impossible effect, and preserve its own history and its limits.
@@ -44,29 +47,36 @@ class HostilePeerTest {
   private static final int STEPS = 1_500;
 
   private static final ActorId SELF = Samples.actor(0);
+  private static final List<SyncStats> STATS = new ArrayList<>();
 
-  @Test
+  static LongStream seeds() {
+    return LongStream.range(0, SEEDS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
   @Tag("long")
-  void nodeSurvivesArbitraryPeerInput() {
-    long received = 0;
-    long served = 0;
-    long malformed = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
-      var harness = new Harness(seed);
-      try {
-        harness.run();
-      } catch (Throwable thrown) {
-        fail("seed " + seed + " after " + harness.last, thrown);
-      }
-      SyncStats stats = harness.node.stats().sync();
-      received += stats.changesetsReceived();
-      served += stats.served();
-      malformed += stats.malformed();
+  void nodeSurvivesArbitraryPeerInput(long seed) {
+    var harness = new Harness(seed);
+    try {
+      harness.run();
+    } catch (Throwable thrown) {
+      fail("seed " + seed + " after " + harness.last, thrown);
     }
-    // The inputs must have reached both sides of the sync protocol and its validation.
-    assertThat(received).as("changesets received through sync").isPositive();
-    assertThat(served).as("sync sessions served").isPositive();
-    assertThat(malformed).as("sync sessions closed as malformed").isPositive();
+    STATS.add(harness.node.stats().sync());
+  }
+
+  /// One seed alone may not get that far.
+  @AfterAll
+  static void assertInputsReachedBothSidesOfSyncAndItsValidation() {
+    List<SyncStats> stats = List.copyOf(STATS);
+    STATS.clear();
+    if (stats.size() > 1) {
+      assertThat(stats)
+          .anyMatch(each -> each.changesetsReceived() > 0, "received changesets through sync")
+          .anyMatch(each -> each.served() > 0, "served a session")
+          .anyMatch(each -> each.malformed() > 0, "closed a session as malformed");
+    }
   }
 
   /// The node under test, with a driver that honors the input contract regardless of what peers do.

@@ -3,12 +3,14 @@ package dev.verdigris.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests how fast membership follows a partition or a mass failure, and at what cost.
 @Execution(ExecutionMode.CONCURRENT) // Each test has its own virtual time.
@@ -34,14 +36,16 @@ class PartitionTest {
     assertThat(healing.ownSideDowns()).isZero();
   }
 
-  @Test
-  void survivorsSuspectEachOfSuccessiveCrashesWithinTwoPeriods() {
-    for (long seed = 1; seed <= 20; seed++) {
-      assertThat(SwimBenchmark.firstSuspicions(5, 3, Duration.ofSeconds(1), seed))
-          .as("seed %d", seed)
-          .hasSize(2 * 3)
-          .allMatch(delay -> delay.toMillis() <= 2_010);
-    }
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 20);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void survivorsSuspectEachOfSuccessiveCrashesWithinTwoPeriods(long seed) {
+    assertThat(SwimBenchmark.firstSuspicions(5, 3, Duration.ofSeconds(1), seed))
+        .hasSize(2 * 3)
+        .allMatch(delay -> delay.toMillis() <= 2_010);
   }
 
   @ParameterizedTest

@@ -13,8 +13,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Any input must be rejected, be skipped, or decode to a message that can be encoded again.
 class HostileBytesTest {
@@ -159,20 +162,23 @@ class HostileBytesTest {
     }
   }
 
-  @Test
-  void corruptedBytesNeverCrashDecoder() {
-    for (long seed = 0; seed < SEEDS; seed++) {
-      RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
-      for (Sample sample : random(seed)) {
-        for (int i = 0; i < FLIPS_PER_SEED; i++) {
-          byte[] bytes = sample.bytes().clone();
-          for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-            bytes[random.nextInt(bytes.length)] =
-                (byte) (random.nextBoolean() ? random.nextInt() : random.nextInt(8));
-          }
-          assertRoundTripsOrIsRejected(
-              sample.codec(), bytes, sample.name() + ", seed " + seed + ", change " + i);
+  static LongStream seeds() {
+    return LongStream.range(0, SEEDS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void corruptedBytesNeverCrashDecoder(long seed) {
+    RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+    for (Sample sample : random(seed)) {
+      for (int i = 0; i < FLIPS_PER_SEED; i++) {
+        byte[] bytes = sample.bytes().clone();
+        for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
+          bytes[random.nextInt(bytes.length)] =
+              (byte) (random.nextBoolean() ? random.nextInt() : random.nextInt(8));
         }
+        assertRoundTripsOrIsRejected(
+            sample.codec(), bytes, sample.name() + ", seed " + seed + ", change " + i);
       }
     }
   }

@@ -28,6 +28,11 @@ class ArchitectureTest {
   }
 
   @Test
+  void everySimulationGetsNewSeeds() {
+    assertNoViolations(sources.stream().flatMap(s -> SimulationRules.check(s).stream()).toList());
+  }
+
+  @Test
   void noClassUsesAForbiddenApi() {
     assertNoViolations(classes.stream().flatMap(c -> ClassRules.check(c).stream()).toList());
   }

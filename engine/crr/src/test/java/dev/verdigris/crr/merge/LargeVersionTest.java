@@ -42,8 +42,8 @@ class LargeVersionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
-  void chunksMayOverlapAndArriveInAnyOrder(int seed) {
+  @ValueSource(longs = {1, 2, 3})
+  void chunksMayOverlapAndArriveInAnyOrder(long seed) {
     TestDatabase one = open(TABLE);
     TestDatabase two = open(TABLE);
     one.write(FILL);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that nothing in a node's schema makes its rows depend on the order in which changes arrive.
@@ -34,11 +35,8 @@ class ArrivalOrderTest {
     group.close();
   }
 
-  /// Three nodes write concurrently. Further nodes receive those versions in random orders, and one
-  /// by sync, which omits overwritten cells.
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
+  static List<String> definitions() {
+    return List.of(
         "a INT, b INT, doc TEXT, CHECK (a <= b), CHECK (a + b <> 7))",
         "a INT NOT NULL CHECK (a > 0), b INT NOT NULL CHECK (b > 0), doc TEXT NOT NULL CHECK"
             + " (json_valid(doc)))",
@@ -56,42 +54,58 @@ class ArrivalOrderTest {
         "a INT, b INT, doc TEXT NOT NULL UNIQUE, n AS (doc ->> 'n') NOT NULL)",
         "a INT, b INT, doc JSON NOT NULL UNIQUE, n AS (doc ->> 'n') NOT NULL)",
         "a INT, b INT, doc TEXT); CREATE INDEX by_n ON t(json(CASE WHEN b IS doc ->> 'n' OR"
-            + " ifnull(b, 1) = 1 THEN 'x' END))"
-      })
+            + " ifnull(b, 1) = 1 THEN 'x' END))");
+  }
+
+  @ParameterizedTest
+  @MethodSource("definitions")
   @Tag("long")
   void everyOrderGivesTheSameRowsAndConflicts(String definition) {
-    String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
     for (int seed = 0; seed < Integer.getInteger("verdigris.order.seeds", 4); seed++) {
-      var random = new Random(seed);
-      List<Replica> writers = List.of(group.open(schema), group.open(schema), group.open(schema));
-      var versions = new ArrayList<List<Changeset>>();
-      for (int step = 0; step < 40; step++) {
-        Replica writer = writers.get(random.nextInt(3));
-        try {
-          versions.add(run(writer, randomWrite(random)));
-        } catch (SqliteException rejected) {
-          assertThat(rejected.isConstraint() || rejected.message().equals("malformed JSON"))
-              .as("seed %d: %s", seed, rejected)
-              .isTrue();
-        }
-        if (random.nextInt(4) == 0) {
-          Peers.sendMissing(writers.get(random.nextInt(3)), writer);
-        }
+      assertOrderDoesNotMatter(definition, seed);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 100)
+  @Tag("long")
+  void everyOrderGivesTheSameResultForARandomDefinition(long seed) {
+    assertOrderDoesNotMatter(definitions().get((int) (seed % definitions().size())), seed);
+  }
+
+  /// Three nodes write concurrently. Further nodes receive those versions in random orders, and one
+  /// by sync, which omits overwritten cells.
+  private void assertOrderDoesNotMatter(String definition, long seed) {
+    String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
+    var random = new Random(seed);
+    List<Replica> writers = List.of(group.open(schema), group.open(schema), group.open(schema));
+    var versions = new ArrayList<List<Changeset>>();
+    for (int step = 0; step < 40; step++) {
+      Replica writer = writers.get(random.nextInt(3));
+      try {
+        versions.add(run(writer, randomWrite(random)));
+      } catch (SqliteException rejected) {
+        assertThat(rejected.isConstraint() || rejected.message().equals("malformed JSON"))
+            .as("seed %d: %s", seed, rejected)
+            .isTrue();
       }
-      var all = new ArrayList<>(writers);
-      all.add(group.open(schema));
-      for (Replica replica : all) {
-        Collections.shuffle(versions, random);
-        versions.forEach(replica::apply);
+      if (random.nextInt(4) == 0) {
+        Peers.sendMissing(writers.get(random.nextInt(3)), writer);
       }
-      all.add(group.open(schema));
-      Peers.sendMissing(all.getFirst(), all.getLast());
-      for (Replica replica : all) {
-        assertThat(text(replica, PARKED)).as("seed %d", seed).isEmpty();
-        assertThat(text(replica, ROWS)).as("seed %d", seed).isEqualTo(text(all.getFirst(), ROWS));
-        assertThat(conflicts(replica)).as("seed %d", seed).isEqualTo(conflicts(all.getFirst()));
-        assertThat(replica.digest()).as("seed %d", seed).isEqualTo(all.getFirst().digest());
-      }
+    }
+    var all = new ArrayList<>(writers);
+    all.add(group.open(schema));
+    for (Replica replica : all) {
+      Collections.shuffle(versions, random);
+      versions.forEach(replica::apply);
+    }
+    all.add(group.open(schema));
+    Peers.sendMissing(all.getFirst(), all.getLast());
+    for (Replica replica : all) {
+      assertThat(text(replica, PARKED)).as("seed %d", seed).isEmpty();
+      assertThat(text(replica, ROWS)).as("seed %d", seed).isEqualTo(text(all.getFirst(), ROWS));
+      assertThat(conflicts(replica)).as("seed %d", seed).isEqualTo(conflicts(all.getFirst()));
+      assertThat(replica.digest()).as("seed %d", seed).isEqualTo(all.getFirst().digest());
     }
   }
 

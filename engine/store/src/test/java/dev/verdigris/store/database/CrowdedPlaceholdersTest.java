@@ -10,11 +10,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests `UNIQUE` conflicts in a `smallint` column in which other rows have the placeholders.
 ///
@@ -98,40 +99,53 @@ class CrowdedPlaceholdersTest {
     assertThat(text(a, ROWS)).isEqualTo(withLoser).isEqualTo(text(b, ROWS));
   }
 
-  /// @param generated nothing, or a column that fails on a third of the free placeholders
+  static LongStream seeds() {
+    return LongStream.range(0, Long.getLong("verdigris.order.seeds", 1)).map(i -> FIRST_SEED + i);
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"", ", g AS (iif(n % 450 = 0, NULL, 0)) NOT NULL"})
+  @MethodSource("seeds")
   @Tag("long")
-  void everyOrderHidesTheSameRows(String generated) {
-    String table = TABLE.replace("INT UNIQUE)", "INT UNIQUE" + generated + ")");
-    for (int run = 0; run < Integer.getInteger("verdigris.order.seeds", 1); run++) {
-      int seed = FIRST_SEED + run;
-      var random = new Random(seed);
-      Replica a = group.open(table);
-      var versions = new ArrayList<>(List.of(run(a, FILL)));
-      for (int node = 0; node < 3; node++) {
-        Replica writer = group.open(table);
-        for (int step = 0; step < 15; step++) {
-          try {
-            versions.add(run(writer, randomWrite(random)));
-          } catch (SqliteException rejected) {
-            assertThat(rejected.isConstraint()).as("%s", rejected).isTrue();
-          }
+  void everyOrderHidesTheSameRows(long seed) {
+    assertEveryOrderHidesTheSameRows(TABLE, seed);
+  }
+
+  /// The generated column fails on a third of the free placeholders.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @Tag("long")
+  void everyOrderHidesTheSameRowsIfSomePlaceholdersDoNotFit(long seed) {
+    assertEveryOrderHidesTheSameRows(
+        TABLE.replace("INT UNIQUE)", "INT UNIQUE, g AS (iif(n % 450 = 0, NULL, 0)) NOT NULL)"),
+        seed);
+  }
+
+  private void assertEveryOrderHidesTheSameRows(String table, long seed) {
+    var random = new Random(seed);
+    Replica a = group.open(table);
+    var versions = new ArrayList<>(List.of(run(a, FILL)));
+    for (int node = 0; node < 3; node++) {
+      Replica writer = group.open(table);
+      for (int step = 0; step < 15; step++) {
+        try {
+          versions.add(run(writer, randomWrite(random)));
+        } catch (SqliteException rejected) {
+          assertThat(rejected.isConstraint()).as("%s", rejected).isTrue();
         }
       }
-      Replica b = group.open(table);
-      Collections.shuffle(versions, random);
-      versions.forEach(a::apply);
-      versions.reversed().forEach(b::apply);
-
-      assertThat(text(a, ROWS)).as("seed %d", seed).isEqualTo(text(b, ROWS));
-      assertThat(text(a, CONFLICTS))
-          .as("seed %d", seed)
-          .contains("hidden")
-          .isEqualTo(text(b, CONFLICTS));
-      assertThat(text(a, "SELECT count(*), min(n) FROM t WHERE id < 0 OR n < -32768"))
-          .isEqualTo("32550,-32768");
     }
+    Replica b = group.open(table);
+    Collections.shuffle(versions, random);
+    versions.forEach(a::apply);
+    versions.reversed().forEach(b::apply);
+
+    assertThat(text(a, ROWS)).as("seed %d", seed).isEqualTo(text(b, ROWS));
+    assertThat(text(a, CONFLICTS)).as("seed %d", seed).isEqualTo(text(b, CONFLICTS));
+    if (seed == FIRST_SEED) { // With other seeds, all losers may find a placeholder.
+      assertThat(text(a, CONFLICTS)).contains("hidden");
+    }
+    assertThat(text(a, "SELECT count(*), min(n) FROM t WHERE id < 0 OR n < -32768"))
+        .isEqualTo("32550,-32768");
   }
 
   private static String randomWrite(Random random) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests rows that lose a `UNIQUE` conflict although an expression fails on their placeholder.
@@ -41,11 +42,8 @@ class HiddenDuplicatesTest {
     group.close();
   }
 
-  /// Three nodes write concurrently. All then receive the versions in their own random order and
-  /// batches. One more node receives them by sync, which omits overwritten cells.
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
+  static List<String> definitions() {
+    return List.of(
         "a INT UNIQUE, b INT, c INT, r AS (sqrt(a)) NOT NULL)",
         "a INT UNIQUE, b INT UNIQUE, c INT UNIQUE, r AS (sqrt(a)) NOT NULL)",
         "a INT UNIQUE, b INT UNIQUE, c INT, r AS (sqrt(a) + sqrt(b)) STORED NOT NULL)",
@@ -58,38 +56,55 @@ class HiddenDuplicatesTest {
         "a INT, b TEXT COLLATE NOCASE UNIQUE, c TEXT, r AS (sqrt(a)) NOT NULL);"
             + " CREATE UNIQUE INDEX i ON t(a) WHERE c <> 2",
         "a REAL, b INT, c TEXT, r AS (sqrt(a) + sqrt(b) + nullif(c, 1)) NOT NULL, UNIQUE (b, a));"
-            + " CREATE UNIQUE INDEX i ON t(lower(c))"
-      })
+            + " CREATE UNIQUE INDEX i ON t(lower(c))");
+  }
+
+  @ParameterizedTest
+  @MethodSource("definitions")
   @Tag("long")
   void everyOrderGivesTheSameRowsAndConflicts(String definition) {
-    String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
     int seedsWithFailures = 0;
     for (int seed = 0; seed < Integer.getInteger("verdigris.order.seeds", 3); seed++) {
-      try (var nodes = new ReplicaGroup()) {
-        var random = new Random(seed);
-        var all =
-            new ArrayList<>(List.of(nodes.open(schema), nodes.open(schema), nodes.open(schema)));
-        List<List<Changeset>> versions = writeConcurrently(all, random);
-        all.add(nodes.open(schema));
-        for (Replica replica : all) {
-          applyInRandomOrder(replica, versions, random);
-        }
-        all.add(nodes.open(schema));
-        Replica first = all.getFirst();
-        Peers.sendMissing(first, all.getLast());
-
-        for (Replica replica : all) {
-          assertThat(text(replica, PARKED)).as("seed %d", seed).isEmpty();
-          assertThat(text(replica, ROWS)).as("seed %d", seed).isEqualTo(text(first, ROWS));
-          assertThat(text(replica, CONFLICTS))
-              .as("seed %d", seed)
-              .isEqualTo(text(first, CONFLICTS));
-          assertThat(replica.digest()).as("seed %d", seed).isEqualTo(first.digest());
-        }
-        seedsWithFailures += text(first, CONFLICTS).contains("expression") ? 1 : 0;
-      }
+      seedsWithFailures +=
+          assertOrderDoesNotMatter(definition, seed).contains("expression") ? 1 : 0;
     }
     assertThat(seedsWithFailures).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 100)
+  @Tag("long")
+  void everyOrderGivesTheSameResultForARandomDefinition(long seed) {
+    assertOrderDoesNotMatter(definitions().get((int) (seed % definitions().size())), seed);
+  }
+
+  /// Three nodes write concurrently. All then receive the versions in their own random order and
+  /// batches. One more node receives them by sync, which omits overwritten cells.
+  ///
+  /// @return the conflicts
+  private static String assertOrderDoesNotMatter(String definition, long seed) {
+    String[] schema = ("CREATE TABLE t(id INTEGER PRIMARY KEY, " + definition).split("; ");
+    try (var nodes = new ReplicaGroup()) {
+      var random = new Random(seed);
+      var all =
+          new ArrayList<>(List.of(nodes.open(schema), nodes.open(schema), nodes.open(schema)));
+      List<List<Changeset>> versions = writeConcurrently(all, random);
+      all.add(nodes.open(schema));
+      for (Replica replica : all) {
+        applyInRandomOrder(replica, versions, random);
+      }
+      all.add(nodes.open(schema));
+      Replica first = all.getFirst();
+      Peers.sendMissing(first, all.getLast());
+
+      for (Replica replica : all) {
+        assertThat(text(replica, PARKED)).as("seed %d", seed).isEmpty();
+        assertThat(text(replica, ROWS)).as("seed %d", seed).isEqualTo(text(first, ROWS));
+        assertThat(text(replica, CONFLICTS)).as("seed %d", seed).isEqualTo(text(first, CONFLICTS));
+        assertThat(replica.digest()).as("seed %d", seed).isEqualTo(first.digest());
+      }
+      return text(first, CONFLICTS);
+    }
   }
 
   private static List<List<Changeset>> writeConcurrently(List<Replica> writers, Random random) {
