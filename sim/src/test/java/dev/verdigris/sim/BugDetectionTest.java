@@ -33,7 +33,7 @@ class BugDetectionTest {
 
   @Test
   void detectsLostGap() {
-    assertDetected(Bugs.LOST_GAP, Set.of(Fault.LOSS, Fault.PARTITION), "is missing changes of");
+    assertDetected(Bugs.LOST_GAP, Set.of(Fault.LOSS, Fault.PARTITION), "advertises .* but has");
   }
 
   @Test
