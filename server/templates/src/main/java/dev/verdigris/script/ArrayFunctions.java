@@ -2,6 +2,7 @@ package dev.verdigris.script;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class ArrayFunctions {
         var kept = new ArrayList<Value>();
         for (int i = 0; i < items.size(); i++) {
           if (matches(call, items, i)) {
-            kept.add(items.get(i));
+            kept.add(itemAfterCallback(call, items, i));
           }
         }
         yield new Value.Array(kept);
@@ -46,7 +47,7 @@ final class ArrayFunctions {
       case "all/2" -> new Value.Bool(firstIndexWhere(call, items, false) < 0);
       case "find/2" -> {
         int found = firstIndexWhere(call, items, true);
-        yield found < 0 ? Value.Unit.UNIT : items.get(found);
+        yield found < 0 ? Value.Unit.UNIT : itemAfterCallback(call, items, found);
       }
       case "find_index/2" -> new Value.Int(firstIndexWhere(call, items, true));
       case "reduce/2" -> reduce(call, items, Value.Unit.UNIT);
@@ -118,9 +119,11 @@ final class ArrayFunctions {
         return removeMatching(call, items, false);
       }
       case "reverse/1" -> Collections.reverse(items);
-      case "sort/1" -> items.sort(call::compare);
+      case "sort/1" -> sort(call, items, call::compare);
       case "sort/2" ->
-          items.sort(
+          sort(
+              call,
+              items,
               (left, right) ->
                   call.call(call.function(1), left, right) instanceof Value.Int(long order)
                       ? Long.signum(order)
@@ -145,12 +148,32 @@ final class ArrayFunctions {
     return Value.Unit.UNIT;
   }
 
+  /// Sorts a copy, because a callback can change the array through a variable that it captured.
+  private static void sort(Invocation call, List<Value> items, Comparator<Value> order) {
+    var sorted = new ArrayList<>(items);
+    try {
+      sorted.sort(order);
+    } catch (IllegalArgumentException _) {
+      throw call.failure("sort: the results of the comparisons contradict each other");
+    }
+    items.clear();
+    items.addAll(sorted);
+  }
+
+  /// Returns the item for which the callback has just run, unless the callback has removed it.
+  private static Value itemAfterCallback(Invocation call, List<Value> items, int index) {
+    if (index >= items.size()) {
+      throw call.failure(call.name() + ": the callback removed items from the array");
+    }
+    return items.get(index);
+  }
+
   /// Removes and returns the items for which the callback returns `expected`.
   private static Value removeMatching(Invocation call, List<Value> items, boolean expected) {
     var removed = new ArrayList<Value>();
     var kept = new ArrayList<Value>();
     for (int i = 0; i < items.size(); i++) {
-      (matches(call, items, i) == expected ? removed : kept).add(items.get(i));
+      (matches(call, items, i) == expected ? removed : kept).add(itemAfterCallback(call, items, i));
     }
     items.clear();
     items.addAll(kept);

@@ -119,9 +119,17 @@ final class ExpressionParser {
       Node right =
           isOpenEnded
               ? new Node.Literal(token.at(), new Value.Int(Long.MAX_VALUE))
-              : binary(operator.equals("**") ? precedence : precedence + 1);
+              : operator.equals("**") ? exponent(precedence) : binary(precedence + 1);
       left = new Node.Binary(token.at(), operator, left, right);
     }
+  }
+
+  /// Parses the right operand of `**`. That operator groups to the right, so a chain of it nests.
+  private Node exponent(int precedence) {
+    parser.enter();
+    Node exponent = binary(precedence);
+    parser.leave();
+    return exponent;
   }
 
   /// Returns whether a range without a start, such as `..3`, begins at this token.

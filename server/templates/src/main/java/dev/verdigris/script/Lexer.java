@@ -29,6 +29,15 @@ final class Lexer {
   private int cursor;
   private boolean atTag;
 
+  /// The number of `${` that enclose the cursor.
+  private int interpolations;
+
+  /// The offset and column of the last [#position]. The next one is counted from there, because
+  /// counting each from the start of a long line would take quadratic time.
+  private int knownOffset;
+
+  private int knownColumn = 1;
+
   private Lexer(String text) {
     this.text = text;
     lineStarts =
@@ -295,7 +304,11 @@ final class Lexer {
         add(Kind.SYMBOL, "${", cursor);
         int open = cursor;
         cursor += 2;
+        if (++interpolations > Parser.DEPTH_MAX) {
+          throw Parser.tooDeep(position(open));
+        }
         code(open, true);
+        interpolations--;
         add(Kind.SYMBOL, "}", cursor++);
         segmentStart = cursor;
       } else {
@@ -312,7 +325,13 @@ final class Lexer {
   private Position position(int offset) {
     int found = Arrays.binarySearch(lineStarts, offset);
     int line = found >= 0 ? found : -found - 2;
-    return new Position(line + 1, text.codePointCount(lineStarts[line], offset) + 1);
+    boolean continuesLine = lineStarts[line] <= knownOffset && knownOffset <= offset;
+    knownColumn =
+        continuesLine
+            ? knownColumn + text.codePointCount(knownOffset, offset)
+            : 1 + text.codePointCount(lineStarts[line], offset);
+    knownOffset = offset;
+    return new Position(line + 1, knownColumn);
   }
 
   private ScriptException failure(int offset, String message) {

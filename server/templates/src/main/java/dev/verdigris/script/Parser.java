@@ -91,8 +91,12 @@ final class Parser {
   void enter() {
     depth++;
     if (depth > DEPTH_MAX) {
-      throw new ScriptException(peek().at(), "more than " + DEPTH_MAX + " nested expressions");
+      throw tooDeep(peek().at());
     }
+  }
+
+  static ScriptException tooDeep(Position at) {
+    return new ScriptException(at, "more than " + DEPTH_MAX + " nested expressions");
   }
 
   void leave() {

@@ -220,7 +220,7 @@ final class TextFunctions {
       throw call.failure("a string of " + targetLength + " characters is too long");
     }
     var padded = new StringBuilder(text);
-    int missing = (int) targetLength - text.codePointCount(0, text.length());
+    int missing = (int) Math.max(0, targetLength) - text.codePointCount(0, text.length());
     int fillerLength = filler.codePointCount(0, filler.length());
     for (; missing > 0 && fillerLength > 0; missing -= fillerLength) {
       padded.append(filler, 0, filler.offsetByCodePoints(0, Math.min(fillerLength, missing)));

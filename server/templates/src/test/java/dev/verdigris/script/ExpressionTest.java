@@ -38,6 +38,8 @@ class ExpressionTest {
           4 !in [1, 2, 3] ==> true
           "a" in #{a: 1} ==> true
           3 in 1..3 ==> false
+          "a".pad(-2147483648, "x") ==> a
+          { let a = [3, 1, 2]; a.sort(|x, y| { a.clear(); x - y }); a } ==> [1, 2, 3]
           3 in 1..=3 ==> true
           () ?? "none" ==> none
           #{a: 1}?.b?.c ?? 5 ==> 5

@@ -3,8 +3,10 @@ package dev.verdigris.script;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScriptFailureTest {
   private static final Limits SMALL = new Limits(10_000, 1_000, 1_000, 100);
@@ -34,6 +36,10 @@ class ScriptFailureTest {
           <% if "a" { } %> ==> 1:7: a condition must be a boolean, not string
           <% break %> ==> 1:4: 'break' or 'continue' outside a loop
           <% import "x" as x; %> ==> 1:4: 'import' is not supported: a template cannot access other files
+          <% let a = [1]; a.filter(|x| { a.clear(); true }) %> ==> 1:19: filter: the callback removed items
+          <% let a = [1]; a.find(|x| { a.clear(); true }) %> ==> 1:19: find: the callback removed items
+          <% let a = [1]; a.retain(|x| { a.clear(); true }) %> ==> 1:19: retain: the callback removed items
+          <% let a = range(0, 99, 1); a.sort(|x, y| (x + y) % 7 - 1) %> ==> 1:31: sort: the results of the comparisons contradict
           <% throw "why" %> ==> 1:4: why
           <% fn f() { f() } f() %> ==> 1:13: more than 64 nested calls
           <% loop { } %> ==> the template did not finish within 10000 steps
@@ -51,11 +57,19 @@ class ScriptFailureTest {
         .hasMessageContaining(message);
   }
 
-  @Test
-  void parserRejectsExcessiveNesting() {
-    assertThatThrownBy(() -> Script.parse("<%= " + "(".repeat(10_000) + " %>"))
+  @ParameterizedTest
+  @ValueSource(strings = {"(", "2 ** ", "`${"})
+  void parserRejectsExcessiveNesting(String opening) {
+    assertThatThrownBy(() -> Script.parse("<%= " + opening.repeat(50_000) + " %>"))
         .isInstanceOf(ScriptException.class)
         .hasMessageContaining("more than 100 nested expressions");
+  }
+
+  @Test
+  @Timeout(20)
+  void columnOnVeryLongLineIsCountedInLinearTime() {
+    assertThatThrownBy(() -> Script.parse("😀<% " + ";".repeat(500_000) + "? %>"))
+        .hasMessage("1:500005: unexpected character '?'");
   }
 
   @Test
