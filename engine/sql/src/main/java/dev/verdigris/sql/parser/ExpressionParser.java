@@ -371,6 +371,7 @@ final class ExpressionParser {
     do {
       whens.add(when());
     } while (tokens.is(TokenKind.WHEN));
+    tokens.addLevel(); // one for all arms, because they are siblings
     Expression otherwise = tokens.accept(TokenKind.ELSE) ? expression() : null;
     tokens.expect(TokenKind.END);
     tokens.addLevel();
@@ -384,7 +385,6 @@ final class ExpressionParser {
     Expression condition = expression();
     tokens.expect(TokenKind.THEN);
     Expression result = expression();
-    tokens.addLevel();
     return new Expression.When(condition, result, tokens.since(start));
   }
 
@@ -408,10 +408,10 @@ final class ExpressionParser {
   /// @return the type as written, which is how SQLite reports it
   String typeName() {
     int start = tokens.start();
-    String type = "";
+    Span words = tokens.since(start);
     while (tokens.kind().isAlias()) {
       if (tokens.isPostgres() && tokens.is(TokenKind.GENERATED)) {
-        return type;
+        return words.text();
       }
       boolean generated =
           tokens.is(TokenKind.GENERATED)
@@ -420,10 +420,11 @@ final class ExpressionParser {
       tokens.consume();
       if (generated) { // SQLite parses these words as part of the type and strips them later
         tokens.consume();
-        return type;
+        return words.text();
       }
-      type = tokens.since(start).text();
+      words = tokens.since(start);
     }
+    String type = words.text();
     if (!type.isEmpty() && tokens.isPostgres() && tokens.accept(TokenKind.DOT)) {
       tokens.markPostgresOnly();
       return PostgresTypes.qualified(
@@ -440,7 +441,7 @@ final class ExpressionParser {
           && (tokens.accept("WITH", "TIME", "ZONE") || tokens.accept("WITHOUT", "TIME", "ZONE"))) {
         tokens.markPostgresOnly(); // SQLite allows a length only at the end of a type
         boolean hasZone = !tokens.since(start).text().toLowerCase(Locale.ROOT).contains("without");
-        type = hasZone ? type.replaceFirst("\\s*\\(", "tz(") : type;
+        type = hasZone ? type.replaceFirst("(?<!\\s)\\s*+\\(", "tz(") : type;
       }
     }
     if (tokens.isPostgres() && !type.isEmpty()) { // the standard's `text ARRAY`
@@ -451,12 +452,13 @@ final class ExpressionParser {
       }
     }
     // a PostgreSQL array type; SQLite sees a quoted name
+    int dimensions = 0;
     while (tokens.accept(TokenKind.LEFT_BRACKET)) {
       tokens.accept(TokenKind.INTEGER);
       tokens.expect(TokenKind.RIGHT_BRACKET);
-      type = tokens.isPostgres() ? type + "[]" : tokens.since(start).text();
+      dimensions++;
     }
-    return type;
+    return type + "[]".repeat(dimensions);
   }
 
   /// Parses the value after `DEFAULT`: an optionally signed constant, a name, or a parenthesized

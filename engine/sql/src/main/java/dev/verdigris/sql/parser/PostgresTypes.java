@@ -80,7 +80,10 @@ final class PostgresTypes {
       tokens.markPostgresOnly();
       Name schema = tokens.label();
       tokens.consume();
-      return qualified(schema, read(tokens, greedy));
+      int outer = tokens.enter();
+      String type = read(tokens, greedy);
+      tokens.leave(outer);
+      return qualified(schema, type);
     }
     var type = new StringBuilder(tokens.label().sql());
     if (greedy) {

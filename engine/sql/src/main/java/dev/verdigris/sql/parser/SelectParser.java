@@ -105,6 +105,7 @@ final class SelectParser {
     }
     Select.Plain locking = plain;
     for (Expression clause : postgres.lockingClauses()) {
+      tokens.addLevel();
       locking = locking.andWhere(clause);
     }
     return locking;

@@ -3,16 +3,19 @@ package dev.verdigris.sql.parser;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.resolver.Resolver;
+import dev.verdigris.sqlite.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -85,6 +88,16 @@ class DepthTest {
           assertThat(select.equals(Sql.parseSelect(sql))).isTrue();
           assertThat(select.hashCode()).isEqualTo(Sql.parseSelect(sql).hashCode());
         });
+  }
+
+  @Test
+  void armsOfCaseDoNotCountAsDepth() {
+    int arms = 2 * Sql.DEPTH_MAX;
+    String sql = "SELECT CASE 1 " + "WHEN 2 THEN 3 ".repeat(arms) + "END";
+    try (Connection sqlite = Connection.openMemory()) {
+      sqlite.exec(sql);
+    }
+    assertThat(Sql.parse(sql).findAll(Expression.When.class)).hasSize(arms);
   }
 
   private static boolean parses(String sql) {

@@ -8,6 +8,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.MalformedSqlException;
 import dev.verdigris.sql.MalformedSqlException.Code;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -176,6 +177,25 @@ class PostgresScriptTest {
           """)
   void decodesStringLiterals(String literal, String value) {
     assertThat(script(literal).value()).isEqualTo(value);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SELECT 1::, a., int", "SELECT 1, ' UNION SELECT 1 FOR UPDATE', ''"})
+  void rejectsChainThatWouldOverflowTheStack(String before, String link, String after) {
+    assertThat(error(before + link.repeat(50_000) + after).code()).isEqualTo(Code.TOO_LARGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "int, ' unsigned_integer', ''",
+    "int, [], ''",
+    "timestamp, '    ', x (1) WITH TIME ZONE"
+  })
+  @Timeout(10)
+  void parsesLongTypeNameInLinearTime(String before, String part, String after) {
+    String type = before + part.repeat(240_000) + after;
+    assertThat(script("CREATE TABLE t (a " + type + ")").command().sql())
+        .contains(part.repeat(240_000));
   }
 
   @Test
