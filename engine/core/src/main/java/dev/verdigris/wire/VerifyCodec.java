@@ -291,7 +291,7 @@ public final class VerifyCodec {
 
   private static List<String> readDroppedColumns(WireReader in) throws MalformedMessageException {
     var columns = new ArrayList<String>();
-    int count = in.remaining() == 0 ? 0 : in.count(Integer.MAX_VALUE, 2, "dropped columns");
+    int count = in.remaining() == 0 ? 0 : in.count(Integer.MAX_VALUE, 1, "dropped columns");
     while (columns.size() < count) {
       columns.add(readText(in, WireFormat.NAME_BYTES_MAX));
     }
@@ -380,8 +380,7 @@ public final class VerifyCodec {
 
   /// Replaces control characters, because the text ends up in logs and terminals.
   private static String readText(WireReader in, int bytesMax) throws MalformedMessageException {
-    return new String(in.lengthAndBytes(bytesMax, "text bytes"), StandardCharsets.UTF_8)
-        .replaceAll("\\p{Cc}", " ");
+    return in.text(bytesMax, "text bytes").replaceAll("\\p{Cc}", " ");
   }
 
   private static int readPositive(WireReader in, int max, String field)

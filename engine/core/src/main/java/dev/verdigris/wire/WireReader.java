@@ -4,6 +4,7 @@ import dev.verdigris.model.MalformedMessageException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// Reads an untrusted frame. It allocates memory only after checking that the corresponding bytes
@@ -124,6 +125,17 @@ final class WireReader {
 
   byte[] lengthAndBytes(int max, String field) throws MalformedMessageException {
     return raw(count(max, 1, field), field);
+  }
+
+  /// Reads a length and that much UTF-8. Invalid bytes are rejected, because their replacement
+  /// characters would be longer, and the text could then exceed its limit when it is sent on.
+  String text(int bytesMax, String field) throws MalformedMessageException {
+    byte[] utf8 = lengthAndBytes(bytesMax, field);
+    var text = new String(utf8, StandardCharsets.UTF_8);
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8)) {
+      throw new MalformedMessageException("invalid UTF-8 in " + field);
+    }
+    return text;
   }
 
   /// Enters a length-prefixed section. Pass the result to [#leaveSection].

@@ -151,6 +151,20 @@ class VerifyCodecTest {
   }
 
   @Test
+  void droppedColumnWithEmptyNameIsDecoded() throws MalformedMessageException {
+    var rows = new VerifyResponse.Rows(MergedVersions.NONE, 1, List.of(), List.of(""), 0);
+    assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(rows)))
+        .isEqualTo(new Decoded.Known<>(rows, 0));
+  }
+
+  @Test
+  void textThatIsNotUtf8IsMalformed() {
+    assertThatThrownBy(() -> VerifyCodec.decodeResponse(new byte[] {31, 0, 0, 1, (byte) 0xaf}))
+        .isInstanceOf(MalformedMessageException.class)
+        .hasMessageContaining("invalid UTF-8");
+  }
+
+  @Test
   void syncResponseAndNewerOperationAreUnknown() throws MalformedMessageException {
     assertThat(
             VerifyCodec.decodeResponse(SyncCodec.encode(new SyncMessage.Equal(new Timestamp(1)))))
