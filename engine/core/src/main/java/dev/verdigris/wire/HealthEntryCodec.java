@@ -174,7 +174,6 @@ final class HealthEntryCodec {
   }
 
   static String readText(WireReader in) throws MalformedMessageException {
-    return new String(
-        in.lengthAndBytes(HealthEntry.TEXT_BYTES_MAX, "text"), StandardCharsets.UTF_8);
+    return in.text(HealthEntry.TEXT_BYTES_MAX, "text");
   }
 }

@@ -178,6 +178,16 @@ class HealthCodecTest {
   }
 
   @Test
+  void idThatIsNotUtf8IsMalformed() {
+    byte[] encoded = HealthCodec.encode(packetOf(new HealthEntry.Unchecked("w", true)));
+    encoded[encoded.length - 2] = (byte) 0xaf;
+
+    assertThatThrownBy(() -> HealthCodec.decode(encoded))
+        .isInstanceOf(MalformedMessageException.class)
+        .hasMessageContaining("invalid UTF-8");
+  }
+
+  @Test
   void instanceIdThatLeavesNoSpaceForAReservedPrefixIsMalformed() {
     var out = new WireWriter(64, WireFormat.DATAGRAM_BYTES_MAX);
     HealthEntryCodec.write(out, new HealthEntry.Restart("w".repeat(HealthEntry.TEXT_BYTES_MAX), 0));
