@@ -49,6 +49,7 @@
     <module>sim</module>
     <module>testing/sim</module>
     <module>testing/bench</module>
+    <module>testing/fuzz</module>
     <module>testing/junit</module>
     <module>testing/documentation</module>
     <module>testing/architecture</module>
