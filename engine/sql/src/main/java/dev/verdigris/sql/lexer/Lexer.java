@@ -7,6 +7,9 @@ import java.util.List;
 ///
 /// Sources: SQLite's `tokenize.c`.
 public class Lexer {
+  /// SQLite skips this character only after other whitespace.
+  private static final char VERTICAL_TAB = 0x0b;
+
   public final String sql;
   private int start;
   public int at;
@@ -84,7 +87,11 @@ public class Lexer {
   private void skipSpace() {
     while (at < sql.length()) {
       char c = sql.charAt(at);
-      if (isSpace(c) || c == '\uFEFF') {
+      if (isSpace(c)) {
+        do {
+          at++;
+        } while (isSpace(peek(0)) || peek(0) == VERTICAL_TAB);
+      } else if (c == '\uFEFF') {
         at++;
       } else if (c == '-' && peek(1) == '-') {
         int end = sql.indexOf('\n', at);

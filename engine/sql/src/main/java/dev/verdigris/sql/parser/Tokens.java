@@ -285,14 +285,17 @@ final class Tokens {
   /// @param text the parameter token, such as `?`, `?7` or `:name`
   int parameterNumber(String text, int start) {
     int number = parameterCount + 1;
-    if (text.length() > 1 && (text.charAt(0) == '?' || numbered)) {
+    // `numbered` says nothing about the parameters after a semicolon in a trigger's body.
+    boolean hasNumber =
+        text.length() > 1 && (text.charAt(0) == '?' || numbered && isNumbered(text));
+    if (hasNumber) {
       number = text.length() > 9 ? 0 : Integer.parseInt(text.substring(1));
     } else if (text.length() > 1) {
       number = parameters.computeIfAbsent(text, _ -> parameterCount + 1);
     }
     if (number < 1 || number > Sql.PARAMETERS_MAX) {
       deferError(
-          text.length() > 1 && (text.charAt(0) == '?' || numbered)
+          hasNumber
               ? "variable number must be between ?1 and ?" + Sql.PARAMETERS_MAX
               : "too many SQL variables",
           start);

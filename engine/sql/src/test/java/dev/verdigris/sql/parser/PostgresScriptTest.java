@@ -199,6 +199,12 @@ class PostgresScriptTest {
   }
 
   @Test
+  void namedParameterInLaterStatementOfTriggerIsNotReadAsNumber() {
+    String trigger = "CREATE TRIGGER r AFTER DELETE ON t BEGIN SELECT 1; SELECT $name; END";
+    assertThat(script(trigger).command().sql()).startsWith("CREATE TRIGGER r");
+  }
+
+  @Test
   void readsOtherStatementsTokenByToken() {
     var script = script("LOCK public.A, \"S\".b IN -5 int[] x = $1; END");
     assertThat(script.word(0)).isEqualTo("LOCK");
