@@ -100,7 +100,10 @@ final class Routes extends ChannelDuplexHandler {
     if (route != null && packet.content().isReadable()) {
       route.onSend(packet.content());
       if (!route.sendsOverUdp()) {
-        packet.content().clear(); // the socket skips it, and completes the promise in order
+        packet.release();
+        // Not at once, because QUIC may continue to send when the promise completes.
+        ctx.executor().execute(promise::trySuccess);
+        return;
       }
     }
     ctx.write(packet, promise);
