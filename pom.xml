@@ -93,7 +93,8 @@
     <protobuf.version>4.37.1</protobuf.version>
     <re2j.version>1.9</re2j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
+    <!-- SQLite 3.55 converts -0.0 and -2^63 differently, so nodes with different versions would store different rows. -->
+    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <tomlj.version>2.2.0</tomlj.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
 
