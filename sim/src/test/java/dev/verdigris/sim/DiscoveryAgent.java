@@ -247,6 +247,11 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   }
 
   @Override
+  public Duration sinceCatchUpBegan() {
+    return Duration.ZERO; // discovery asks when it starts, which is together with the process
+  }
+
+  @Override
   public boolean isReady() {
     return hasStoppedWaiting || isCaughtUp();
   }

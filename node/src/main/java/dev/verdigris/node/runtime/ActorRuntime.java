@@ -276,6 +276,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
     var retired = new RetiredDatabases(settings.storage().database());
     catchUp.whenCaughtUp(
         () -> retired.mergeInto(store(), batch -> DirectMerge.run(store(), inbox, batch)));
+    catchUp.markBegun();
     loop.start();
     resources.add(
         "event loop",

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 public final class CatchUpStatus {
   private final Milestone ready = new Milestone();
   private final Milestone caughtUp = new Milestone();
+  private volatile long begunNanos = System.nanoTime();
 
   private static final class Milestone {
     private final CountDownLatch reached = new CountDownLatch(1);
@@ -41,6 +42,16 @@ public final class CatchUpStatus {
   /// Returns whether the node has applied everything that its peers had when it met them.
   public boolean isCaughtUp() {
     return caughtUp.isReached();
+  }
+
+  /// Records that the node starts to contact its peers.
+  public void markBegun() {
+    begunNanos = System.nanoTime();
+  }
+
+  /// Returns the time since [#markBegun].
+  public Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - begunNanos);
   }
 
   /// Runs `action` once, on a new virtual thread, as soon as [#isReady] is true. It never runs if

@@ -7,6 +7,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -54,6 +55,10 @@ public interface Environment {
 
   /// Returns whether this node has applied everything that its peers had when it met them.
   boolean isCaughtUp();
+
+  /// Returns the time since this node began to catch up. On a busy host, that is long before
+  /// discovery starts.
+  Duration sinceCatchUpBegan();
 
   /// Returns whether this node is caught up, or has stopped waiting for peers.
   boolean isReady();

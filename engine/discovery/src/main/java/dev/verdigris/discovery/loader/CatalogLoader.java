@@ -135,7 +135,10 @@ public final class CatalogLoader implements AutoCloseable {
         });
     node.followCatchUp(wakeForMembers);
     worker.repeat(POLL_INTERVAL, wakeForMembers);
-    var _ = worker.schedule(CATCH_UP_WAIT_MAX, this::stopWaitingToCatchUp);
+    Duration remaining = CATCH_UP_WAIT_MAX.minus(node.sinceCatchUpBegan());
+    var _ =
+        worker.schedule(
+            remaining.isNegative() ? Duration.ZERO : remaining, this::stopWaitingToCatchUp);
   }
 
   private void stopWaitingToCatchUp() {

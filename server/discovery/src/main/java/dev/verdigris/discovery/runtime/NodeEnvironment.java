@@ -15,6 +15,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -101,6 +102,11 @@ record NodeEnvironment(NodeContext node, CatalogStore store, Probes probes, BugR
   @Override
   public boolean isCaughtUp() {
     return node.catchUp().isCaughtUp();
+  }
+
+  @Override
+  public Duration sinceCatchUpBegan() {
+    return node.catchUp().elapsed();
   }
 
   @Override
