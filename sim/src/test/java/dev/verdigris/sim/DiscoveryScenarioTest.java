@@ -6,6 +6,7 @@ import dev.verdigris.discovery.definition.Definitions;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.sim.DiscoveryInstance.Kind;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripts the cases in which the product promises more than [DiscoveryOracle] demands, or which
 /// random faults rarely produce. The oracle watches these runs too.
@@ -366,6 +368,19 @@ class DiscoveryScenarioTest {
     cluster.world.send(owner.machine, mute.machine.address, refutation, 0);
 
     assertAnswersStay(15, List.of(mute), web, false);
+  }
+
+  /// The node's probes are nine seconds apart by then, so the cases differ in their phase.
+  @ParameterizedTest
+  @ValueSource(ints = {51, 54, 57})
+  void nodeThatCannotSendLeavesOutTheInstancesOfAnOwnerThatRejoins(int secondsBeforeRejoin) {
+    DiscoveryHost mute = hosts.getFirst();
+    cluster.cut(List.of(mute), hostsExcept(mute), false, true);
+    observe(secondsBeforeRejoin); // the owner is down
+
+    Objects.requireNonNull(owner.agent).process.handle(new Input.Rejoin());
+
+    assertAnswersStay(30, List.of(mute), web, false);
   }
 
   /// The other node restarts first, because one that has seen the outage begin has dropped the

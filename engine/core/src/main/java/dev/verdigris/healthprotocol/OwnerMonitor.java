@@ -151,6 +151,9 @@ final class OwnerMonitor {
     owner.identity = member;
     owner.isSuspected = false;
     owner.hasLeft = false;
+    if (isolation.isCutOffFrom(owner.actor)) {
+      localProber.watch(member); // a node that cannot send may still hear the owner rejoin
+    }
     isolation.removeLost(owner.actor);
     if (owner.outage != null && owner.outage.returnedAt == null) {
       owner.outage.returnedAt = now;
@@ -415,8 +418,8 @@ final class OwnerMonitor {
     }
     boolean isAnyUnconfirmed = tested.stream().anyMatch(id -> !localProber.isReachable(actor, id));
     // The probers answer for an owner that is down, unless this node has a problem of its own.
-    if ((isDown && (isolation.isCutOffFrom(actor) || !isAnyUnconfirmed))
-        || (tested.isEmpty() && ring.find(actor) == null)
+    if ((isDown && isolation.isCutOffFrom(actor))
+        || (ring.find(actor) == null && !isAnyUnconfirmed)
         || !directory.isOwner(actor)) {
       localProber.unwatch(actor, now);
       return;
