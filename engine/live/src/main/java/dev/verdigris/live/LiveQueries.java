@@ -405,13 +405,13 @@ public final class LiveQueries implements AutoCloseable {
   ///
   /// @param mayBeMemoryCopy whether the copy may have been made while this process was running
   /// @throws SubscriptionRejectedException if live queries have stopped
-  public void suspendAfterFork(boolean mayBeMemoryCopy) {
+  public void revokeAfterFork(boolean mayBeMemoryCopy) {
     Session current = session;
     call(
         current,
         engine -> {
           for (LiveQuery query : current.registry.all()) {
-            engine.subscriptionIds().suspendAfterFork(query, mayBeMemoryCopy);
+            engine.subscriptionIds().revokeAfterFork(query, mayBeMemoryCopy);
           }
           return true;
         });

@@ -6,11 +6,9 @@ import dev.verdigris.memory.MemoryAccount;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.StatementOrigin;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +46,7 @@ final class LiveQuery {
   private volatile boolean hasUnpublishedMoves;
 
   private final SequencedMap<UUID, Long> subscriptionIds = LinkedHashMap.newLinkedHashMap(1);
-  private final Map<UUID, Long> liftedSuspensions = new HashMap<>();
+  private @Nullable UUID issuedId;
   private boolean isDurable;
   private List<SqlValue> routingValues = List.of();
   private long lastRow;
@@ -218,9 +216,13 @@ final class LiveQuery {
     return subscriptionIds;
   }
 
-  /// Returns the IDs that clients have reactivated, each with the change at which it was suspended.
-  Map<UUID, Long> liftedSuspensions() {
-    return liftedSuspensions;
+  /// Returns whether this is the latest ID that was issued since the query was created or loaded.
+  boolean isIssuedSinceStart(UUID subscription) {
+    return subscription.equals(issuedId);
+  }
+
+  void markIssued(UUID subscription) {
+    issuedId = subscription;
   }
 
   void addSubscriptionId(UUID newest, long suspendedAt) {

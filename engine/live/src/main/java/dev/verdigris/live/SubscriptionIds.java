@@ -19,7 +19,7 @@ import java.util.UUID;
 /// suspended ID, because their resumes would look like those of a client with lost changes.
 ///
 /// Clients that share an ID cannot be told apart, so one can reactivate it for another that has lost
-/// changes. The reactivation is therefore [undone][#suspendAfterFork] if peers reveal an older image.
+/// changes. The IDs from earlier starts are therefore [revoked][#revokeAfterFork] if peers reveal an older image.
 final class SubscriptionIds {
   private static final System.Logger LOG = System.getLogger(SubscriptionIds.class.getName());
 
@@ -28,6 +28,10 @@ final class SubscriptionIds {
 
   /// The value of an ID in [LiveQuery#subscriptionIds] while it is not suspended.
   static final long ACTIVE = Long.MAX_VALUE;
+
+  /// The value of an ID that no client may use. It is kept until it [expires][#expire], so that its
+  /// clients cannot resume by the query's text either.
+  private static final long REVOKED = -1;
 
   private final ResultWriter results;
   private final QueryRegistry registry;
@@ -65,6 +69,7 @@ final class SubscriptionIds {
   /// Stores the first ID of a new query.
   void create(LiveQuery query) {
     add(query, query.id(), ACTIVE);
+    query.markIssued(query.id());
   }
 
   /// Admits a subscriber that has sent the text of the query.
@@ -91,7 +96,7 @@ final class SubscriptionIds {
   /// @return that ID, or nothing if it is no longer valid or the subscriber has received a lost change
   Optional<UUID> admitById(LiveQuery query, UUID id, Start start) {
     Long suspendedAt = query.subscriptionIds().get(id);
-    if (suspendedAt == null || !registry.contains(query)) {
+    if (suspendedAt == null || suspendedAt == REVOKED || !registry.contains(query)) {
       return Optional.empty();
     }
     if (start.after() > suspendedAt) {
@@ -102,10 +107,7 @@ final class SubscriptionIds {
           id,
           Long.toString(start.after()),
           suspendedAt.toString());
-      if (id.equals(query.subscriptionId())) {
-        issue(query);
-      }
-      remove(query, id);
+      setLimit(query, id, REVOKED);
       return Optional.empty();
     }
     if (start.after() > query.lastChange()) {
@@ -124,7 +126,7 @@ final class SubscriptionIds {
         .run();
   }
 
-  /// Removes the suspended IDs of a query, except for its newest ID.
+  /// Removes the suspended and revoked IDs of a query, except for its newest ID.
   void expire(LiveQuery query) {
     SequencedMap<UUID, Long> ids = query.subscriptionIds();
     if (ids.size() > 1) {
@@ -136,25 +138,20 @@ final class SubscriptionIds {
     }
   }
 
-  /// Suspends the IDs of a query under which clients may have received another copy's changes.
+  /// Revokes the IDs of a query under which clients may have received another copy's changes.
   ///
-  /// @param mayBeMemoryCopy whether the copy may have been made while this process was running. That
-  ///     also affects the IDs that it has issued itself, from an unknown change on.
-  void suspendAfterFork(LiveQuery query, boolean mayBeMemoryCopy) {
+  /// @param mayBeMemoryCopy whether the copy may have been made while this process was running, which
+  ///     also affects the ID that it has issued itself
+  void revokeAfterFork(LiveQuery query, boolean mayBeMemoryCopy) {
     for (UUID id : List.copyOf(query.subscriptionIds().keySet())) {
-      Long limit = query.liftedSuspensions().remove(id);
-      if (limit != null) {
-        setLimit(query, id, limit);
-      } else if (mayBeMemoryCopy && Objects.equals(query.subscriptionIds().get(id), ACTIVE)) {
-        setLimit(query, id, 0);
+      if (mayBeMemoryCopy || !query.isIssuedSinceStart(id)) {
+        setLimit(query, id, REVOKED);
       }
     }
   }
 
   private void activate(LiveQuery query, UUID id) {
-    long limit = Objects.requireNonNull(query.subscriptionIds().get(id));
-    if (limit != ACTIVE) {
-      query.liftedSuspensions().put(id, limit);
+    if (!Objects.equals(query.subscriptionIds().get(id), ACTIVE)) {
       setLimit(query, id, ACTIVE);
     }
   }
@@ -169,7 +166,9 @@ final class SubscriptionIds {
   }
 
   private void issue(LiveQuery query) {
-    add(query, UUID.randomUUID(), ACTIVE);
+    UUID id = UUID.randomUUID();
+    add(query, id, ACTIVE);
+    query.markIssued(id);
     SequencedMap<UUID, Long> ids = query.subscriptionIds();
     if (ids.size() > PER_QUERY_MAX) {
       remove(query, Collections.min(ids.entrySet(), Map.Entry.comparingByValue()).getKey());
@@ -194,7 +193,6 @@ final class SubscriptionIds {
   private void remove(LiveQuery query, UUID id) {
     results.write("DELETE FROM subscription WHERE uuid = ?1").bindText(1, id.toString()).run();
     query.subscriptionIds().remove(id);
-    query.liftedSuspensions().remove(id);
     registry.removeId(id);
   }
 }

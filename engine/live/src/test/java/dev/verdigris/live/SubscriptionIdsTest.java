@@ -145,7 +145,7 @@ class SubscriptionIdsTest {
     UUID fresh = node.subscribe(ALL).subscription().id();
     assertThat(resumes(id, 1)).isTrue();
 
-    node.live().suspendAfterFork(false);
+    node.live().revokeAfterFork(false);
     restart();
 
     assertThat(resumes(id, 3)).isFalse();
@@ -153,20 +153,28 @@ class SubscriptionIdsTest {
   }
 
   @Test
-  void forkKeepsClientThatHasReceivedNothingSinceTheImage() {
-    assertThat(resumes(id, 1)).isTrue();
-
-    node.live().suspendAfterFork(false);
+  void noClientReactivatesAnIdAfterAFork() {
+    node.live().revokeAfterFork(false);
     restart();
 
-    assertThat(resumes(id, 1)).isTrue();
+    assertThat(resumes(id, 1)).isFalse();
+    assertThat(resumes(id, 3)).isFalse();
+  }
+
+  @Test
+  void clientOfARevokedIdCannotResumeByText() {
+    assertThat(resumes(id, 3)).isFalse();
+    node.subscribe(ALL);
+
+    assertThatThrownBy(() -> resumeByText(new Start.After(3)))
+        .hasMessageContaining("subscribe again");
   }
 
   @Test
   void forkOfMemoryCopyAlsoRejectsIdsThatTheProcessHasIssued() {
     UUID fresh = node.subscribe(ALL).subscription().id();
 
-    node.live().suspendAfterFork(true);
+    node.live().revokeAfterFork(true);
     restart();
 
     assertThat(resumes(fresh, 4)).isFalse();

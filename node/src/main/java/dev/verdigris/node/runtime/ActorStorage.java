@@ -67,7 +67,7 @@ record ActorStorage(
         "subscriptions after a fork",
         () -> {
           if (resets.termination().isForked()) {
-            liveQueries.suspendAfterFork(clock.pauses().hasPaused());
+            liveQueries.revokeAfterFork(clock.pauses().hasPaused());
           }
         });
     return new ActorStorage(store, publisher, schema, liveQueries, initialHead);
