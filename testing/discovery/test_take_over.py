@@ -206,7 +206,8 @@ def test_cluster_moves_and_one_host_returns_without_a_wrong_answer(directory: Pa
 
         assert sorted(observer.wrong_answers) == []
         print(f"longest silence: {observer.longest_silence}")
-        assert observer.longest_silence[0] <= 1, observer.longest_silence
+        # A resolver's timeout. A tighter bound would measure how fast Consul starts on a busy host.
+        assert observer.longest_silence[0] <= 5, observer.longest_silence
         assert "repair" in c.call("health/checks/drained").text
         backend.health = 500
         await_equal(lambda: resolve(a.ip, DNS_PORT, "site.service.consul"), [])
