@@ -40,6 +40,7 @@ final class CloseCode {
     return "the peer aborted the handshake: "
         + switch (alert) {
           case 42, 46, 80 -> "it rejected this node's certificate; see its log for the reason";
+          case 44 -> "it rejected this node's certificate as revoked";
           case 45 -> "this node's certificate has expired";
           case 48 -> "it does not trust the CA of this node's certificate";
           case 116 -> "it requires a client certificate; set gossip.tls.client";

@@ -223,6 +223,12 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
                 + established
                 + " reason="
                 + cause);
+    if (!established) {
+      // After a queued handshake step has failed, QUIC sends the TLS alert only with its next
+      // event.
+      // It cannot send from within this call.
+      ctx.executor().execute(ctx::close);
+    }
   }
 
   /// Applies the current CAs and revocation lists. A connection that is still in its handshake is

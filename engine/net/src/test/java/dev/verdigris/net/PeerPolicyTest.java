@@ -58,6 +58,23 @@ class PeerPolicyTest {
     assertCutOff(sender, receiver);
   }
 
+  /// Several dials, because a packet that happens to arrive after the validation also elicits the alert.
+  @Test
+  void tellsEveryRevokedDialerWhyItIsRejected() throws Exception {
+    int dialers = 12;
+    var receiver = nodes.start(revoking("a1"), received);
+    TlsIdentity revoked = node("a1", LOOPBACK);
+
+    for (int i = 0; i < dialers; i++) {
+      nodes.start(revoked, senderEvents).sendUni(receiver.localAddress(), bytes("hello"));
+    }
+
+    await().until(() -> senderEvents.unreachable.size() == dialers);
+    assertThat(senderEvents.unreachable)
+        .allSatisfy(
+            cause -> assertThat(cause.detail()).contains("rejected this node's certificate"));
+  }
+
   @Test
   void keepsTheConnectionsOfOtherNodesAfterARevocation() throws Exception {
     var receiver = nodes.start(Nodes.MUTUAL_TLS, received);
