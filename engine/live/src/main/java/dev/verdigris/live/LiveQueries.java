@@ -58,8 +58,11 @@ public final class LiveQueries implements AutoCloseable {
   /// How long a subscriber may wait for syncing to start.
   private static final Duration SYNC_WAIT_MAX = Duration.ofSeconds(30);
 
-  /// The interval at which it checks whether syncing has started.
-  private static final Duration SYNC_POLL = Duration.ofMillis(20);
+  /// How long a resuming subscriber may wait until the node notices the end of its previous stream.
+  private static final Duration STREAM_END_WAIT_MAX = Duration.ofSeconds(2);
+
+  /// The interval at which a subscriber checks the conditions of those two waits.
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /// The delay before live queries are reopened after a failure.
   static final Duration REOPEN_AFTER = Duration.ofSeconds(1);
@@ -240,7 +243,12 @@ public final class LiveQueries implements AutoCloseable {
         awaitAccepted(current, query, stream, start, isDisconnected);
         UUID id =
             query.isRestored()
-                ? admit(current, stream, ids -> ids.admitByText(query, start))
+                ? admit(
+                    current,
+                    stream,
+                    query.subscriptionId(),
+                    start,
+                    ids -> ids.admitByText(query, start, stream))
                 : query.id();
         if (id == null) {
           throw new SubscriptionRejectedException(
@@ -286,10 +294,22 @@ public final class LiveQueries implements AutoCloseable {
 
   /// Returns the subscription ID of a stream, once it is stored. If there is none, closes the stream
   /// and returns null.
+  ///
+  /// @param resumed the ID under which the subscriber would resume
   private static @Nullable UUID admit(
-      Session current, QueryStream stream, Function<SubscriptionIds, Optional<UUID>> admission) {
+      Session current,
+      QueryStream stream,
+      UUID resumed,
+      Start start,
+      Function<SubscriptionIds, Optional<UUID>> admission) {
     UUID id = null;
     try {
+      Deadline deadline = Deadline.after(STREAM_END_WAIT_MAX);
+      while (start.after() > 0
+          && call(current, engine -> engine.subscriptionIds().needsEndedStream(resumed, start))
+          && !deadline.hasPassed()) {
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
       id = call(current, engine -> admission.apply(engine.subscriptionIds())).orElse(null);
       return id;
     } finally {
@@ -363,7 +383,8 @@ public final class LiveQueries implements AutoCloseable {
     boolean isAdmitted =
         current.registry.addSubscriber(query, stream)
             && (!query.isRestored()
-                || admit(current, stream, ids -> ids.admitById(query, id, start)) != null);
+                || admit(current, stream, id, start, ids -> ids.admitById(query, id, start, stream))
+                    != null);
     return isAdmitted ? new Subscription(id, query.hash(), stream, query::columns) : null;
   }
 
@@ -395,7 +416,7 @@ public final class LiveQueries implements AutoCloseable {
       if (shouldStop.getAsBoolean() || deadline.hasPassed()) {
         throw unavailable();
       }
-      LockSupport.parkNanos(SYNC_POLL.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     query.markSynced(id);
   }

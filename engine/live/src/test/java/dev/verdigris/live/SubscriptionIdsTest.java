@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,12 +68,22 @@ class SubscriptionIdsTest {
     node = new LiveNode(image, 1);
   }
 
+  /// Resumes, reads what is available, and disconnects.
   private boolean resumes(UUID subscription, long after) {
-    return node.live().subscribeExisting(subscription, new Start.After(after)) != null;
+    Subscription resumed = node.live().subscribeExisting(subscription, new Start.After(after));
+    if (resumed != null) {
+      try (var subscriber = node.new Subscriber(resumed)) {
+        subscriber.lines();
+      }
+    }
+    return resumed != null;
   }
 
   private Subscription resumeByText(Start start) {
-    return node.subscribe(ALL, Statement::expandedSql, start).subscription();
+    try (var subscriber = node.subscribe(ALL, Statement::expandedSql, start)) {
+      subscriber.lines();
+      return subscriber.subscription();
+    }
   }
 
   @Test
@@ -109,7 +121,9 @@ class SubscriptionIdsTest {
   void clientAtStoredChangeResumesRepeatedlyBesideNewSubscriber() {
     node.subscribe(ALL);
 
-    assertThat(node.subscribeExisting(id, new Start.After(1)).lines()).hasSize(3);
+    try (var subscriber = node.subscribeExisting(id, new Start.After(1))) {
+      assertThat(subscriber.lines()).hasSize(3);
+    }
     assertThat(resumes(id, 3)).isTrue();
     restart();
     assertThat(resumes(id, 4)).isTrue();
@@ -137,6 +151,87 @@ class SubscriptionIdsTest {
     assertThat(resumes(id, 1)).isTrue();
 
     assertThat(resumes(id, 5)).isFalse();
+    assertThat(resumes(id, 4)).isTrue();
+  }
+
+  @Test
+  void rejectsLostChangeUnderAnIdThatAnotherClientHasReactivated() {
+    var lagging = node.subscribeExisting(id, new Start.After(1));
+    assertThat(lagging.lines()).hasSize(3);
+
+    assertThat(resumes(id, 3)).isFalse();
+    assertThatThrownBy(() -> resumeByText(new Start.After(3)))
+        .hasMessageContaining("subscribe again");
+
+    node.write("INSERT INTO tests VALUES (7, 'new')");
+    assertThat(lagging.lines()).singleElement().asString().startsWith("{\"change\"");
+  }
+
+  @Test
+  void streamThatEndedEarlierDoesNotAdmitALaterChange() {
+    node.subscribeExisting(id, new Start.After(1)).close();
+
+    assertThat(resumes(id, 3)).isFalse();
+  }
+
+  @Test
+  void clientThatTookAnothersPlaceGetsAnErrorWhenTheOtherReturns() {
+    assertThat(resumes(id, 1)).isTrue();
+    var withLostChanges = node.subscribeExisting(id, new Start.After(3));
+    withLostChanges.lines();
+    var woken = new AtomicBoolean();
+    assertThat(withLostChanges.events().tryNext(() -> woken.set(true))).isNull();
+
+    assertThat(resumes(id, 4)).isFalse();
+
+    assertThat(woken).isTrue();
+    assertThat(withLostChanges.events().tryNext(() -> {})).isSameAs(EventStream.WOULD_BLOCK);
+    assertThat(withLostChanges.lines()).singleElement().asString().contains("subscribe again");
+    assertThat(withLostChanges.events().failure()).isEqualTo(EventStream.Failure.CHANGES_LOST);
+    assertThat(resumes(id, 4)).isFalse();
+  }
+
+  @Test
+  void resumeWaitsForTheEndOfThePreviousStream() throws Exception {
+    var previous = node.subscribeExisting(id, new Start.After(1));
+    previous.lines();
+    var resumed = new FutureTask<>(() -> resumes(id, 4));
+    Thread client = Thread.ofPlatform().start(resumed);
+    LiveNode.await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> client.getState() == Thread.State.TIMED_WAITING);
+
+    previous.close();
+
+    assertThat(resumed.get()).isTrue();
+  }
+
+  @Test
+  void clientsThatShareAnIdEachResumeRepeatedly() {
+    var first = node.subscribeExisting(id, new Start.After(1));
+    var second = node.subscribe(ALL);
+    first.lines();
+    second.lines();
+    second.close();
+    node.write("INSERT INTO tests VALUES (7, 'new')");
+    first.lines();
+    first.close();
+
+    second = node.subscribeExisting(id, new Start.After(4));
+    first = node.subscribeExisting(id, new Start.After(5));
+    first.close();
+
+    assertThat(second.lines()).hasSize(1);
+    assertThat(resumes(id, 5)).isTrue();
+  }
+
+  @Test
+  void streamsAreNoLongerCountedWhenTheEarlierIdsExpire() {
+    node.subscribeExisting(id, new Start.After(1)).lines();
+
+    node.advanceClock(LiveConfig.IDLE_TIMEOUT_DEFAULT);
+    node.live().awaitPublished();
+
     assertThat(resumes(id, 4)).isTrue();
   }
 
