@@ -157,11 +157,18 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
 
   private static Config config(Path directory, String name, Ports ports, String more)
       throws IOException {
-    Path schema =
+    Path schema = Files.createDirectories(directory.resolve("schema"));
+    Files.writeString(
+        schema.resolve("t.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
+    Path service =
         Files.writeString(
-            directory.resolve(name + ".sql"),
-            "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
-    return Config.parse(
+            directory.resolve(name + ".json"),
+            """
+            {"service": {"name": "api", "port": %1$d, "check":
+              {"http": "http://127.0.0.1:%1$d/v1/status/leader", "interval": "1s"}}}
+            """
+                .formatted(ports.consulApi()));
+    String text =
         """
         db.path = "%1$s/%2$s.db"
         db.schema_paths = ["%3$s"]
@@ -178,10 +185,10 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
         discovery.node_name = "n%2$s"
         discovery.consul_api_addr = "127.0.0.1:%5$d"
         discovery.dns_addr = "127.0.0.1:%6$d"
+        discovery.service_paths = ["%7$s"]
         """
-            .formatted(directory, name, schema, more, ports.consulApi(), ports.dns()),
-        "training",
-        Map.of());
+            .formatted(directory, name, schema, more, ports.consulApi(), ports.dns(), service);
+    return Config.load(Files.writeString(directory.resolve(name + ".toml"), text), Map.of());
   }
 
   private void runWorkload(VerdigrisClient first, VerdigrisClient second, PrintWriter out)

@@ -27,6 +27,9 @@ public final class Certificates implements AutoCloseable {
 
   public static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
+  /// Keeps the check of the node's own chain, which only logs, from competing with the start.
+  private static final Duration FIRST_CHECK_DELAY = Duration.ofSeconds(3);
+
   private final CertificateReloader reloader;
   private final Consumer<TlsIdentity> listener;
   private final InetAddress advertised;
@@ -58,7 +61,8 @@ public final class Certificates implements AutoCloseable {
     reloader = new CertificateReloader(scheduler, "gossip.tls");
     reloader.watch(new FileWatcher(paths(files)), () -> load(files));
     checks =
-        scheduler.repeat("certificate-check", Duration.ZERO, WARNING_INTERVAL, this::logProblems);
+        scheduler.repeat(
+            "certificate-check", FIRST_CHECK_DELAY, WARNING_INTERVAL, this::logProblems);
   }
 
   static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
