@@ -59,7 +59,8 @@ public final class LiveQueries implements AutoCloseable {
   private static final Duration SYNC_WAIT_MAX = Duration.ofSeconds(30);
 
   /// How long a resuming subscriber may wait until the node notices the end of its previous stream.
-  private static final Duration STREAM_END_WAIT_MAX = Duration.ofSeconds(2);
+  /// That takes seconds for an idle HTTP/1.1 stream, whose client may have closed only its own side.
+  private static final Duration STREAM_END_WAIT_MAX = Duration.ofSeconds(10);
 
   /// The interval at which a subscriber checks the conditions of those two waits.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -255,8 +256,8 @@ public final class LiveQueries implements AutoCloseable {
               Reason.NOT_FOUND,
               "change "
                   + start.after()
-                  + " may have been lost with an earlier state of the disk: subscribe again without"
-                  + " `from`");
+                  + " cannot be attributed to a subscription ID since the node has restarted:"
+                  + " resume by ID, or subscribe again without `from`");
         }
         return new Subscription(id, query.hash(), stream, query::columns);
       }
@@ -292,11 +293,17 @@ public final class LiveQueries implements AutoCloseable {
     return query;
   }
 
+  private sealed interface Decision {
+    record Postponed() implements Decision {}
+
+    record Final(Optional<UUID> id) implements Decision {}
+  }
+
   /// Returns the subscription ID of a stream, once it is stored. If there is none, closes the stream
   /// and returns null.
   ///
   /// @param resumed the ID under which the subscriber would resume
-  private static @Nullable UUID admit(
+  private @Nullable UUID admit(
       Session current,
       QueryStream stream,
       UUID resumed,
@@ -304,14 +311,22 @@ public final class LiveQueries implements AutoCloseable {
       Function<SubscriptionIds, Optional<UUID>> admission) {
     UUID id = null;
     try {
-      Deadline deadline = Deadline.after(STREAM_END_WAIT_MAX);
-      while (start.after() > 0
-          && call(current, engine -> engine.subscriptionIds().needsEndedStream(resumed, start))
-          && !deadline.hasPassed()) {
+      long endNanos = config.nanoClock().getAsLong() + STREAM_END_WAIT_MAX.toNanos();
+      while (true) {
+        boolean mayWait = config.nanoClock().getAsLong() - endNanos < 0;
+        Decision decision =
+            call(
+                current,
+                engine ->
+                    mayWait && engine.subscriptionIds().needsEndedStream(resumed, start)
+                        ? new Decision.Postponed()
+                        : new Decision.Final(admission.apply(engine.subscriptionIds())));
+        if (decision instanceof Decision.Final(var admitted)) {
+          id = admitted.orElse(null);
+          return id;
+        }
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
-      id = call(current, engine -> admission.apply(engine.subscriptionIds())).orElse(null);
-      return id;
     } finally {
       if (id == null) {
         stream.close();

@@ -69,8 +69,8 @@ final class QueryStream extends EventChannel.Cursor {
         close();
         lines =
             EventJson.error(
-                "changes may have been lost with an earlier state of the disk: subscribe again"
-                    + " without `from`");
+                "a client of this subscription may have received changes that the disk has lost:"
+                    + " subscribe again without `from`");
       }
     } finally {
       readLock.unlock();

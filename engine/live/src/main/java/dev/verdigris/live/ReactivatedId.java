@@ -1,22 +1,14 @@
 package dev.verdigris.live;
 
-import java.util.TreeMap;
-
 /// A [subscription ID][SubscriptionIds] that a client has reactivated shortly after a start, while
 /// its other clients may still return. Thread-safe.
 ///
 /// A client that resumes after the limit has received either a change of this process or a lost one.
-/// In the first case it had a stream in this process. Each such resume therefore uses up one ended
-/// stream that had come as far.
+/// In the first case it had a stream in this process that passed the limit. Each such resume therefore
+/// uses up one of those streams that has ended.
 final class ReactivatedId {
-  /// The most positions of ended streams. At the limit, the lowest is forgotten.
-  private static final int POSITIONS_MAX = 1_024;
-
   private final long limit;
-
-  /// The number of ended streams by their last change.
-  private final TreeMap<Long, Integer> endedStreams = new TreeMap<>();
-
+  private long endedStreams;
   private boolean hasReplacedStream;
   private volatile boolean isRevoked;
 
@@ -27,28 +19,23 @@ final class ReactivatedId {
 
   synchronized void onStreamEnded(long lastChange) {
     if (lastChange > limit) {
-      endedStreams.merge(lastChange, 1, Integer::sum);
-      if (endedStreams.size() > POSITIONS_MAX) {
-        endedStreams.pollFirstEntry();
-      }
+      endedStreams++;
     }
   }
 
   /// Returns whether [#tryResume] would succeed now.
   synchronized boolean canResume(long after) {
-    return after <= limit || endedStreams.ceilingKey(after) != null;
+    return after <= limit || endedStreams > 0;
   }
 
   synchronized boolean tryResume(long after) {
-    if (after <= limit) {
-      return true;
-    }
-    Long position = endedStreams.ceilingKey(after);
-    if (position == null) {
+    if (!canResume(after)) {
       return false;
     }
-    endedStreams.computeIfPresent(position, (_, count) -> count == 1 ? null : count - 1);
-    hasReplacedStream = true;
+    if (after > limit) {
+      endedStreams--;
+      hasReplacedStream = true;
+    }
     return true;
   }
 

@@ -139,7 +139,7 @@ final class SubscriptionIds {
     }
     LOG.log(
         System.Logger.Level.WARNING,
-        "rejected a resume because no ended stream has sent that change since the start"
+        "rejected a resume because the node knows of no ended stream that it continues"
             + " subscription={0} from={1}",
         id,
         Long.toString(start.after()));

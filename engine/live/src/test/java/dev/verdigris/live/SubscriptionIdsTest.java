@@ -12,16 +12,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests resumes on a node without peers that starts from an older disk image. The image has change
 /// 1, and a client has since received changes 2 and 3.
+@Timeout(120)
 class SubscriptionIdsTest {
   private static final String ALL = "SELECT * FROM tests";
 
@@ -77,6 +80,20 @@ class SubscriptionIdsTest {
       }
     }
     return resumed != null;
+  }
+
+  /// Runs a resume that has to wait, and advances the clock until it gives up.
+  private <T> T afterWaiting(Callable<T> resume) throws Exception {
+    var task = new FutureTask<>(resume);
+    Thread.ofPlatform().start(task);
+    LiveNode.await()
+        .pollInterval(Duration.ofMillis(20))
+        .until(
+            () -> {
+              node.advanceClock(Duration.ofSeconds(1));
+              return task.isDone();
+            });
+    return task.get();
   }
 
   private Subscription resumeByText(Start start) {
@@ -155,12 +172,12 @@ class SubscriptionIdsTest {
   }
 
   @Test
-  void rejectsLostChangeUnderAnIdThatAnotherClientHasReactivated() {
+  void rejectsLostChangeUnderAnIdThatAnotherClientHasReactivated() throws Exception {
     var lagging = node.subscribeExisting(id, new Start.After(1));
     assertThat(lagging.lines()).hasSize(3);
 
-    assertThat(resumes(id, 3)).isFalse();
-    assertThatThrownBy(() -> resumeByText(new Start.After(3)))
+    assertThat(afterWaiting(() -> resumes(id, 3))).isFalse();
+    assertThatThrownBy(() -> afterWaiting(() -> resumeByText(new Start.After(3))))
         .hasMessageContaining("subscribe again");
 
     node.write("INSERT INTO tests VALUES (7, 'new')");
@@ -168,21 +185,21 @@ class SubscriptionIdsTest {
   }
 
   @Test
-  void streamThatEndedEarlierDoesNotAdmitALaterChange() {
+  void streamThatEndedAtTheStoredChangeAdmitsNoLaterResume() throws Exception {
     node.subscribeExisting(id, new Start.After(1)).close();
 
-    assertThat(resumes(id, 3)).isFalse();
+    assertThat(afterWaiting(() -> resumes(id, 3))).isFalse();
   }
 
   @Test
-  void clientThatTookAnothersPlaceGetsAnErrorWhenTheOtherReturns() {
+  void clientThatTookAnothersPlaceGetsAnErrorWhenTheOtherReturns() throws Exception {
     assertThat(resumes(id, 1)).isTrue();
     var withLostChanges = node.subscribeExisting(id, new Start.After(3));
     withLostChanges.lines();
     var woken = new AtomicBoolean();
     assertThat(withLostChanges.events().tryNext(() -> woken.set(true))).isNull();
 
-    assertThat(resumes(id, 4)).isFalse();
+    assertThat(afterWaiting(() -> resumes(id, 4))).isFalse();
 
     assertThat(woken).isTrue();
     assertThat(withLostChanges.events().tryNext(() -> {})).isSameAs(EventStream.WOULD_BLOCK);

@@ -32,7 +32,8 @@ final class ResumedEvents implements EventStream {
     if (!id.matches()) {
       return fromStart;
     }
-    // After a restart, the query may have given `fromStart` a newer ID.
+    // After a restart, the query may have given `fromStart` a newer ID. A client that resumes keeps
+    // its own, under which its streams are counted.
     UUID earlier = UUID.fromString(id.group(1));
     if (!live.isSameQuery(earlier, fromStart.id())) {
       return fromStart;
@@ -48,7 +49,7 @@ final class ResumedEvents implements EventStream {
     return resumed == null
         ? fromStart
         : new Subscription(
-            fromStart.id(),
+            earlier,
             resumed.hash(),
             new ResumedEvents(resumed.events(), fromStart.events()),
             resumed.columns());

@@ -259,7 +259,7 @@ final class SubscriptionHandler {
               ? subscription
               : ResumedEvents.resume(live, subscription, lastEventId, inBatches);
       exchange.streamEvents(
-          headers(subscription, heartbeat, exchange.head().acceptsEventStream(), inBatches),
+          headers(resumed, heartbeat, exchange.head().acceptsEventStream(), inBatches),
           FormattedEvents.of(resumed, format, exchange.head()),
           limits.stallTimeout(),
           heartbeat,

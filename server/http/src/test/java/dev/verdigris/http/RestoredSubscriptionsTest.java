@@ -71,13 +71,22 @@ class RestoredSubscriptionsTest {
   }
 
   @Test
-  void eventSourceResumesAtStoredChange() {
+  void eventSourceResumesAtStoredChangeAndKeepsItsId() {
     try (StreamClient stream = eventSource(1)) {
       assertThat(stream.next(3))
-          .containsExactly(
-              "event: change",
-              "data: [\"delete\",1,[1],2]",
-              "id: " + stream.header("corro-query-id") + ":2");
+          .containsExactly("event: change", "data: [\"delete\",1,[1],2]", "id: " + id + ":2");
+      assertThat(stream.header("corro-query-id")).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void clientResumesAtOnceAfterClosingAnIdleStream() {
+    try (var stream = StreamClient.get(node, "/v1/subscriptions/" + id + "?from=1")) {
+      stream.next(1);
+    }
+
+    try (var stream = StreamClient.get(node, "/v1/subscriptions/" + id + "?from=2")) {
+      assertThat(stream.header("corro-query-id")).isEqualTo(id);
     }
   }
 
