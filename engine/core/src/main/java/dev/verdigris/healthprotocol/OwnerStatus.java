@@ -37,7 +37,10 @@ public record OwnerStatus(Agent agent, Map<String, Verdict> exceptions) {
   }
 
   public OwnerStatus {
-    exceptions = Collections.unmodifiableMap(new LinkedHashMap<>(exceptions));
+    exceptions =
+        exceptions.isEmpty()
+            ? Collections.emptyMap()
+            : Collections.unmodifiableMap(new LinkedHashMap<>(exceptions));
   }
 
   public Verdict verdictOf(String instance) {

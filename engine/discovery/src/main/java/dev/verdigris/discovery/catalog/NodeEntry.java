@@ -25,10 +25,14 @@ import org.jspecify.annotations.Nullable;
 /// volatile fields and `instances`.
 final class NodeEntry {
   private static final String LIVENESS_NAME = "Serf Health Status";
+  private static final Check ALIVE_CHECK =
+      livenessCheck(Status.PASSING, "Agent alive and reachable");
 
   final String name;
-  final Map<String, Service> services = new HashMap<>();
-  final Map<String, Check> checks = new HashMap<>();
+
+  // The maps start small, because a large cluster has thousands of entries with few instances each.
+  final Map<String, Service> services = HashMap.newHashMap(1);
+  final Map<String, Check> checks = HashMap.newHashMap(1);
   final AnnouncedChanges announced = new AnnouncedChanges();
   final Set<String> remotelyProbed = new HashSet<>();
 
@@ -46,7 +50,7 @@ final class NodeEntry {
   volatile long index;
 
   /// The checks by instance ID, ordered by their own ID. The node's checks have the empty ID.
-  private final Map<String, List<Check>> checksByService = new HashMap<>();
+  private final Map<String, List<Check>> checksByService = HashMap.newHashMap(1);
 
   NodeEntry(String name) {
     this.name = name;
@@ -122,7 +126,7 @@ final class NodeEntry {
   /// The name and the first two outputs are Consul's, because clients display and match them.
   private @Nullable Check livenessCheck() {
     return switch (liveness) {
-      case ALIVE -> livenessCheck(Status.PASSING, "Agent alive and reachable");
+      case ALIVE -> ALIVE_CHECK;
       case FAILED -> livenessCheck(Status.CRITICAL, "Agent not live or unreachable");
       case UNSUPERVISED ->
           livenessCheck(
