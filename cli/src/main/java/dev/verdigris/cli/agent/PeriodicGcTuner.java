@@ -1,6 +1,7 @@
 package dev.verdigris.cli.agent;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class PeriodicGcTuner {
     this.setInterval = setInterval;
   }
 
-  /// Tunes this JVM until it exits.
+  /// Tunes this JVM until it exits, also with a [FreeHeapTuner].
   static void start() {
     Thread.ofVirtual().name("periodic-gc-tuner").start(PeriodicGcTuner::run);
   }
@@ -49,8 +50,17 @@ final class PeriodicGcTuner {
       }
       jvm.setVMOption(OPTION, millis(FREQUENT));
       var tuner = new PeriodicGcTuner(interval -> jvm.setVMOption(OPTION, millis(interval)));
+      var freeHeap =
+          new FreeHeapTuner(
+              Integer.parseInt(jvm.getVMOption(FreeHeapTuner.MIN_OPTION).getValue()),
+              Integer.parseInt(jvm.getVMOption(FreeHeapTuner.MAX_OPTION).getValue()),
+              (option, percent) -> jvm.setVMOption(option, percent.toString()));
+      var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      Runtime heap = Runtime.getRuntime();
       while (true) {
-        tuner.poll(Runtime.getRuntime().totalMemory());
+        tuner.poll(heap.totalMemory());
+        freeHeap.poll(
+            heap.totalMemory() - heap.freeMemory(), threads.getTotalThreadAllocatedBytes());
         Thread.sleep(FREQUENT);
       }
     } catch (InterruptedException | IllegalArgumentException _) {
