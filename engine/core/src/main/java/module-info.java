@@ -4,6 +4,7 @@ module dev.verdigris.core {
 
   exports dev.verdigris.versionvector;
   exports dev.verdigris.broadcast;
+  exports dev.verdigris.collect;
   exports dev.verdigris.crdt;
   exports dev.verdigris.deletion;
   exports dev.verdigris.fork;

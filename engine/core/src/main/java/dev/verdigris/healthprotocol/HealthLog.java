@@ -2,6 +2,7 @@ package dev.verdigris.healthprotocol;
 
 import static dev.verdigris.model.InvariantViolationError.check;
 
+import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
 import dev.verdigris.healthprotocol.HealthEntry.DeregistrationRequest;
 import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
@@ -17,10 +18,12 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,9 @@ final class HealthLog {
 
   /// The heap that an entry takes in addition to its encoded size.
   private static final int ENTRY_OVERHEAD_BYTES = 160;
+
+  private static final SequencedMap<Object, Stored> NO_ENTRIES =
+      Collections.unmodifiableSequencedMap(new LinkedHashMap<>());
 
   /// What an entry other than a check result is about.
   ///
@@ -61,8 +67,10 @@ final class HealthLog {
   /// Whether the log has ever belonged to an active member.
   boolean wasCurrent;
 
-  private final LinkedHashMap<Object, Stored> entries = new LinkedHashMap<>();
-  private final Set<String> unchecked = new LinkedHashSet<>();
+  // The log of a quiet node has only its presence, so these two are allocated on demand.
+  private SequencedMap<Object, Stored> entries = NO_ENTRIES;
+  private Set<String> unchecked = Collections.emptySet();
+
   private @Nullable Stored presence;
   private long bytes;
   private long lastStored;
@@ -92,7 +100,8 @@ final class HealthLog {
     return presence != null && presence.at.plus(age).isAfter(now);
   }
 
-  /// Returns a live view of the instances that have not been checked since their owner started.
+  /// Returns the instances that have not been checked since their owner started. The result is valid
+  /// until the log changes.
   Set<String> unchecked() {
     return unchecked;
   }
@@ -120,8 +129,12 @@ final class HealthLog {
       presence = stored;
       return;
     }
+    if (entries.isEmpty()) {
+      entries = new LinkedHashMap<>();
+    }
     bytes += bytesOf(stored) - bytesOf(entries.putLast(keyOf(entry), stored));
     if (entry instanceof Unchecked(var instance, var isUnchecked)) {
+      unchecked = SmallCollections.writable(unchecked, LinkedHashSet::new);
       var _ = isUnchecked ? unchecked.add(instance) : unchecked.remove(instance);
     }
   }
@@ -178,6 +191,10 @@ final class HealthLog {
         unchecked.remove(gone.instance());
       }
       removed.accept(each.entry);
+    }
+    if (entries.isEmpty()) {
+      entries = NO_ENTRIES;
+      unchecked = Collections.emptySet();
     }
   }
 

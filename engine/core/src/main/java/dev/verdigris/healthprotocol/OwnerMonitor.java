@@ -2,6 +2,7 @@ package dev.verdigris.healthprotocol;
 
 import static dev.verdigris.model.InvariantViolationError.check;
 
+import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.healthprotocol.HealthEntry.Presence;
 import dev.verdigris.healthprotocol.OwnerStatus.Agent;
 import dev.verdigris.healthprotocol.OwnerStatus.Verdict;
@@ -59,18 +60,19 @@ final class OwnerMonitor {
   /// up has obeyed or rejected it by then.
   private static final Duration REQUEST_WAIT = Duration.ofSeconds(30);
 
-  /// What this node knows about one member or owner, which may be this node itself.
+  /// What this node knows about one member or owner, which may be this node itself. Its
+  /// collections are [allocated on demand][SmallCollections].
   private static final class Owner {
     final ActorId actor;
 
     /// The instances that ask for probes from outside, and fail them.
-    final Set<String> unreachable = new HashSet<>();
+    Set<String> unreachable = Collections.emptySet();
 
     /// The deadlines of an announced restart. During an outage, they outlive the log that had them.
-    final Map<String, Moment> restart = new LinkedHashMap<>();
+    Map<String, Moment> restart = Collections.emptyMap();
 
     /// The instances that another node has asked this owner to deregister, with the time of receipt.
-    final Map<String, Moment> deregistering = new LinkedHashMap<>();
+    Map<String, Moment> deregistering = Collections.emptyMap();
 
     /// Null until the membership reports it.
     @Nullable Identity identity;
@@ -190,6 +192,7 @@ final class OwnerMonitor {
     long millis = Math.clamp(entry.keepMillis(), 0, settings.unsupervisedMax().toMillis());
     Owner owner = owner(actor, now);
     Moment since = unsupervisedSince(actor);
+    owner.restart = SmallCollections.writable(owner.restart, LinkedHashMap::new);
     owner.restart.putIfAbsent(
         entry.instance(), (since == null ? now : since).plus(Duration.ofMillis(millis)));
   }
@@ -197,7 +200,9 @@ final class OwnerMonitor {
   /// Drops an instance if its owner is, or soon turns out to be, unable to deregister it.
   void onDeregistrationRequested(ActorId actor, String instance, Moment now) {
     if (directory.instancesOf(actor).contains(instance)) {
-      owner(actor, now).deregistering.put(instance, now);
+      Owner owner = owner(actor, now);
+      owner.deregistering = SmallCollections.writable(owner.deregistering, LinkedHashMap::new);
+      owner.deregistering.put(instance, now);
     }
   }
 
@@ -565,6 +570,7 @@ final class OwnerMonitor {
         case CONFIRMED -> owner.unreachable.remove(id);
         case FAILING, UNREACHABLE -> {
           if (unsupervisedSince(owner.actor) == null) {
+            owner.unreachable = SmallCollections.writable(owner.unreachable, HashSet::new);
             owner.unreachable.add(id);
           }
         }

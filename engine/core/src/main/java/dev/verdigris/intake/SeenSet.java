@@ -1,5 +1,6 @@
 package dev.verdigris.intake;
 
+import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -7,7 +8,9 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.RumorId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// The set of changesets that this node has ever seen, which prevents relaying any of them twice.
@@ -34,7 +37,9 @@ final class SeenSet {
 
   private static final class Seen {
     RangeSet complete = RangeSet.EMPTY;
-    final TreeMap<DbVersion, RangeSet> partial = new TreeMap<>();
+
+    /// In version order. It is allocated on demand, because most versions have one chunk.
+    Map<DbVersion, RangeSet> partial = Collections.emptyMap();
 
     /// The total number of ranges in all partial versions.
     int partialRanges;
@@ -58,6 +63,7 @@ final class SeenSet {
 
     void setPart(DbVersion version, RangeSet part) {
       partialRanges += part.rangeCount() - part(version).rangeCount();
+      partial = SmallCollections.writable(partial, TreeMap::new);
       partial.put(version, part);
     }
 
@@ -128,7 +134,7 @@ final class SeenSet {
 
   private static void enforceLimit(Seen seen) {
     while (seen.ranges() > RANGES_PER_ACTOR_MAX) {
-      var lowest = seen.partial.firstEntry();
+      var lowest = seen.partial.isEmpty() ? null : seen.partial.entrySet().iterator().next();
       if (lowest == null) {
         seen.complete = withoutLowestGap(seen.complete);
       } else if (lowest.getValue().rangeCount() > 1) {

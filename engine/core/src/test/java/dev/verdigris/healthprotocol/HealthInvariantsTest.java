@@ -103,6 +103,9 @@ class HealthInvariantsTest implements InstanceDirectory {
 
   @Test
   void uncheckedInstanceWithoutAnEntryIsAViolation() {
+    log.put(1, new Unchecked(WEB, false), now);
+    log.sequence = 1;
+    log.highest = 1;
     log.unchecked().add(WEB);
 
     assertViolates("only while its log says so", log::checkInvariants);
