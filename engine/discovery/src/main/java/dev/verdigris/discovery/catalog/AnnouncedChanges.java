@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.catalog;
 
+import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
@@ -8,6 +9,7 @@ import dev.verdigris.healthprotocol.HealthEntry.CheckResult;
 import dev.verdigris.healthprotocol.HealthEntry.Maintenance;
 import dev.verdigris.healthprotocol.HealthEntry.Registration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// For a check or a maintenance, the time of the change decides whether the row has caught up. A
 /// registration hides a row that contradicts it, for as long as that row exists: the results that
 /// follow it are not about that row.
+///
+/// Most nodes have no such change, so the maps are [allocated on demand][SmallCollections].
 final class AnnouncedChanges {
   private record Result(CheckResult result, boolean hasWholeOutput) {
     boolean isAheadOf(@Nullable Check row) {
@@ -34,20 +38,22 @@ final class AnnouncedChanges {
   private record Held(Registration registration, int age) {}
 
   /// By check ID, as are the maintenances.
-  private final Map<String, Result> results = new HashMap<>();
+  private Map<String, Result> results = Collections.emptyMap();
 
-  private final Map<String, Maintenance> maintenances = new HashMap<>();
+  private Map<String, Maintenance> maintenances = Collections.emptyMap();
 
   /// By instance ID.
-  private final Map<String, Held> registrations = new HashMap<>();
+  private Map<String, Held> registrations = Collections.emptyMap();
 
   /// Replaces the previous result of a check, whatever its time: the protocol has ordered them.
   void put(CheckResult result, boolean hasWholeOutput, @Nullable Check row) {
     var announced = new Result(result, hasWholeOutput);
+    results = SmallCollections.writable(results, HashMap::new);
     results.compute(result.checkId(), (_, _) -> announced.isAheadOf(row) ? announced : null);
   }
 
   void put(Maintenance maintenance, @Nullable Check row) {
+    maintenances = SmallCollections.writable(maintenances, HashMap::new);
     maintenances.put(Check.maintenanceId(maintenance.instance()), maintenance);
     if (row != null) {
       onRow(row);
@@ -55,6 +61,7 @@ final class AnnouncedChanges {
   }
 
   void put(Registration registration, @Nullable Service row) {
+    registrations = SmallCollections.writable(registrations, HashMap::new);
     registrations.put(registration.instance(), new Held(registration, 0));
     if (row != null) {
       onRow(row);
@@ -62,15 +69,23 @@ final class AnnouncedChanges {
   }
 
   void onRow(Check row) {
-    results.computeIfPresent(row.id(), (_, each) -> each.isAheadOf(row) ? each : null);
-    maintenances.computeIfPresent(
-        row.id(), (_, each) -> each.changedAtMillis() > row.changedAtMillis() ? each : null);
+    Result result = results.get(row.id());
+    if (result != null && !result.isAheadOf(row)) {
+      results.remove(row.id());
+    }
+    Maintenance maintenance = maintenances.get(row.id());
+    if (maintenance != null && maintenance.changedAtMillis() <= row.changedAtMillis()) {
+      maintenances.remove(row.id());
+    }
   }
 
   /// An old announcement yields to a new row, because this node may have missed the one that
   /// replaced it, and that one may have expired.
   void onRow(Service row) {
-    registrations.computeIfPresent(row.id(), (_, each) -> hides(row) && each.age < 2 ? each : null);
+    Held held = registrations.get(row.id());
+    if (held != null && (!hides(row) || held.age >= 2)) {
+      registrations.remove(row.id());
+    }
   }
 
   /// Call this at the interval at which owners repeat the announcements that their rows lack.

@@ -51,7 +51,7 @@ public final class CatalogEditor {
   public CatalogEditor putNode(Node node) {
     NodeEntry entry = entry(node.name());
     if (!node.equals(entry.node)) {
-      entry.node = node;
+      entry.node = node.withName(entry.name); // shares the string that is already stored
       markOutdated(entry, NODE_ITSELF);
     }
     return this;
@@ -260,12 +260,7 @@ public final class CatalogEditor {
   public CatalogEditor putService(String node, Service service) {
     NodeEntry entry = entry(node);
     if (!service.equals(entry.services.get(service.id()))) {
-      limit.memory.add(bytesOf(service) - bytesOf(entry.services.put(service.id(), service)));
-
-      entry.remotelyProbed.remove(service.id());
-      if ("true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
-        entry.remotelyProbed.add(service.id());
-      }
+      limit.memory.add(bytesOf(service) - bytesOf(entry.putService(service)));
       markOutdated(entry, service.id());
     }
     // Also for an equal row, which may have been deleted and written again.
@@ -279,9 +274,7 @@ public final class CatalogEditor {
   /// Sets whether an instance that has been added is mirrored from Consul.
   public CatalogEditor setMirrored(String node, String id, boolean isMirrored) {
     NodeEntry entry = entries.get(node);
-    if (entry != null
-        && entry.services.containsKey(id)
-        && (isMirrored ? entry.mirrored.add(id) : entry.mirrored.remove(id))) {
+    if (entry != null && entry.services.containsKey(id) && entry.setMirrored(id, isMirrored)) {
       markOutdated(entry, id);
     }
     return this;
@@ -291,9 +284,7 @@ public final class CatalogEditor {
   public CatalogEditor removeService(String node, String id) {
     NodeEntry entry = entries.get(node);
     if (entry != null && entry.services.containsKey(id)) {
-      limit.memory.add(-bytesOf(entry.services.remove(id)));
-      entry.mirrored.remove(id);
-      entry.remotelyProbed.remove(id);
+      limit.memory.add(-bytesOf(entry.removeService(id)));
       markOutdated(entry, id);
     }
     return this;
@@ -315,12 +306,7 @@ public final class CatalogEditor {
           entry,
           check.serviceId(),
           () -> {
-            Check replaced = entry.checks.put(check.id(), check);
-            limit.memory.add(bytesOf(check) - bytesOf(replaced));
-            if (replaced != null) {
-              entry.unlink(replaced);
-            }
-            entry.link(check);
+            limit.memory.add(bytesOf(check) - bytesOf(entry.putCheck(check)));
             entry.announced.onRow(check);
           });
     }
@@ -329,10 +315,9 @@ public final class CatalogEditor {
 
   public CatalogEditor removeCheck(String node, String id) {
     NodeEntry entry = entries.get(node);
-    Check removed = entry == null ? null : entry.checks.remove(id);
+    Check removed = entry == null ? null : entry.removeCheck(id);
     if (entry != null && removed != null) {
       limit.memory.add(-bytesOf(removed));
-      entry.unlink(removed);
       markOutdated(entry, removed.serviceId());
     }
     return this;
@@ -358,13 +343,15 @@ public final class CatalogEditor {
     return entry != null && entry.announced.contains(checkId);
   }
 
-  /// Returns a live view of the IDs of a node's instances that ask for probes from outside.
+  /// Returns the IDs of a node's instances that ask for probes from outside. The result is valid until
+  /// the node's instances change.
   public Set<String> remotelyProbed(String node) {
     NodeEntry entry = entries.get(node);
     return entry == null ? Set.of() : Collections.unmodifiableSet(entry.remotelyProbed);
   }
 
-  /// Returns a live view of the instances that are stored under a node name, by ID.
+  /// Returns the instances that are stored under a node name, by ID. The result is valid until they
+  /// change.
   public Map<String, Service> servicesOf(String node) {
     NodeEntry entry = entries.get(node);
     return entry == null ? Map.of() : Collections.unmodifiableMap(entry.services);

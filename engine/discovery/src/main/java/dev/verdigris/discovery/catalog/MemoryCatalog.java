@@ -323,13 +323,13 @@ public final class MemoryCatalog implements Catalog {
             || !before.service().equals(after.service())
             || !before.node().equals(after.node());
     if (after != null) {
-      entry.instances.put(id, after);
+      entry.putInstance(id, after);
       delta(deltas, after).added().add(after);
       if (isRegistrationChanged) {
         serviceAddresses.add(ownIp(after), after.service().name());
       }
     } else {
-      entry.instances.remove(id);
+      entry.removeInstance(id);
     }
     if (before != null) {
       delta(deltas, before).removed().add(before);
@@ -382,7 +382,7 @@ public final class MemoryCatalog implements Catalog {
         String id = each.service().id();
         Instance next =
             Objects.requireNonNull(entry.buildInstance(id, each, isLastResort, view.index()));
-        entry.instances.put(id, next);
+        entry.putInstance(id, next);
         entry.index = view.index();
         changed.add(new Topic.OfNode(entry.name));
         delta.removed().add(each);

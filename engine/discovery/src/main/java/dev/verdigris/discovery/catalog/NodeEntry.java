@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.catalog;
 
+import dev.verdigris.collect.SmallCollections;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
@@ -10,19 +11,22 @@ import dev.verdigris.discovery.model.Status;
 import dev.verdigris.healthprotocol.OwnerStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that is stored under one node name. Only the editing thread uses it, except for the
-/// volatile fields and `instances`.
+/// volatile fields.
+///
+/// A large cluster has thousands of entries with few instances each, so the collections are
+/// [allocated on demand][SmallCollections]. Add to them only with the methods of this class.
 final class NodeEntry {
   private static final String LIVENESS_NAME = "Serf Health Status";
   private static final Check ALIVE_CHECK =
@@ -30,16 +34,16 @@ final class NodeEntry {
 
   final String name;
 
-  // The maps start small, because a large cluster has thousands of entries with few instances each.
-  final Map<String, Service> services = HashMap.newHashMap(1);
-  final Map<String, Check> checks = HashMap.newHashMap(1);
+  Map<String, Service> services = Collections.emptyMap();
+  Map<String, Check> checks = Collections.emptyMap();
   final AnnouncedChanges announced = new AnnouncedChanges();
-  final Set<String> remotelyProbed = new HashSet<>();
+  Set<String> remotelyProbed = Collections.emptySet();
 
   /// The instances whose rows are mirrored from Consul. Announcements are about other registrations.
-  final Set<String> mirrored = new HashSet<>();
+  Set<String> mirrored = Collections.emptySet();
 
-  final ConcurrentNavigableMap<String, Instance> instances = new ConcurrentSkipListMap<>();
+  /// Ordered by ID.
+  volatile Map<String, Instance> instances = Collections.emptyMap();
 
   /// Null if only instances or checks are stored, which then stay hidden.
   @Nullable Node node;
@@ -50,7 +54,7 @@ final class NodeEntry {
   volatile long index;
 
   /// The checks by instance ID, ordered by their own ID. The node's checks have the empty ID.
-  private final Map<String, List<Check>> checksByService = HashMap.newHashMap(1);
+  private Map<String, List<Check>> checksByService = Collections.emptyMap();
 
   NodeEntry(String name) {
     this.name = name;
@@ -80,21 +84,86 @@ final class NodeEntry {
     return worst(worst(Status.PASSING, reportedChecks("")), reportedChecks(serviceId));
   }
 
-  void link(Check check) {
+  /// @return the replaced service
+  @Nullable Service putService(Service service) {
+    Service replaced = services.get(service.id());
+    services = with(services, service.id(), service);
+    remotelyProbed.remove(service.id());
+    if ("true".equals(service.meta().get(Service.PROBE_REMOTELY_KEY))) {
+      remotelyProbed = SmallCollections.writable(remotelyProbed, HashSet::new);
+      remotelyProbed.add(service.id());
+    }
+    return replaced;
+  }
+
+  /// @return the removed service
+  @Nullable Service removeService(String id) {
+    Service removed = services.get(id);
+    services = SmallCollections.without(services, id);
+    mirrored.remove(id);
+    remotelyProbed.remove(id);
+    return removed;
+  }
+
+  /// @return whether it has changed
+  boolean setMirrored(String id, boolean isMirrored) {
+    if (!isMirrored) {
+      return mirrored.remove(id);
+    }
+    mirrored = SmallCollections.writable(mirrored, HashSet::new);
+    return mirrored.add(id);
+  }
+
+  /// @return the replaced check
+  @Nullable Check putCheck(Check check) {
+    Check replaced = checks.get(check.id());
+    checks = with(checks, check.id(), check);
+    if (replaced != null) {
+      unlink(replaced);
+    }
+    link(check);
+    return replaced;
+  }
+
+  /// @return the removed check
+  @Nullable Check removeCheck(String id) {
+    Check removed = checks.get(id);
+    if (removed != null) {
+      checks = SmallCollections.without(checks, id);
+      unlink(removed);
+    }
+    return removed;
+  }
+
+  void putInstance(String id, Instance instance) {
+    Map<String, Instance> before = instances;
+    instances = SmallCollections.with(before, id, instance, ConcurrentSkipListMap::new);
+  }
+
+  void removeInstance(String id) {
+    Map<String, Instance> before = instances;
+    instances = SmallCollections.without(before, id);
+  }
+
+  private void link(Check check) {
     var all = new ArrayList<>(checksOf(check.serviceId()));
     all.add(check);
     all.sort(Comparator.comparing(Check::id));
-    checksByService.put(check.serviceId(), List.copyOf(all));
+    checksByService = with(checksByService, check.serviceId(), List.copyOf(all));
   }
 
-  void unlink(Check check) {
+  private void unlink(Check check) {
     var all = new ArrayList<>(checksOf(check.serviceId()));
     all.remove(check);
     if (all.isEmpty()) {
-      checksByService.remove(check.serviceId());
+      checksByService = SmallCollections.without(checksByService, check.serviceId());
     } else {
-      checksByService.put(check.serviceId(), List.copyOf(all));
+      checksByService = with(checksByService, check.serviceId(), List.copyOf(all));
     }
+  }
+
+  private static <V> Map<String, V> with(Map<String, V> map, String key, V value) {
+    return SmallCollections.with(map, key, value, () -> HashMap.newHashMap(1));
   }
 
   /// Builds the node's view from what is stored now.

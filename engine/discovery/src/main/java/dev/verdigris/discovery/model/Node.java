@@ -27,6 +27,10 @@ public record Node(
     return new Node(name, idOf(name), address, DEFAULT_DATACENTER, Map.of(), Map.of());
   }
 
+  public Node withName(String newName) {
+    return new Node(newName, id, address, datacenter, taggedAddresses, meta);
+  }
+
   /// Derives an ID from a node name, so that the ID survives the loss of the node's disk.
   public static String idOf(String name) {
     return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
