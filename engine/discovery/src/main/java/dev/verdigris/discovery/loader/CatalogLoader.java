@@ -95,8 +95,10 @@ public final class CatalogLoader implements AutoCloseable {
 
   private @Nullable CatalogReader reader;
   private CatalogStore.@Nullable Changes changes;
-  private Map<ActorId, MemberView> members = Map.of();
+
+  /// The members in any state. Empty once the catalog is served.
   private Set<ActorId> knownActors = Set.of();
+
   private Map<String, Long> storedDownNodes = Map.of();
   private boolean hasImportedTables;
   private boolean isAnnounced;
@@ -207,12 +209,10 @@ public final class CatalogLoader implements AutoCloseable {
     }
     boolean readsMembers =
         hasMembershipChanged.getAndSet(false) || !isAnnounced || pollsToSkip-- == 0;
-    if (readsMembers) {
-      readMembers();
-    }
+    Map<ActorId, MemberView> members = readsMembers ? readMembers() : Map.of();
     health.setDistrustsSelf(
         !node.isCaughtUp()
-            || (node.localHealthScore() >= FAILING_PROBES_SCORE && !members.isEmpty()));
+            || (node.localHealthScore() >= FAILING_PROBES_SCORE && !activeAddresses.isEmpty()));
     boolean hasTables = reader().read(CatalogRows::hasImportedTables);
     mayHaveImportedTables = hasTables;
     long now = node.now().nanos();
@@ -234,7 +234,7 @@ public final class CatalogLoader implements AutoCloseable {
       LOG.log(Level.ERROR, "lookups of some services fail reason={0}", Catalog.INCOMPLETE);
     }
     if (readsMembers) {
-      updateRoundTrips();
+      updateRoundTrips(members);
     }
     startServingIfInformed();
   }
@@ -249,6 +249,7 @@ public final class CatalogLoader implements AutoCloseable {
       var _ = worker.schedule(EVIDENCE_POLL_INTERVAL, this::startServingIfInformed);
     } else {
       isAnnounced = true;
+      knownActors = Set.of();
       health.startServing(storedDownNodes);
       listener.loaded();
     }
@@ -275,7 +276,8 @@ public final class CatalogLoader implements AutoCloseable {
                     || storedDownNodes.containsKey(each.getKey()));
   }
 
-  private void readMembers() {
+  /// @return the other active members
+  private Map<ActorId, MemberView> readMembers() {
     List<MemberView> all = node.members();
     pollsToSkip = all.size() / MEMBERS_PER_SKIPPED_POLL;
     var active = new HashMap<ActorId, MemberView>();
@@ -289,12 +291,12 @@ public final class CatalogLoader implements AutoCloseable {
         addresses.put(actor, each.identity().address());
       }
     }
-    members = active;
-    knownActors = known;
+    knownActors = isAnnounced ? Set.of() : known;
     if (!addresses.equals(activeAddresses)) {
       activeAddresses = addresses;
       listener.membershipChanged();
     }
+    return active;
   }
 
   private void loadAll() {
@@ -341,7 +343,7 @@ public final class CatalogLoader implements AutoCloseable {
             });
   }
 
-  private void updateRoundTrips() {
+  private void updateRoundTrips(Map<ActorId, MemberView> members) {
     var roundTrips = new HashMap<String, Long>();
     owners.forEach(
         (name, actor) -> {
