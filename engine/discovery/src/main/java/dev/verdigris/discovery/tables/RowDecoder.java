@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Converts rows to the model. Any client with the write role can store anything, so a malformed
 /// value becomes a default, and an unknown status is critical. Not thread-safe.
 ///
-/// Instances of one service mostly have the same name, tags and metadata. The decoder shares equal
-/// values between them. Names are interned, because a large catalog has more than a cache holds.
+/// Instances of one service mostly have the same name, tags and metadata, and often the same IDs on
+/// every node. The decoder shares equal values between them. Names are interned, because a large catalog
+/// has more than a cache holds.
 public final class RowDecoder {
   /// The size of each cache. A full cache is cleared.
   private static final int SHARED_VALUES_MAX = 4096;
@@ -91,7 +92,7 @@ public final class RowDecoder {
   private Service plainService(Statement row) {
     var weights = new Service.Weights(Math.max(1, number(row, 6)), number(row, 7));
     return new Service(
-        text(row, 0),
+        shared(row, 0),
         text(row, 1).intern(),
         share(lists, text(row, 2), RowDecoder::parseList),
         shared(row, 3),
@@ -105,7 +106,7 @@ public final class RowDecoder {
     Origin origin = isImported ? Origin.IMPORTED : Origin.parse(text(row, 8));
     return new CheckRow(
         new Check(
-            text(row, 0),
+            shared(row, 0),
             text(row, 1).intern(),
             text(row, 2),
             shared(row, 3),
