@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,19 @@ final class OwnerDirectory implements InstanceDirectory {
   @Nullable ActorId setOwner(String name, @Nullable ActorId owner) {
     ActorId before = owner == null ? owners.remove(name) : owners.put(name, owner);
     if (before != null && !before.equals(owner)) {
-      names.computeIfPresent(before, (_, all) -> all.remove(name) && all.isEmpty() ? null : all);
+      changeNames(before, all -> all.remove(name));
     }
     if (owner != null && !owner.equals(before)) {
-      names.computeIfAbsent(owner, _ -> new ArrayList<>(1)).add(name);
+      changeNames(owner, all -> all.add(name));
     }
     return before;
+  }
+
+  /// Stores an immutable list, which takes a third of the heap of an [ArrayList] with one name.
+  private void changeNames(ActorId owner, Consumer<List<String>> change) {
+    var all = new ArrayList<>(namesOf(owner));
+    change.accept(all);
+    names.compute(owner, (_, _) -> all.isEmpty() ? null : List.copyOf(all));
   }
 
   @Nullable ActorId ownerOf(String name) {
