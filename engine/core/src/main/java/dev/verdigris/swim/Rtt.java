@@ -22,8 +22,10 @@ final class Rtt {
   /// every change rebuilds the peer lists.
   private static final int DISTANCE_STEP_DIVISOR = 4;
 
+  private static final long[] NO_SAMPLES = {};
+
   /// Grows on demand to [#SAMPLES_MAX], because most members of a large cluster are rarely pinged.
-  private long[] samplesNanos = new long[1];
+  private long[] samplesNanos = NO_SAMPLES;
 
   private @Nullable Duration distance;
   private int count;
@@ -34,7 +36,7 @@ final class Rtt {
   boolean add(Duration sample) {
     newest = (newest + 1) % SAMPLES_MAX;
     if (newest == samplesNanos.length) {
-      samplesNanos = Arrays.copyOf(samplesNanos, Math.min(SAMPLES_MAX, 2 * newest));
+      samplesNanos = Arrays.copyOf(samplesNanos, Math.clamp(2L * newest, 1, SAMPLES_MAX));
     }
     samplesNanos[newest] = Math.max(0, sample.toNanos());
     count = Math.min(count + 1, SAMPLES_MAX);
