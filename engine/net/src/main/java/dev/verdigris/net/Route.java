@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The way that QUIC packets take between one local socket and one remote address: UDP and, while
@@ -20,9 +21,23 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
   /// Larger packets carry stream data, which QUIC retransmits.
   private static final int RECENT_PACKET_BYTES_MAX = 1_500;
 
+  /// A packet that was sent this long before the latest one has arrived, has been retransmitted, or
+  /// belongs to a probe that has timed out. Without this limit, a quiet route would keep its handshake.
+  private static final long RECENT_PACKET_AGE_MAX_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final class SentPacket {
+    final byte[] bytes;
+    final long sentNanos;
+
+    SentPacket(byte[] bytes, long sentNanos) {
+      this.bytes = bytes;
+      this.sentNanos = sentNanos;
+    }
+  }
+
   private final Routes routes;
   private final InetSocketAddress remote;
-  private final ArrayDeque<byte[]> recent = new ArrayDeque<>(RECENT_PACKETS_MAX);
+  private final ArrayDeque<SentPacket> recent = new ArrayDeque<>(RECENT_PACKETS_MAX);
   private @Nullable Tunnel tunnel;
   private int users;
 
@@ -63,10 +78,13 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
   /// Remembers a packet, and sends it through the tunnel if there is one.
   final void onSend(ByteBuf packet) {
     if (packet.readableBytes() <= RECENT_PACKET_BYTES_MAX) {
-      if (recent.size() == RECENT_PACKETS_MAX) {
+      long now = System.nanoTime();
+      while (recent.size() == RECENT_PACKETS_MAX
+          || (!recent.isEmpty()
+              && now - recent.getFirst().sentNanos > RECENT_PACKET_AGE_MAX_NANOS)) {
         recent.remove();
       }
-      recent.add(ByteBufUtil.getBytes(packet));
+      recent.add(new SentPacket(ByteBufUtil.getBytes(packet), now));
     }
     if (tunnel != null) {
       tunnel.send(packet);
@@ -75,7 +93,7 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
 
   final void repeatLatestOverUdp() {
     if (!recent.isEmpty()) {
-      routes.sendOverUdp(remote, recent.getLast());
+      routes.sendOverUdp(remote, recent.getLast().bytes);
     }
   }
 
@@ -90,7 +108,7 @@ abstract sealed class Route permits InboundRoute, OutboundRoute {
     if (previous != null) {
       previous.close();
     }
-    recent.forEach(packet -> next.send(Unpooled.wrappedBuffer(packet)));
+    recent.forEach(packet -> next.send(Unpooled.wrappedBuffer(packet.bytes)));
   }
 
   final void detach(Tunnel closed) {
