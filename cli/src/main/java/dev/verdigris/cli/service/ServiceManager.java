@@ -78,7 +78,8 @@ public final class ServiceManager {
       return;
     }
     send("READY=1");
-    Thread.ofVirtual().name("service-manager").start(() -> runChecks(check));
+    // A host with one CPU runs one virtual thread at a time, and does not preempt it.
+    Thread.ofPlatform().daemon().name("service-manager").start(() -> runChecks(check));
   }
 
   private void runChecks(Check check) {
