@@ -51,6 +51,8 @@ class TcpFallbackTest {
 
     isBlocked.set(true);
     sender.sendDatagram(to, bytes("sent once"));
+    // Slowly, because a new tunnel repeats only the latest packets.
+    sendUntil(sender, to, Duration.ofMillis(250), () -> received.datagrams.contains("sent once"));
     sendUntil(sender, to, () -> sender.peersWithoutUdp().contains(to));
     assertThat(received.datagrams).containsOnlyOnce("sent once");
 
@@ -137,8 +139,13 @@ class TcpFallbackTest {
 
   private static void sendUntil(
       QuicTransport sender, InetSocketAddress to, BooleanSupplier condition) {
+    sendUntil(sender, to, Duration.ofMillis(20), condition);
+  }
+
+  private static void sendUntil(
+      QuicTransport sender, InetSocketAddress to, Duration interval, BooleanSupplier condition) {
     await()
-        .pollInterval(Duration.ofMillis(20))
+        .pollInterval(interval)
         .until(
             () -> {
               sender.sendDatagram(to, bytes("ping"));
