@@ -44,11 +44,11 @@ public final class SmallCollections {
     return copy;
   }
 
-  /// Adds or replaces an entry. A map that has never had two entries is immutable and takes 24 bytes,
+  /// Adds or replaces an entry. A map that has never had two entries is immutable and takes 32 bytes,
   /// so change it only with this method and [#without].
   public static <K, V> Map<K, V> with(Map<K, V> map, K key, V value, Supplier<Map<K, V>> factory) {
     if (!isWritable(map) && (map.isEmpty() || map.containsKey(key))) {
-      return Map.of(key, value);
+      return Collections.singletonMap(key, value);
     }
     Map<K, V> result = writable(map, factory);
     result.put(key, value);
