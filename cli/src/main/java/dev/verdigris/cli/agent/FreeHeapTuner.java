@@ -4,7 +4,7 @@ import java.util.function.BiConsumer;
 
 /// Limits the free part of the heap to a fixed size while the node is idle.
 ///
-/// G1 keeps a percentage of the heap free, which a busy node needs to collect rarely. An idle node
+/// G1 keeps a percentage of the heap free, so that a busy node collects rarely. An idle node
 /// allocates as little with a large heap as with a small one.
 final class FreeHeapTuner {
   static final String MIN_OPTION = "MinHeapFreeRatio";

@@ -225,8 +225,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
                 + cause);
     if (!established) {
       // After a queued handshake step has failed, QUIC sends the TLS alert only with its next
-      // event.
-      // It cannot send from within this call.
+      // event. Closing is such an event, but QUIC cannot send from within this call.
       ctx.executor().execute(ctx::close);
     }
   }
