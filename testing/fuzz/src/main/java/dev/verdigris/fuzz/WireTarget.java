@@ -11,6 +11,7 @@ import dev.verdigris.wire.SyncCodec;
 import dev.verdigris.wire.VerifyCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +60,14 @@ final class WireTarget implements Target {
 
   @Override
   public List<byte[]> examples(Path repository) throws IOException {
-    return Examples.bytes(
-        repository,
-        List.of(
-            "engine/core/src/test/resources/wire/**.hex",
-            "engine/core/src/test/resources/wire-verify.txt"));
+    var examples = new ArrayList<>(HealthExamples.packets());
+    examples.addAll(
+        Examples.bytes(
+            repository,
+            List.of(
+                "engine/core/src/test/resources/wire/**.hex",
+                "engine/core/src/test/resources/wire-verify.txt")));
+    return examples;
   }
 
   @Override
