@@ -20,8 +20,8 @@
        compiling, so running them in each module would delay the modules that depend on it. -->
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:ReferenceEquality:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidParam:OFF -Xep:InvalidLink:OFF -Xep:UnusedVariable:WARN -Xep:ImmutableEnumChecker:OFF</errorprone.options>
     <!-- Checks for libraries that Verdigris does not use, such as Guice, Mockito, Truth, protocol buffers
          and Android. They take a third of the time of all checks. In the argument file that javac
@@ -76,7 +76,7 @@
       -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ParametersButNotParameterized:OFF \
       -Xep:ParcelableCreator:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF \
       -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:PreferInstanceofOverGetKind:OFF \
-      -Xep:PreferTestParameter:OFF -Xep:PrivateSecurityContractProtoAccess:OFF \
+      -Xep:PrivateSecurityContractProtoAccess:OFF \
       -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:ProtoDurationGetSecondsGetNano:OFF \
       -Xep:ProtoStringFieldReferenceEquality:OFF -Xep:ProtoTimestampGetSecondsGetNano:OFF \
       -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF \
