@@ -107,7 +107,7 @@
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
-      <version>4.3.1</version>
+      <version>4.4.0</version>
     </dependency>
     <!-- The SQL prompt and signal handling. Terminals use the JDK's FFM API, so the JNI ones are excluded. -->
     <dependency>
