@@ -274,6 +274,7 @@ public final class VerdigrisNode implements AutoCloseable {
                     }
                   });
           ContentDigest content = actor.store().digest();
+          actor.store().awaitRunningMerge(); // so that the tables that these rows define exist
           return "%016x-%016x"
               .formatted(
                   content.rows(), SeaHash.of(versions.toString().getBytes(StandardCharsets.UTF_8)));

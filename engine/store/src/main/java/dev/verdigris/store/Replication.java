@@ -48,6 +48,10 @@ public interface Replication {
     apply(new Effect.Apply(batch), onCompletion);
   }
 
+  /// Waits for the merge that is running, if any. A merge commits its rows first, and then the schema
+  /// changes that follow from them.
+  void awaitRunningMerge();
+
   /// Returns the actors of which changes may still be stored, in contrast to mere version numbers.
   List<ActorId> actorsWithChanges();
 

@@ -315,6 +315,11 @@ public final class Store
   }
 
   @Override
+  public void awaitRunningMerge() {
+    clusterWrites.awaitRunningMerge();
+  }
+
+  @Override
   public List<ActorId> actorsWithChanges() {
     return writer.callLocal(Deadline.NONE, replica -> replica.engine().actorsWithChanges());
   }

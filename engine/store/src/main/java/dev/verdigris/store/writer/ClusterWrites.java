@@ -17,6 +17,8 @@ import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ public final class ClusterWrites {
   private final Writer writer;
   private final CommitNotifier commits;
   private final DiskMonitor disk;
+
+  /// Held by the writer thread during a merge and its consequences.
+  private final Lock merging = new ReentrantLock();
 
   public ClusterWrites(Writer writer, CommitNotifier commits, DiskMonitor disk) {
     this.writer = writer;
@@ -41,6 +46,7 @@ public final class ClusterWrites {
           @Override
           public void run(ReplicaCore replica) {
             RemoteResult result = null;
+            merging.lock();
             try {
               result = replica.merger().apply(effect.batch(), effect.epochs(), effect.pushed());
               disk.commitSucceeded();
@@ -53,6 +59,7 @@ public final class ClusterWrites {
               }
               LOG.log(Level.WARNING, "failed to merge a batch of remote changes", e);
             } finally {
+              merging.unlock();
               onCompletion.accept(result);
             }
           }
@@ -67,6 +74,12 @@ public final class ClusterWrites {
             return Deadline.NONE;
           }
         });
+  }
+
+  /// See [dev.verdigris.store.Replication#awaitRunningMerge].
+  public void awaitRunningMerge() {
+    merging.lock();
+    merging.unlock();
   }
 
   /// See [dev.verdigris.store.SchemaAdministration#applySchema(Deadline, List, Permission)].
