@@ -6,12 +6,18 @@ import dev.verdigris.protocol.TimerKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// Periodically requests that the member list be persisted, if it has changed.
 final class MemberPersistence {
   static final Duration PERIOD = Duration.ofMinutes(1);
 
+  /// New distances alone wait one period per this many members. A save rewrites the whole list, and
+  /// in a large cluster some distance is always new.
+  static final int MEMBERS_PER_SKIPPED_PERIOD = 250;
+
   private List<PersistedMember> saved;
+  private int skippedPeriods;
 
   MemberPersistence(List<PersistedMember> saved) {
     this.saved = List.copyOf(saved);
@@ -27,9 +33,25 @@ final class MemberPersistence {
     return saved.isEmpty();
   }
 
+  /// Call this once per [#PERIOD].
+  void saveIfDue(List<PersistedMember> members, Consumer<? super Effect> out) {
+    if (skippedPeriods < members.size() / MEMBERS_PER_SKIPPED_PERIOD && hasSavedStates(members)) {
+      skippedPeriods++;
+    } else {
+      saveIfChanged(members, out);
+    }
+  }
+
+  private boolean hasSavedStates(List<PersistedMember> members) {
+    return members.size() == saved.size()
+        && IntStream.range(0, members.size())
+            .allMatch(i -> members.get(i).update().equals(saved.get(i).update()));
+  }
+
   void saveIfChanged(List<PersistedMember> members, Consumer<? super Effect> out) {
     if (!members.equals(saved)) {
       saved = List.copyOf(members);
+      skippedPeriods = 0;
       out.accept(new Effect.SaveMembers(saved));
     }
   }

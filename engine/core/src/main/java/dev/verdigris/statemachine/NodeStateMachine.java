@@ -326,7 +326,7 @@ public final class NodeStateMachine {
       case TimerKey.Bootstrap _ -> runBootstrap(now, out);
       case TimerKey.SaveMembers _ -> {
         List<PersistedMember> members = swim.membersToPersist();
-        memberPersistence.saveIfChanged(members, out);
+        memberPersistence.saveIfDue(members, out);
         shared.tick(members, membership.isIsolated(), now, out);
         reachability.forgetOutdated(
             address -> swim.peers().stream().anyMatch(peer -> peer.address().equals(address)), now);

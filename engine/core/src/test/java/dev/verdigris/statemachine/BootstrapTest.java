@@ -78,4 +78,22 @@ class BootstrapTest {
     persistence.saveIfChanged(members(3), effects::add);
     assertThat(effects).containsExactly(new Effect.SaveMembers(members(3)));
   }
+
+  @Test
+  void largeClusterDelaysNewDistancesButNotNewStates() {
+    List<PersistedMember> members = members(2 * MemberPersistence.MEMBERS_PER_SKIPPED_PERIOD);
+    var persistence = new MemberPersistence(members);
+    MemberUpdate first = members.getFirst().update();
+    members.set(0, new PersistedMember(first, Duration.ofMillis(1)));
+
+    persistence.saveIfDue(members, effects::add);
+    persistence.saveIfDue(members, effects::add);
+    assertThat(effects).isEmpty();
+    persistence.saveIfDue(members, effects::add);
+    assertThat(effects).containsExactly(new Effect.SaveMembers(members));
+
+    members.set(0, new PersistedMember(new MemberUpdate(first.member(), 0, Liveness.DOWN), null));
+    persistence.saveIfDue(members, effects::add);
+    assertThat(effects).hasSize(2).last().isEqualTo(new Effect.SaveMembers(members));
+  }
 }
