@@ -290,7 +290,9 @@ final class Gossip {
     var forgotten = new ArrayList<HealthLog>();
     Duration keptMax = LINGER.multipliedBy(2);
     for (HealthLog log : logs.values()) {
-      log.expire(now, entry -> reportRemoved(log.source, entry, now));
+      if (log.hasEntries()) {
+        log.expire(now, entry -> reportRemoved(log.source, entry, now));
+      }
       if (isCurrent(log, ring.find(log.source))) {
         log.keptSince = now;
       } else if (log != own && now.isAfter(log.keptSince.plus(keptMax))) {

@@ -178,6 +178,11 @@ final class HealthLog {
     return found.reversed();
   }
 
+  /// Returns whether there is an entry other than the presence.
+  boolean hasEntries() {
+    return !entries.isEmpty();
+  }
+
   /// Removes the entries that are too old or too many, and passes each to `removed`.
   void expire(Moment now, Consumer<HealthEntry> removed) {
     for (Iterator<Stored> oldest = entries.values().iterator(); oldest.hasNext(); ) {

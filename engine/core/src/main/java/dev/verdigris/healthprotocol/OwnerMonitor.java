@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Judges the instances of every owner from the membership, the logs and the directory, and assigns
@@ -304,9 +305,10 @@ final class OwnerMonitor {
                     && !pending.contains(actor)
                     && !localProber.isTesting(actor)
                     && !prober.owners().contains(actor));
+    Predicate<Moment> isExpired = at -> now.isAfter(at.plus(REQUEST_WAIT));
     for (Owner owner : owners.values()) {
       if (owner.outage == null) {
-        owner.deregistering.values().removeIf(at -> now.isAfter(at.plus(REQUEST_WAIT)));
+        owner.deregistering.values().removeIf(isExpired);
       } else if (owner.status.agent() == Agent.UNREACHABLE && !isLastKnown(owner, now)) {
         outdated.add(owner.actor);
       }

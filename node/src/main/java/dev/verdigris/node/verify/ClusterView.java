@@ -1,6 +1,5 @@
 package dev.verdigris.node.verify;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.net.QuicTransport;
@@ -13,7 +12,6 @@ import dev.verdigris.wire.VerifyCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
@@ -27,7 +25,7 @@ final class ClusterView {
   private final HybridClock clock;
 
   /// The latest generation of an active member at each address.
-  private final Map<NodeAddress, Timestamp> latestAt = new HashMap<>();
+  private final Map<NodeAddress, Timestamp> latestAt;
 
   /// @param members all known members, including those that are down
   ClusterView(Identity self, List<MemberView> members, QuicTransport transport, HybridClock clock) {
@@ -35,6 +33,7 @@ final class ClusterView {
     this.members = members;
     this.transport = transport;
     this.clock = clock;
+    latestAt = HashMap.newHashMap(members.size());
     BinaryOperator<Timestamp> later = BinaryOperator.maxBy(Timestamp::compareTo);
     notDown().forEach(member -> latestAt.merge(member.address(), member.generation(), later));
   }
@@ -69,12 +68,11 @@ final class ClusterView {
   NetworkReplicas connect(LocalReplica local) {
     var peers = new ArrayList<>(active());
     Collections.shuffle(peers);
-    var sessions = new LinkedHashMap<ActorId, PeerSession>();
-    for (Identity peer : peers) {
-      sessions.put(
-          peer.actor(), new PeerSession(transport, Addresses.socket(peer.address()), this::start));
-    }
-    return new NetworkReplicas(self.actor(), local::perform, sessions);
+    return new NetworkReplicas(
+        self.actor(),
+        local::perform,
+        peers,
+        peer -> new PeerSession(transport, Addresses.socket(peer.address()), this::start));
   }
 
   private SyncMessage.Start start() {

@@ -2,16 +2,19 @@ package dev.verdigris.node.verify;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.transport.LargeRowLimits;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.verify.ReplicaAccess;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import dev.verdigris.wire.WireFormat;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -25,17 +28,25 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
 
   private final ActorId self;
   private final Function<VerifyRequest, VerifyResponse> local;
-  private final Map<ActorId, PeerSession> sessions;
+  private final Map<ActorId, Identity> peers;
+  private final Function<Identity, PeerSession> newSession;
+
+  /// Created on demand, because a background pass asks few members. [#askAll] adds concurrently.
+  private final Map<ActorId, PeerSession> sessions = new ConcurrentHashMap<>();
+
   private final AtomicLong workNanos = new AtomicLong();
 
-  /// @param sessions an unopened session for each active member, in the order of [#peers]
+  /// @param peers the active members, in the order of [#peers]
   NetworkReplicas(
       ActorId self,
       Function<VerifyRequest, VerifyResponse> local,
-      Map<ActorId, PeerSession> sessions) {
+      List<Identity> peers,
+      Function<Identity, PeerSession> newSession) {
     this.self = self;
     this.local = local;
-    this.sessions = sessions;
+    this.peers = LinkedHashMap.newLinkedHashMap(peers.size());
+    this.newSession = newSession;
+    peers.forEach(peer -> this.peers.put(peer.actor(), peer));
   }
 
   @Override
@@ -45,7 +56,7 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
 
   @Override
   public List<ActorId> peers() {
-    return List.copyOf(sessions.keySet());
+    return List.copyOf(peers.keySet());
   }
 
   @Override
@@ -55,7 +66,7 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
     }
     if (!node.equals(self)) {
       workNanos.addAndGet(REQUEST_NANOS);
-      return Objects.requireNonNull(sessions.get(node)).ask(request);
+      return session(node).ask(request);
     }
     long start = System.nanoTime();
     VerifyResponse response = local.apply(request);
@@ -103,7 +114,12 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
   }
 
   long bytesExchangedWith(ActorId peer) {
-    return Objects.requireNonNull(sessions.get(peer)).bytes();
+    return session(peer).bytes();
+  }
+
+  private PeerSession session(ActorId peer) {
+    return sessions.computeIfAbsent(
+        peer, _ -> newSession.apply(Objects.requireNonNull(peers.get(peer))));
   }
 
   @Override

@@ -105,6 +105,10 @@ final class AnnouncedChanges {
     return results.containsKey(checkId) || maintenances.containsKey(checkId);
   }
 
+  boolean isEmpty() {
+    return results.isEmpty() && maintenances.isEmpty() && registrations.isEmpty();
+  }
+
   List<Change> all() {
     var all = new ArrayList<Change>();
     registrations.values().forEach(each -> all.add(each.registration));

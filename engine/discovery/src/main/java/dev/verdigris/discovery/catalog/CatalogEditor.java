@@ -146,6 +146,12 @@ public final class CatalogEditor {
     return entry == null ? List.of() : entry.announced.all();
   }
 
+  /// Returns whether [#announced] has a change of this node.
+  public boolean hasAnnounced(String node) {
+    NodeEntry entry = entries.get(node);
+    return entry != null && !entry.announced.isEmpty();
+  }
+
   /// Returns whether an announced change of a node concerns a row that is stored.
   public boolean hasRow(String node, Change change) {
     NodeEntry entry = entries.get(node);

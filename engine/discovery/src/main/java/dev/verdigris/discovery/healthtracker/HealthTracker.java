@@ -223,21 +223,27 @@ public final class HealthTracker implements AutoCloseable {
   /// Discards the announced changes that have expired and override no row. Repeats this node's own
   /// that still do, because its database is stuck.
   private void pruneAnnounced() {
-    CatalogEditor editor = thread.editor();
     for (ActorId owner : directory.owners()) {
-      Set<Change> current = new HashSet<>(protocol().changesOf(owner));
       for (String name : directory.namesOf(owner)) {
-        editor.removeAnnounced(
-            name,
-            each -> !editor.hasRow(name, each) && !current.contains(HealthProtocol.shorten(each)));
-        if (!owner.equals(node.actor())) {
-          editor.ageAnnounced(name);
-        } else {
-          editor.announced(name).stream()
-              .filter(each -> !(each instanceof CheckResult) && editor.hasRow(name, each))
-              .forEach(each -> protocol().announce(each, node.now()));
+        if (thread.editor().hasAnnounced(name)) {
+          pruneAnnouncedOf(owner, name);
         }
       }
+    }
+  }
+
+  private void pruneAnnouncedOf(ActorId owner, String name) {
+    CatalogEditor editor = thread.editor();
+    Set<Change> current = new HashSet<>(protocol().changesOf(owner));
+    editor.removeAnnounced(
+        name,
+        each -> !editor.hasRow(name, each) && !current.contains(HealthProtocol.shorten(each)));
+    if (!owner.equals(node.actor())) {
+      editor.ageAnnounced(name);
+    } else {
+      editor.announced(name).stream()
+          .filter(each -> !(each instanceof CheckResult) && editor.hasRow(name, each))
+          .forEach(each -> protocol().announce(each, node.now()));
     }
   }
 

@@ -7,8 +7,9 @@ import java.util.function.Function;
 /// A read connection of its own, so that busy clients cannot delay the catalog. Confined to one
 /// platform thread.
 public final class CatalogReader implements AutoCloseable {
-  /// Small, because SQLite discards the cache after each commit of the writer.
-  private static final int CACHE_KIB = 1024;
+  /// Small, because SQLite discards the cache after each commit of the writer. In an idle node, it
+  /// only keeps the last pages of a full load.
+  private static final int CACHE_KIB = 256;
 
   private final Connection connection;
   private final CatalogRows rows;
