@@ -10,10 +10,19 @@ import java.util.Random;
 
 /// Injects faults into nodes. Each fault takes some seconds and leaves its node running; only
 /// partitions and clones last until the end of the round.
-///
-/// @param images the directory for old disk images
-record FaultInjector(Network network, Path images, Random random) {
+final class FaultInjector {
   private static final int FILE_SIZE_LIMIT_MIN = 4096;
+
+  private final Network network;
+  private final Path images;
+  private final Random random;
+
+  /// @param images the directory for old disk images
+  FaultInjector(Network network, Path images, Random random) {
+    this.network = network;
+    this.images = images;
+    this.random = random;
+  }
 
   /// Saves the disk images that [Fault#OLD_DISK_IMAGE] restores: one of each node at first, and
   /// afterwards a newer one now and then.
