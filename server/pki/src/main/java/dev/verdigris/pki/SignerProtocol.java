@@ -66,7 +66,7 @@ final class SignerProtocol {
   /// @throws PkiException if the handshake has not negotiated [#CURRENT]
   static void requireCurrent(SSLSocket connection, String other) throws PkiException {
     if (!CURRENT.equals(connection.getApplicationProtocol())) {
-      throw new PkiException(other + " runs Verdigris 0.2.0; upgrade all nodes to 0.3.0 first");
+      throw new PkiException(other + " runs Verdigris 0.2.0; upgrade it first");
     }
   }
 
