@@ -11,15 +11,17 @@ final class FreeHeapTuner {
   static final String MAX_OPTION = "MaxHeapFreeRatio";
 
   /// About what an idle node allocates between two rare periodic collections.
-  static final long IDLE_FREE_BYTES = 6 << 20;
+  static final long IDLE_FREE_BYTES = 4 << 20;
 
-  /// A node that allocates less than this between two polls is idle.
-  static final long IDLE_ALLOCATION_BYTES = 5 << 20;
+  /// A node is busy once it has allocated this much in each of two successive polls. One such poll
+  /// can be due to a periodic task, such as the comparison with a peer.
+  static final long BUSY_ALLOCATION_BYTES = 5 << 20;
 
   private final int busyMinPercent;
   private final int busyMaxPercent;
   private final BiConsumer<String, Integer> setOption;
   private long previousAllocatedBytes;
+  private boolean hasAllocatedMuch = true;
   private int maxPercent;
 
   /// @param busyMinPercent the value of [#MIN_OPTION] with which the JVM has started
@@ -35,10 +37,12 @@ final class FreeHeapTuner {
   ///
   /// @param allocatedBytes the total since the start of the JVM
   void poll(long usedBytes, long allocatedBytes) {
-    boolean isIdle = allocatedBytes - previousAllocatedBytes < IDLE_ALLOCATION_BYTES;
+    boolean allocatesMuch = allocatedBytes - previousAllocatedBytes >= BUSY_ALLOCATION_BYTES;
+    boolean isBusy = allocatesMuch && hasAllocatedMuch;
+    hasAllocatedMuch = allocatesMuch;
     previousAllocatedBytes = allocatedBytes;
     int idlePercent = (int) Math.ceilDiv(100 * IDLE_FREE_BYTES, usedBytes + IDLE_FREE_BYTES);
-    int next = isIdle ? Math.min(idlePercent, busyMaxPercent) : busyMaxPercent;
+    int next = isBusy ? busyMaxPercent : Math.min(idlePercent, busyMaxPercent);
     if (next != maxPercent) {
       setOption.accept(MIN_OPTION, 0); // The JVM rejects a minimum above the maximum.
       setOption.accept(MAX_OPTION, next);

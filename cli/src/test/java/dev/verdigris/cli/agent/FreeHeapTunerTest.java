@@ -1,6 +1,6 @@
 package dev.verdigris.cli.agent;
 
-import static dev.verdigris.cli.agent.FreeHeapTuner.IDLE_ALLOCATION_BYTES;
+import static dev.verdigris.cli.agent.FreeHeapTuner.BUSY_ALLOCATION_BYTES;
 import static dev.verdigris.cli.agent.FreeHeapTuner.MAX_OPTION;
 import static dev.verdigris.cli.agent.FreeHeapTuner.MIN_OPTION;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,13 +26,24 @@ class FreeHeapTunerTest {
 
   @Test
   void idleNodeKeepsAFixedSizeFreeUntilItIsBusyAgain() {
-    poll(94, IDLE_ALLOCATION_BYTES - 1);
-    assertThat(maxPercent).isEqualTo(6);
+    poll(96, BUSY_ALLOCATION_BYTES - 1);
+    assertThat(maxPercent).isEqualTo(4);
 
-    poll(94, IDLE_ALLOCATION_BYTES);
+    poll(96, BUSY_ALLOCATION_BYTES);
+    poll(96, BUSY_ALLOCATION_BYTES);
 
     assertThat(minPercent).isEqualTo(25);
     assertThat(maxPercent).isEqualTo(35);
+  }
+
+  @Test
+  void periodicTaskDoesNotMakeAnIdleNodeBusy() {
+    for (int pass = 0; pass < 3; pass++) {
+      poll(96, 0);
+      poll(96, 2 * BUSY_ALLOCATION_BYTES);
+
+      assertThat(maxPercent).isEqualTo(4);
+    }
   }
 
   @Test
