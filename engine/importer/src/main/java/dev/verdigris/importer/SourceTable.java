@@ -109,16 +109,17 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
   /// Selects the clocks in the same order as the keys. With a row order, clocks without a key are
   /// omitted. The parameter is the first key ID.
   String selectClocks(boolean hasTimestamps, String rowOrder) {
-    return "SELECT key, col_name, col_version, db_version, site_id, seq, "
-        + (hasTimestamps ? "ts" : "'0'")
+    return "SELECT c.key, c.col_name, c.col_version, c.db_version, c.site_id, c.seq, "
+        + (hasTimestamps ? "c.ts" : "'0'")
         + " FROM "
         + Source.quoted(clock())
+        + " c"
         + (rowOrder.isEmpty()
             ? ""
-            : " JOIN " + Source.quoted(keyTable()) + " p ON p.__crsql_key = key")
-        + " WHERE key >= ?1 ORDER BY "
+            : " JOIN " + Source.quoted(keyTable()) + " p ON p.__crsql_key = c.key")
+        + " WHERE c.key >= ?1 ORDER BY "
         + rowOrder
-        + "key, col_name";
+        + "c.key, c.col_name";
   }
 
   private static String list(List<String> names, Function<String, String> format) {

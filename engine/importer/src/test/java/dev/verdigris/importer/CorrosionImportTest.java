@@ -31,6 +31,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CorrosionImportTest {
   private static final String ONE = "11111111111141118111111111111111";
@@ -243,6 +245,22 @@ class CorrosionImportTest {
       assertThat(two.digest()).isEqualTo(one.digest()).isEqualTo(late.digest());
     }
     assertThat(rows(to(), "SELECT id, a FROM n ORDER BY id")).isEqualTo("OLD,2 Solo,1 Two,two");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key", "col_name", "col_version", "db_version", "site_id", "seq", "ts"})
+  void caseInsensitiveKeyMayHaveTheNameOfAClockColumn(String column) throws IOException {
+    try (var file = new CorrosionFile(from())) {
+      file.exec("CREATE TABLE n(" + column + " TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, a)");
+      file.replicate("n", List.of(column));
+      file.sites(ONE);
+      file.exec("INSERT INTO n VALUES ('ida', 1)");
+      file.key("n", 1, SqlValue.of("ida"));
+      file.clock("n", 1, "a", 1, 1, 0, 0, "9");
+      file.head(ONE, 1);
+    }
+    run("");
+    assertThat(rows(to(), "SELECT * FROM n")).isEqualTo("ida,1");
   }
 
   @Test
