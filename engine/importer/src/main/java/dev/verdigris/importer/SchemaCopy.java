@@ -142,11 +142,7 @@ final class SchemaCopy {
   }
 
   private void create(String type, String name, String table, String sql) {
-    boolean isUserObject =
-        type.equals("view")
-            ? !isInternal(name)
-            : isCreated(table) && !isInternal(table) && !isInternal(name);
-    if (!isUserObject) {
+    if (isInternal(name) || isInternal(table)) {
       return;
     }
     try {

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CorrosionImportTest {
@@ -410,6 +411,23 @@ class CorrosionImportTest {
     try (Replica replica = open(to())) {
       assertThat(versionsOf(replica, replica.actor()).head()).isEqualTo(new DbVersion(2));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AFTER, T", "INSTEAD OF, v"})
+  void importsTriggerOnViewOrOnTableNameInAnotherCase(String time, String target)
+      throws IOException {
+    try (var file = twoRows(from(), ONE, TWO)) {
+      file.exec("CREATE TABLE audit(id); CREATE VIEW v AS SELECT id FROM t");
+      file.exec(
+          "CREATE TRIGGER own %s INSERT ON %s BEGIN INSERT INTO audit VALUES (NEW.id); END"
+              .formatted(time, target));
+    }
+    run("");
+    try (Replica replica = open(to())) {
+      write(replica, "INSERT INTO " + target + "(id) VALUES (3)");
+    }
+    assertThat(rows(to(), "SELECT id FROM audit")).isEqualTo("3");
   }
 
   @Test
