@@ -152,7 +152,8 @@ final class RecoveryWriter {
             BlameReader.requireTable(table.currentTables(), rows.requireText(0));
         int position = (int) rows.columnLong(1);
         String from = Names.quoted(current.name()) + "." + Names.quoted(rows.requireText(2));
-        String to = Objects.requireNonNullElse(rows.columnText(3), parent.keys().get(position));
+        String to =
+            Objects.requireNonNullElseGet(rows.columnText(3), () -> parent.keys().get(position));
         present.add(from + " IS NOT NULL");
         matches.add("\"referenced row\"." + Names.quoted(to) + " = " + from);
         if (position == 0) {

@@ -441,6 +441,26 @@ class StoreTest {
   }
 
   @Test
+  void recoversRowThatReferencesACompositeDeclaredKey() {
+    Store store = open(1, JOBS_MAX);
+    store.setDdlMode(Deadline.NONE, Ddl.CLUSTER);
+    execute(store, "CREATE TABLE p(x int, y int, vg_row_id INTEGER PRIMARY KEY)");
+    execute(store, "ALTER TABLE p ADD PRIMARY KEY (x, y)");
+    execute(
+        store, "CREATE TABLE c(id int PRIMARY KEY, x int, y int, FOREIGN KEY (x, y) REFERENCES p)");
+    execute(store, "INSERT INTO p(x, y) VALUES (1, 2)");
+    execute(store, "INSERT INTO c VALUES (7, 1, 2)");
+    Path backup = directory.resolve("backup.db");
+    SnapshotFile.copy(directory.resolve("1.db"), backup, () -> false);
+    execute(store, "DELETE FROM c");
+
+    new TableRecovery(store, new TableRecovery.Request("c", null, false))
+        .run(backup, directory.resolve("scratch.db"));
+
+    assertThat(query(store, "SELECT id || x || y FROM c")).isEqualTo("712");
+  }
+
+  @Test
   void tombstoneGcCanBeEnabledAtRunTime() {
     var config =
         StoreConfig.of(ReplicaConfig.file(directory.resolve("aging.db"), new ActorId(0, 9)));
