@@ -17,6 +17,7 @@ import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ public final class CorrosionImport {
     } catch (FileAlreadyExistsException e) {
       throw new ImportException(
           to + " was created during the import, and an import never overwrites");
-    } catch (UnsupportedOperationException e) {
+    } catch (UnsupportedOperationException | FileSystemException _) { // no hard links here
       Files.move(building, to); // can replace only a file that is created at the same instant
     }
     sync(Objects.requireNonNull(to.getParent()));

@@ -6,6 +6,7 @@ import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,7 +88,7 @@ public final class DatabaseReplacer {
     Files.deleteIfExists(sibling("-journal"));
     try {
       Files.createLink(destination, database);
-    } catch (UnsupportedOperationException _) {
+    } catch (UnsupportedOperationException | FileSystemException _) { // no hard links here
       Files.move(database, destination);
     }
     return destination;
