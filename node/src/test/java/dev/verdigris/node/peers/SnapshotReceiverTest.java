@@ -10,6 +10,8 @@ import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.FrameCompressor;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.ReplicaConfig;
@@ -102,6 +104,38 @@ class SnapshotReceiverTest {
       assertThat(installed.versionVector()).containsOnlyKeys(PEER, store.actor());
     }
     assertThat(directory.resolve("state.db.taking")).doesNotExist();
+  }
+
+  @Test
+  void installsSnapshotWithLocalWritesWhileAnotherProgramReadsTheDatabase() throws Exception {
+    downloadAndThenWrite("INSERT INTO t VALUES (2, 'own')");
+    try (Connection reader = Connection.open(config.database(), OpenMode.READ_WRITE)) {
+      assertThat(reader.query("SELECT a FROM t").texts()).containsExactly("own");
+      assertThat(receiver.install()).isTrue();
+      assertThat(reader.query("SELECT a FROM t").texts()).containsExactly("of the peer", "own");
+    }
+  }
+
+  @Test
+  void keepsDatabaseIfLocalTableIsCreatedDuringTheDownload() throws Exception {
+    downloadAndThenWrite("CREATE TABLE notes AS SELECT 'only here' AS note");
+    assertThat(receiver.install()).isFalse();
+    try (Connection reader = Connection.open(config.database(), OpenMode.READ_WRITE)) {
+      assertThat(reader.query("SELECT note FROM notes").texts()).containsExactly("only here");
+    }
+    assertThat(directory.resolve("state.db.taking")).doesNotExist();
+  }
+
+  /// Leaves the node closed, with a snapshot that is ready to be installed.
+  private void downloadAndThenWrite(String statement) throws Exception {
+    byte[] bytes = snapshot(TABLE);
+    try (SnapshotReceiver.Download download = receiver.new Download(LARGE)) {
+      add(download, bytes);
+      assertThat(download.finish(bytes.length)).isTrue();
+    }
+    store.transact(Deadline.NONE, session -> session.execute(statement));
+    resources.close();
+    receiver.close();
   }
 
   @Test

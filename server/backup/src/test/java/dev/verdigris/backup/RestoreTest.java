@@ -178,6 +178,49 @@ class RestoreTest {
   }
 
   @Test
+  void restoresCopyOfKilledNodesDatabaseWithTheWritesInItsWal() throws IOException {
+    Path killed;
+    try (TestNode node = TestNode.start(database, NODE)) {
+      node.write("INSERT INTO t VALUES (3, 'logged')");
+      killed = copyOf(nodeDirectory, "killed").resolve("state.db");
+    }
+    Restore.run(killed, database, new Identity.Fresh(), BackupProgress.NONE);
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first 2later 3logged");
+  }
+
+  @Test
+  void restoresBackupWithAnotherPageSize() throws IOException {
+    try (Connection connection = Connection.open(backup, OpenMode.READ_WRITE)) {
+      connection.exec("PRAGMA journal_mode = DELETE; PRAGMA page_size = 32768; VACUUM");
+    }
+    restore(new Identity.Fresh());
+    assertThat(startAndDescribe(database)).isEqualTo("a new one: 1first");
+  }
+
+  @Test
+  void secondUnreadableDatabaseIsMovedAsideWithoutReplacingTheFirst() throws IOException {
+    for (String content : List.of("first ", "second ")) {
+      Files.writeString(database, content.repeat(1000));
+      restore(new Identity.Fresh());
+    }
+    assertThat(database.resolveSibling("state.db-damaged")).content().startsWith("first");
+    assertThat(database.resolveSibling("state.db-damaged-2")).content().startsWith("second");
+  }
+
+  @Test
+  void doesNotReplaceCorrosionDatabase() throws IOException {
+    Files.delete(database);
+    try (Connection connection = Connection.open(database, OpenMode.READ_WRITE_CREATE)) {
+      connection.exec("CREATE TABLE crsql_site_id(site_id BLOB, ordinal INTEGER PRIMARY KEY)");
+    }
+    byte[] before = Files.readAllBytes(database);
+    assertThatThrownBy(() -> restore(new Identity.Fresh()))
+        .isInstanceOf(BackupRejectedException.class)
+        .hasMessageContaining("is a Corrosion database");
+    assertThat(database).hasBinaryContent(before);
+  }
+
+  @Test
   void warnsWhenReseedingYieldsSameClusterId() throws IOException {
     assertThat(
             Restore.run(backup, database, new Identity.NewCluster(), BackupProgress.NONE).notes())

@@ -4,11 +4,14 @@ import static dev.verdigris.store.database.Replicas.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.types.CheckProgress;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.VersionRange;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SqlNames;
@@ -120,6 +123,32 @@ class SnapshotFileTest {
       Peers.sendMissing(node, previous);
       assertThat(rows(previous)).endsWith("777");
     }
+  }
+
+  @Test
+  void resumedActorDoesNotResurrectRowWhoseTombstoneItHasCollected() {
+    try (Replica node = open(database, NODE)) {
+      write(node, "DELETE FROM t WHERE id = 1");
+      write(node, "INSERT INTO t VALUES (5, 5, 5)");
+      Reaper.Rules all = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
+      assertThat(node.reap(all) + node.reap(all)).isEqualTo(2);
+    }
+    SnapshotFile.removeActorId(snapshot, () -> false);
+    assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
+    assertConsistent(snapshot);
+    try (Replica node = open(snapshot, OTHER)) {
+      assertThat(rows(node)).isEqualTo("2peerlater 4laterlater 555");
+    }
+  }
+
+  @Test
+  void actorCannotResumeInSnapshotThatHasAGapInItsVersions() {
+    SnapshotFile.removeActorId(snapshot, () -> false);
+    try (Replica other = open(snapshot, OTHER)) {
+      other.apply(List.of(new Changeset.Cleared(PEER, VersionRange.of(3, 3))));
+    }
+    SnapshotFile.removeActorId(snapshot, () -> false);
+    assertThat(SnapshotFile.resume(snapshot, PEER, ANOTHER, null, clock)).isFalse();
   }
 
   @Test
