@@ -205,6 +205,70 @@ class CorrosionImportTest {
     assertThat(rows(to(), "SELECT count(*) FROM __vg_buffer")).isEqualTo("0");
   }
 
+  @Test
+  void bufferedVersionOfSeveralChunksIsMergedCompletely() throws IOException {
+    try (var file = twoRows(from(), ONE, TWO)) {
+      for (long seq = 0; seq < 20; seq++) {
+        SqlValue value = SqlValue.of("x".repeat(3_000));
+        file.bufferedChange(
+            TWO, 2, seq, "t", SqlValue.of(10 + seq / 2), seq % 2 == 0 ? "a" : "b", value, 1);
+      }
+      file.receivedRange(TWO, 2, 0, 19, 19);
+    }
+    assertThat(run("").partials()).isZero();
+    assertThat(rows(to(), "SELECT count(*), sum(length(a || b)) FROM t WHERE id >= 10"))
+        .isEqualTo("10,60000");
+  }
+
+  @Test
+  void bufferedVersionWithUnconvertibleChangeIsRequestedInFull() throws IOException {
+    try (var file = twoRows(from(), ONE, TWO)) {
+      file.exec("UPDATE crsql_db_versions SET db_version = 3 WHERE site_id = x'" + TWO + "'");
+      file.bufferedChange(TWO, 2, 0, "t", SqlValue.of(3), "a", SqlValue.of("a3"), 1);
+      file.bufferedChange(TWO, 2, 1, "t", SqlValue.of(4), "a", SqlValue.of("a4"), 1);
+      file.exec("UPDATE __corro_buffered_changes SET pk = x'01ff' WHERE seq = 1");
+      file.receivedRange(TWO, 2, 0, 1, 1);
+    }
+    assertThat(run("").notes()).anyMatch(note -> note.contains("requested from peers in full"));
+    assertThat(rows(to(), "SELECT id FROM t")).isEqualTo("1 2");
+    try (Replica replica = open(to())) {
+      assertThat(versionsOf(replica, ActorId.parse(TWO)).gaps()).isEqualTo(RangeSet.of(2, 2));
+    }
+  }
+
+  @Test
+  void versionsBetweenTheRecordedHeadAndALaterClockAreGaps() throws IOException {
+    try (var file = twoRows(from(), ONE, TWO)) {
+      file.exec("UPDATE t__crsql_clock SET db_version = 5 WHERE site_id = 1");
+    }
+    run("");
+    try (Replica replica = open(to())) {
+      ActorVersions other = versionsOf(replica, ActorId.parse(TWO));
+      assertThat(other.head()).isEqualTo(new DbVersion(5));
+      assertThat(other.gaps()).isEqualTo(RangeSet.of(2, 4));
+    }
+  }
+
+  @Test
+  void clocksOfUnknownKeysAndDroppedColumnsDoNotAffectOtherClocks() throws IOException {
+    twoRows(from(), ONE, TWO).close();
+    run("");
+    Path expected = Files.move(to(), directory.resolve("expected.db"));
+    Files.delete(from());
+    try (var file = twoRows(from(), ONE, TWO)) {
+      file.exec("UPDATE t__crsql_pks SET __crsql_key = 3 WHERE id = 2");
+      file.exec("UPDATE t__crsql_clock SET key = 3 WHERE key = 2");
+      file.clock("t", 2, "-1", 2, 1, 0, 4, "77");
+      file.clock("t", 3, "dropped", 9, 1, 0, 5, "77");
+      file.clock("t", 4, "a", 9, 1, 0, 6, "77");
+    }
+    run("");
+    try (Replica clean = open(expected);
+        Replica imported = open(to())) {
+      assertThat(imported.digest()).isEqualTo(clean.digest());
+    }
+  }
+
   /// Writes cr-sqlite clocks for a case-insensitive key: `Solo` has one spelling, `old` was renamed
   /// to `OLD`, and both `two` and `Two` were written.
   private void writeKeySpellings(String owner, String other, String valueOfTwo) throws IOException {
