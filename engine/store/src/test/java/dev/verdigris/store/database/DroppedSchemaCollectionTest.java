@@ -217,6 +217,24 @@ class DroppedSchemaCollectionTest {
   }
 
   @Test
+  void valueThatArrivesBetweenTheScanAndTheRemovalIsKept() {
+    write(one, CREATE, "INSERT INTO t VALUES (1, 1, 'dropped'), (2, 2, 'dropped')");
+    write(one, "ALTER TABLE t DROP COLUMN b");
+    Replica withFile = open(Ddl.LOCAL);
+    withFile.applySchema(List.of(CREATE));
+    syncAll();
+    var reaper = new Reaper(one.sql());
+    var scans = new ArrayList<Reaper.ScanResult>();
+    for (var at = Reaper.Position.START; at != null; at = scans.getLast().next()) {
+      scans.add(reaper.scan(at, 100, _ -> new Reaper.Rule(Long.MAX_VALUE, null)));
+    }
+    write(withFile, "UPDATE t SET b = 'later' WHERE id = 1");
+    syncAll();
+    scans.forEach(one.core().tombstones()::remove);
+    assertThat(Rows.text(one, "SELECT value FROM __vg_attic")).isEqualTo("later");
+  }
+
+  @Test
   void verificationIgnoresCollectedCellsButFindsOtherDifferences() throws InterruptedException {
     try (var cluster = new VerifiedCluster(3)) {
       cluster.replicas.forEach(replica -> replica.setDdlMode(Ddl.CLUSTER));

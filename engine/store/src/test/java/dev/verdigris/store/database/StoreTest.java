@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -478,6 +479,34 @@ class StoreTest {
                   Duration.ofSeconds(60))));
       Eventually.await().until(() -> store.stats().reaper().removed() == 1);
     }
+  }
+
+  @Test
+  void tombstonesAreKeptIfTheirTableHasALongerRetentionOrAFailingFilter() {
+    Store store = open(1, JOBS_MAX);
+    List<String> tables = List.of("failing", "longer", "t");
+    store.applySchema(
+        Deadline.NONE,
+        tables.stream().map(name -> SCHEMA.replace(" t(", " " + name + "(")).toList());
+    for (String table : tables) {
+      execute(store, "INSERT INTO " + table + " VALUES (1, 'x')");
+      execute(store, "DELETE FROM " + table);
+    }
+    var retentions = new TreeMap<String, ReaperConfig.Retention>();
+    retentions.put("failing", new ReaperConfig.Retention(Duration.ofDays(1), "unknown = 1"));
+    retentions.put("longer", new ReaperConfig.Retention(Duration.ofDays(3), null));
+    store.allowTombstoneGc(Duration.ofDays(2).toSeconds(), Duration.ZERO);
+    store.reconfigure(
+        StoreConfig.of(ReplicaConfig.memory(new ActorId(0, 1)))
+            .with(
+                new ReaperConfig(
+                    Duration.ofMillis(10),
+                    ReaperConfig.ROWS_PER_STEP,
+                    retentions,
+                    Duration.ofDays(1))));
+    Eventually.await().until(() -> store.stats().reaper().removed() > 0);
+    assertThat(store.stats().reaper().removed()).isEqualTo(1);
+    assertThat(store.stats().reaper().remaining()).isEqualTo(2);
   }
 
   @Test

@@ -393,6 +393,66 @@ class VerifyAndRepairTest {
   }
 
   @Test
+  void repairThatFailsIsRolledBackAndDoesNotBlockOtherRepairs() throws Exception {
+    try (VerifiedCluster cluster = filled(2)) {
+      cluster.damage(1, "DELETE FROM t WHERE id IN (6, 7)");
+      Peers.failClockInserts(cluster.get(1), "NEW.id = 6");
+      assertThat(cluster.verify(1, 0, LOCAL))
+          .containsExactly("1 (6) MISSING_ROW REPAIR_FAILED", "1 (7) MISSING_ROW REPAIRED");
+      assertThat(cluster.read(1, "SELECT id FROM t WHERE id IN (6, 7)")).containsExactly("7");
+
+      cluster.damage(1, "DROP TRIGGER rejects");
+      assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (6) MISSING_ROW REPAIRED");
+      cluster.assertConverged();
+    }
+  }
+
+  @Test
+  void missedWriteOnWhichAnExpressionFailsIsRepairedWithAPlaceholder() throws Exception {
+    try (var cluster = new VerifiedCluster(1, "CREATE TABLE p (id INTEGER PRIMARY KEY, v)")) {
+      cluster.add("CREATE TABLE p (id INTEGER PRIMARY KEY, v, g AS (json(v)) STORED)");
+      cluster.write(0, "INSERT INTO p VALUES (1, 'not json')");
+      cluster.claimLatest(1, 0);
+      assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (1) MISSING_ROW REPAIRED");
+      assertThat(cluster.read(1, "SELECT value FROM verdigris_conflicts"))
+          .containsExactly("not json");
+      assertThat(cluster.verify(1, 0, LOCAL)).isEmpty();
+    }
+  }
+
+  @Test
+  void rowThatWasRestoredBesideItsTombstoneIsRemoved() throws Exception {
+    try (VerifiedCluster cluster = filled(2)) {
+      cluster.writeEverywhere(0, "DELETE FROM t WHERE id = 7");
+      cluster.damage(1, "INSERT INTO t VALUES (7, 'm', 7)");
+      assertThat(cluster.verify(1, 0, LOCAL)).containsExactly("1 (7) EXTRA_ROW REPAIRED");
+      assertThat(cluster.read(1, VALUE)).isEmpty();
+      cluster.assertConverged();
+    }
+  }
+
+  @Test
+  void damagedRowWithAWriteThatNoPeerHasIsNotReplaced() throws Exception {
+    try (VerifiedCluster cluster = filled(2)) {
+      cluster.write(1, "UPDATE t SET b = 0 WHERE id = 7");
+      cluster.claimLatest(0, 1);
+      cluster.damage(1, "DELETE FROM t WHERE id = 7");
+      assertThat(cluster.verify(1, 0, LOCAL)).contains("1 (7) MISSING_ROW UNDECIDED");
+      assertThat(cluster.read(1, VALUE)).isEmpty();
+    }
+  }
+
+  @Test
+  void remoteInsertReplacesRowThatHasNoClock() {
+    try (VerifiedCluster cluster = filled(2)) {
+      cluster.damage(1, "INSERT INTO t VALUES (99, 'x', 0)");
+      cluster.writeEverywhere(0, "INSERT INTO t VALUES (99, 'remote', 1)");
+      assertThat(cluster.read(1, "SELECT a FROM t WHERE id = 99")).containsExactly("remote");
+      cluster.assertConverged();
+    }
+  }
+
+  @Test
   void valueThatNoLongerMatchesItsIndexIsRepaired() throws Exception {
     try (var cluster = new VerifiedCluster(3, TABLE, "CREATE INDEX by_a ON t (a)")) {
       cluster.writeEverywhere(0, "INSERT INTO t VALUES (7, 'balance=1000', 77)");
