@@ -359,6 +359,25 @@ class SchemaChangeTest {
   }
 
   @Test
+  void localRowsAreReplicatedWhenTheirTableTakesTheNameOfADroppedOne() {
+    applyDestructively(one, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL)");
+    one.write(T, "INSERT INTO t VALUES (1, 'local', 2)");
+    applyDestructively(one, T);
+    sendAll(one, two);
+    assertThat(two.rows("SELECT * FROM t")).isEqualTo("1,local,2");
+  }
+
+  @Test
+  void typeChangeThatConvertsAKeyIsRejected() {
+    String untyped = "CREATE TABLE k(id PRIMARY KEY NOT NULL, v)";
+    applySchema(one, List.of(T, untyped));
+    one.write("INSERT INTO k VALUES ('007', 1)");
+    assertThat(rejection(one, Permission.DESTRUCTIVE, T, untyped.replace("id ", "id INT ")))
+        .hasMessageContaining("would be converted");
+    assertThat(one.rows("SELECT * FROM k")).isEqualTo("007,1");
+  }
+
+  @Test
   void unmergeableVersionsBeyondParkingLimitRemainGaps() {
     TestDatabase strict = open(databases, 3, T);
     strict

@@ -141,6 +141,40 @@ class LargeVersionTest {
   }
 
   @Test
+  void versionThatIsParkedInOnePieceIsRelayedInChunksAndMergedLater() {
+    TestDatabase one = open(TABLE);
+    TestDatabase two = open(TABLE);
+    two.connection()
+        .exec(
+            "CREATE TEMP TRIGGER rejects BEFORE INSERT ON t__vg_clock"
+                + " BEGIN SELECT RAISE(ABORT, 'injected'); END");
+    one.write(FILL);
+    Changeset.Full complete = joined(one.written());
+
+    assertThat(two.apply(List.of(complete)).parked()).hasSize(1);
+
+    List<Changeset> relayed = two.writtenBy(one.actor());
+    assertThat(relayed).hasSizeGreaterThan(1);
+    assertThat(Chunks.joinCompleteVersions(relayed)).containsExactly(complete);
+    two.connection().exec("DROP TRIGGER rejects");
+    two.retryParked();
+    assertThat(two.digest()).isEqualTo(one.digest());
+  }
+
+  @Test
+  void severalRangesOfAVersionAreServedOnceAcrossPages() {
+    TestDatabase one = open(TABLE);
+    one.write(FILL);
+    RangeSet requested = RangeSet.of(0, 9).plus(20, ROWS - 20).plus(ROWS - 10, ROWS - 1);
+    var expected = new ArrayList<>(joined(one.written()).changes());
+    expected.removeIf(change -> !requested.contains(change.seq().value()));
+
+    List<Changeset> served = one.read(new Need.Part(one.actor(), new DbVersion(1), requested));
+
+    assertThat(joined(served).changes()).isEqualTo(expected);
+  }
+
+  @Test
   void partialVersionServesTheRequestedChunks() {
     TestDatabase one = open(TABLE);
     TestDatabase two = open(TABLE);

@@ -106,6 +106,33 @@ class ForeignKeyTest {
     assertThat(one.digest()).isEqualTo(two.digest());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          BLOB | x'00ff' | x'00'
+          BLOB | x''     | x'00'
+          REAL | 1.5     | 1.0
+          REAL | 1.0     | 1.5
+          """)
+  void deletionOfParentWithBlobOrRealKeyCascadesOnlyToItsChildren(
+      String type, String deleted, String kept) {
+    String[] schema = {
+      "CREATE TABLE p(id %s PRIMARY KEY)".formatted(type),
+      "CREATE TABLE c(id INTEGER PRIMARY KEY, p %s REFERENCES p ON DELETE CASCADE)".formatted(type)
+    };
+    Replica one = open(1, schema);
+    Replica two = open(2, schema);
+    write(one, "INSERT INTO p VALUES (%s), (%s)".formatted(deleted, kept));
+    Peers.sendMissing(one, two);
+    write(one, "DELETE FROM p WHERE id = " + deleted);
+    write(two, "INSERT INTO c VALUES (7, %s), (8, %s)".formatted(deleted, kept));
+    Peers.sendMissing(one, two);
+    assertThat(text(two, "SELECT id FROM c")).isEqualTo("8");
+  }
+
   @Test
   void otherNodesRunOnDeleteActionAfterGracePeriod() {
     List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");

@@ -23,6 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests `UNIQUE` constraints other than the primary key. Each node enforces them locally, and all
 /// nodes resolve concurrent violations by the same rule.
@@ -108,6 +110,32 @@ class UniqueTest {
     syncAll();
     assertOnBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
     assertOnBoth(CONFLICTS, "");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          BLOB | x'00ff'                 | typeof(v) = 'blob'
+          BLOB | x''                     | typeof(v) = 'blob'
+          UUID | zeroblob(16)            | length(v) = 16
+          ""   | 7                       | v < 0
+          ""   | 1.5                     | v < 0
+          JSON | 'true'                  | v ->> 'conflict' NOTNULL
+          """)
+  void losingValueOfAnyTypeIsReplacedAndRestored(String type, String value, String placeholder) {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, v %s NOT NULL UNIQUE)".formatted(type));
+    syncAll();
+    run(a, "INSERT INTO t VALUES (1, %s)".formatted(value));
+    run(b, "INSERT INTO t VALUES (2, %s)".formatted(value));
+    syncAll();
+    assertOnBoth("SELECT id FROM t WHERE v = " + value, "1");
+    assertOnBoth("SELECT %s FROM t WHERE id = 2".formatted(placeholder), "1");
+    run(a, "DELETE FROM t WHERE id = 1");
+    syncAll();
+    assertOnBoth("SELECT id FROM t WHERE v = " + value, "2");
   }
 
   @Test
