@@ -93,6 +93,7 @@ final class SchemaCopy {
         }
         target.exec(rows.requireText(1));
         copyRows(SourceTable.of(source, name));
+        copySequence(name);
         copied++;
       }
     }
@@ -125,6 +126,24 @@ final class SchemaCopy {
       while (rows.step()) {
         SqlValues.bind(insert, 1, SqlValues.read(rows, 0, count)).run();
       }
+    }
+  }
+
+  /// Copies the largest key that an `AUTOINCREMENT` table has ever had, so that it reuses none.
+  private void copySequence(String table) {
+    if (source.hasTable("sqlite_sequence")) {
+      source
+          .connection()
+          .query("SELECT seq FROM sqlite_sequence WHERE name = ?1", table)
+          .forEach(row -> setSequence(table, row.columnLong(0)));
+    }
+  }
+
+  private void setSequence(String table, long largestKey) {
+    try (Statement delete = target.prepare("DELETE FROM sqlite_sequence WHERE name = ?1");
+        Statement insert = target.prepare("INSERT INTO sqlite_sequence VALUES (?1, ?2)")) {
+      delete.bindText(1, table).run();
+      insert.bindText(1, table).bindLong(2, largestKey).run();
     }
   }
 

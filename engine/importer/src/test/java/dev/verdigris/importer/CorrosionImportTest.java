@@ -494,6 +494,20 @@ class CorrosionImportTest {
     assertThat(rows(to(), "SELECT id FROM audit")).isEqualTo("3");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"id = 7", "id > 0"})
+  void localAutoincrementTableReusesNoKeyOfADeletedRow(String deleted) throws IOException {
+    try (var file = twoRows(from(), ONE, TWO)) {
+      file.exec("CREATE TABLE jobs(id INTEGER PRIMARY KEY AUTOINCREMENT)");
+      file.exec("INSERT INTO jobs VALUES (1), (7); DELETE FROM jobs WHERE " + deleted);
+    }
+    run("");
+    try (Replica replica = open(to())) {
+      write(replica, "INSERT INTO jobs DEFAULT VALUES");
+    }
+    assertThat(rows(to(), "SELECT max(id) FROM jobs")).isEqualTo("8");
+  }
+
   @Test
   void rejectsInvalidSourcesWithoutLeavingFiles() throws IOException {
     Connection.open(from(), OpenMode.READ_WRITE_CREATE).close();
