@@ -86,6 +86,14 @@ class PolicyTest {
   }
 
   @Test
+  void readingAllServicesRevealsNoNode() {
+    var policy = new Policy(List.of(new Rule(Resource.SERVICE, true, "", Access.READ)));
+
+    assertThat(policy.readsCatalog()).isFalse();
+    assertThat(userWith(policy).allows(Access.READ, Resource.NODE, "host")).isFalse();
+  }
+
+  @Test
   void documentHasQueryRulesAndListsWhatItSkips() {
     PolicyDocument document =
         PolicyDocument.read(
@@ -111,6 +119,7 @@ class PolicyTest {
             Map.of("service", Map.of("a", Map.of())), "needs policy",
             Map.of("service", Map.of("policy", "deny")), "is not a rule",
             Map.of("key", Map.of("a", Map.of("sentinel", Map.of()))), "unsupported field",
+            Map.of("namespace", Map.of("default", Map.of())), "top level",
             Map.of("namespace_prefix", Map.of("", Map.of())), "top level");
 
     cases.forEach(

@@ -141,6 +141,42 @@ class PolicyEnforcementTest {
   }
 
   @Test
+  void reloadLeaveAndForceLeaveAreRefusedWithoutTheirPermissions() {
+    addUser("operator", "agent write host");
+
+    for (String user : List.of("writer", "blog")) {
+      for (String path : List.of("agent/reload", "agent/leave", "agent/force-leave/gone")) {
+        assertThat(consul(user, "PUT", path, "").statusCode()).as(user + " " + path).isEqualTo(403);
+      }
+    }
+    assertThat(consul("operator", "PUT", "agent/force-leave/gone", "").body())
+        .contains("needs the role admin");
+    assertThat(consul("root", "PUT", "agent/force-leave/gone", "").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void creatingAQueryWithAnExistingIdNeedsToWriteTheReplacedQuery() {
+    addUser("author", "query_prefix write mine");
+    String id = "00000000-0000-4000-8000-000000000001";
+    String query = "{\"Name\": \"%s\", \"Service\": {\"Service\": \"blog\"}}";
+    assertThat(consul("root", "POST", "query?id=" + id, query.formatted("theirs")).statusCode())
+        .isEqualTo(200);
+
+    assertThat(consul("author", "POST", "query?id=" + id, query.formatted("mine")).body())
+        .contains("'query:write' on \"theirs\"");
+    assertThat(get("root", "query/" + id)).contains("theirs");
+    assertThat(consul("root", "DELETE", "query/" + id, "").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void explainingAServiceNeedsToReadAllNodes() throws Exception {
+    addUser("auditor", "service read payments\nnode read host");
+
+    assertThat(node.status("POST", "/v1/discovery/explain?service=payments", "auditor", "{}"))
+        .isEqualTo(403);
+  }
+
+  @Test
   void aliasCheckNeedsToReadItsTarget() {
     String alias = "{\"Name\": \"blog\", \"Check\": {\"AliasService\": \"payments\"}}";
 

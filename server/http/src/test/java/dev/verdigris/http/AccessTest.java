@@ -119,6 +119,17 @@ class AccessTest {
     }
   }
 
+  @Test
+  void addingTheFirstTokenClosesAnonymousStreams() {
+    identities.replaceUsers(List.of());
+    try (var anonymous = new StreamClient(node, subscribeRequest(""))) {
+      anonymous.next(2);
+      identities.replaceUsers(List.of(BOSS));
+
+      assertThatThrownBy(() -> anonymous.next(1)).isInstanceOf(UncheckedIOException.class);
+    }
+  }
+
   private HttpRequest subscribeRequest(String user) {
     return request(user, SubscriptionHandler.PATH, "\"SELECT id FROM tests\"").build();
   }

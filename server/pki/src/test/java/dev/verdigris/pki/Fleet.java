@@ -4,6 +4,7 @@ import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.store.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -11,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,9 +31,11 @@ final class Fleet implements Cluster {
 
   final List<Member> members = new ArrayList<>();
   final List<String> removedActors = new ArrayList<>();
+  final Map<String, String> relayed = new HashMap<>();
   final Host first;
   Instant now = Instant.now();
   boolean isReady = true;
+  boolean isWritable = true;
 
   private final Path directory;
   private final Cluster records = new Unstarted(endpoint(1));
@@ -188,6 +192,19 @@ final class Fleet implements Cluster {
 
   @Override
   public void update(String space, Consumer<SortedMap<String, String>> edit) {
+    if (!isWritable) {
+      throw new StoreException(StoreException.Reason.CLOSED, "the database rejects writes");
+    }
     records.update(space, edit);
+  }
+
+  @Override
+  public Map<String, String> relayedRevocations() {
+    return Map.copyOf(relayed);
+  }
+
+  @Override
+  public void announceRevocations(Map<String, String> announced) {
+    relayed.putAll(announced);
   }
 }

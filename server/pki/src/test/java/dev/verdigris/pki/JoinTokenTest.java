@@ -84,6 +84,40 @@ class JoinTokenTest {
   }
 
   @Test
+  void hostAtANewAddressGetsItsNameOnlyWithItsOwnCertificateAndOnceItIsDown() throws Exception {
+    Host web = fleet.join("web", ONCE).start();
+    Host other = fleet.join("other", ONCE);
+    PublicKey key = CertificateAuthority.newLeafKeys().getPublic();
+    var moved = new Applicant("web", new Endpoint("127.0.0.1", 99));
+    var request = new Request.Join(fleet.token(ONCE).secret(), moved, key, key);
+
+    assertThatThrownBy(() -> web.ask(first, request)).hasMessageContaining("is not down");
+    web.stop();
+    assertThatThrownBy(() -> other.ask(first, request)).hasMessageContaining("choose another");
+    assertThat(first.sync()).isEmpty();
+
+    assertThat(web.ask(first, request).chain()).isNotEmpty();
+    assertThat(first.sync()).containsOnly(web.subject.id());
+  }
+
+  @Test
+  void tokenRecordThatWasAlteredAfterItWasSignedAdmitsNoHost() throws Exception {
+    JoinToken real = fleet.token(UNATTENDED);
+    first.sync();
+    var forged = new JoinToken(real.signers(), real.pin(), "00");
+    String altered =
+        fleet
+            .read(Cluster.TOKENS)
+            .getOrDefault(real.id(), "")
+            .replace(JoinToken.hashOf(real.secret()), JoinToken.hashOf(forged.secret()));
+    assertThat(altered).contains(JoinToken.hashOf(forged.secret()));
+    fleet.update(Cluster.TOKENS, all -> all.put(forged.id(), altered));
+
+    assertThatThrownBy(() -> fleet.join("web", forged, null))
+        .hasMessageContaining("the join token has expired, is used up");
+  }
+
+  @Test
   void promotionUsesASignerTokenAndAcceptsNoOther() throws Exception {
     Host member = fleet.join("member", ONCE);
     PublicKey key = CertificateAuthority.newKeys().getPublic();

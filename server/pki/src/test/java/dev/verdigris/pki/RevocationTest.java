@@ -8,10 +8,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.pki.Fleet.Host;
 import dev.verdigris.pki.SignerProtocol.Request;
+import dev.verdigris.store.StoreException;
 import java.nio.file.Path;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -90,12 +92,47 @@ class RevocationTest {
   }
 
   @Test
+  void forgedCertificateInFrontOfARealIntermediateAuthenticatesNoNode() throws Exception {
+    Host web = fleet.join("web", ONCE).start();
+    List<X509Certificate> issuers = fleet.join("second", SIGNER).signer.issuer().path();
+    X509Certificate forged =
+        CertificateAuthority.create(
+                Chains.nameOf(issuers.getFirst()), TrustStore.VALID_FROM, fleet.now.plus(YEAR))
+            .certifyNode(
+                web.subject,
+                web.endpoint.certificateNames(),
+                CertificateAuthority.newLeafKeys().getPublic(),
+                fleet.now);
+    var renewal = new Request.Renew(web.endpoint.port(), forged.getPublicKey());
+
+    assertThatThrownBy(() -> first.signer.respond(renewal, Chains.concat(List.of(forged), issuers)))
+        .hasMessageContaining("not that of a node of this cluster");
+  }
+
+  @Test
   void revokedSignerSignsNothing() throws Exception {
     Host second = fleet.join("second", SIGNER).start();
     first.revoke("second");
     first.sync();
     second.exchange.receive();
     assertThatThrownBy(() -> first.renewAt(second)).hasMessageContaining("signer was revoked");
+  }
+
+  @Test
+  void memberStoresARevocationThatItsSignerCannotWrite() throws Exception {
+    Host second = fleet.join("second", SIGNER).start();
+    Host member = fleet.join("member", ONCE).start();
+    String id = fleet.join("web", ONCE).subject.id();
+    second.revoke("web");
+    fleet.isWritable = false;
+    assertThatThrownBy(() -> second.exchange.publish(second.signer.issuer()))
+        .isInstanceOf(StoreException.class);
+
+    fleet.isWritable = true;
+    assertThat(member.sync()).containsOnly(id);
+
+    fleet.relayed.clear();
+    assertThat(first.sync()).containsOnly(id);
   }
 
   @Test

@@ -5,10 +5,12 @@ import static dev.verdigris.pki.Fleet.SIGNER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.pki.Fleet.Host;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +104,40 @@ class RotationTest {
         List.of(foreign.pki.trust().rotations().getFirst(), Chains.encode(altered), "", "x,y,z"));
 
     assertThat(trust.roots()).hasSize(1);
+  }
+
+  @Test
+  void rotationWithASignersIntermediateAsItsCrossCertificateIsIgnored() throws Exception {
+    SigningKeys.Issuer signer = fleet.join("second", SIGNER).signer.issuer();
+    X509Certificate intermediate = signer.credentials().certificate();
+    X509Certificate forged = laterRoot(signer.authority(), intermediate.getPublicKey());
+    var rotation = new ArrayList<>(List.of(forged));
+    rotation.addAll(signer.path());
+    rotation.add(signer.root());
+
+    first.pki.trust().adopt(List.of(Chains.encode(rotation)));
+
+    assertThat(first.pki.trust().roots()).containsExactly(signer.root());
+  }
+
+  @Test
+  void rotationWhoseRootHasTheCertifiedKeyButAnotherSignatureIsIgnored() throws Exception {
+    TrustStore trust = fleet.join("web", ONCE).pki.trust();
+    rotate(first);
+    var rotation = new ArrayList<>(Chains.decode(first.pki.trust().rotations().getFirst()));
+    X509Certificate real = rotation.getFirst();
+    var impostor =
+        CertificateAuthority.create(Chains.nameOf(real), fleet.now, fleet.now.plus(Fleet.YEAR));
+    rotation.set(0, laterRoot(impostor, real.getPublicKey()));
+
+    trust.adopt(List.of(Chains.encode(rotation)));
+
+    assertThat(trust.roots()).containsExactly(rotation.getLast());
+  }
+
+  private X509Certificate laterRoot(CertificateAuthority issuer, PublicKey key) {
+    String name = CertificateAuthority.ROOT_NAME + " 9 forged";
+    return issuer.certifyAuthority(name, key, true, fleet.now, fleet.now.plus(Fleet.YEAR));
   }
 
   @Test

@@ -16,11 +16,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
@@ -95,12 +98,61 @@ class RevocationsTest {
   }
 
   @Test
-  void rejectsCrlNotSignedByItsIssuer() throws Exception {
+  void crlNotSignedByItsIssuerIsRejectedUnlessItIsEmpty() throws Exception {
     CertificateAuthority impostor = CertificateAuthority.create(now); // with the same subject name
-    Path list = file("list.pem", impostor.revoke(null, impostor.issueClient(now).chain(), now));
-    assertThatThrownBy(
-            () -> Revocations.load(List.of(list)).authorities(authorityFile(List.of(root))))
-        .hasMessageContaining("is not signed by its stated issuer");
+    Path authorities = authorityFile(List.of(root));
+    Path filled = file("filled.pem", impostor.revoke(null, impostor.issueClient(now).chain(), now));
+    Path empty = file("empty.pem", impostor.revoke(null, List.of(), now));
+
+    assertThatThrownBy(() -> Revocations.load(List.of(empty, filled)).authorities(authorities))
+        .hasMessageContaining(filled + " is not signed by its stated issuer");
+    var revocations = Revocations.load(List.of(empty));
+    assertThat(revocations.authorities(authorities)).containsExactly(root);
+    validate(List.of(root), revocations, good.chain());
+  }
+
+  /// An empty list of CAs would make the node accept every peer.
+  @Test
+  void caFileWhoseCasAreAllRevokedIsRejected() throws Exception {
+    var revocations =
+        Revocations.load(List.of(file("list.pem", authority.revoke(null, List.of(root), now))));
+
+    assertThatThrownBy(() -> revocations.authorities(authorityFile(List.of(root))))
+        .hasMessageEndingWith("are revoked");
+  }
+
+  @Test
+  void deltaCrlIsRejected() throws Exception {
+    var builder = new JcaX509v2CRLBuilder(root, Date.from(now));
+    builder.addExtension(Extension.deltaCRLIndicator, true, new CRLNumber(BigInteger.ONE));
+    var signer =
+        new JcaContentSignerBuilder("SHA384withECDSA").build(authority.credentials().key());
+    Path delta = Files.write(directory.resolve("delta.der"), builder.build(signer).getEncoded());
+
+    assertThatThrownBy(() -> Revocations.load(List.of(delta)))
+        .hasMessageContaining("is a delta CRL");
+  }
+
+  @Test
+  void certificateOutsideItsValidityIsRejectedWithAndWithoutACrl() throws Exception {
+    Duration week = Duration.ofDays(7);
+    CertificateAuthority daily = authority.issuingFor(Duration.ofDays(1));
+    Map<String, Credentials> cases =
+        Map.of(
+            "it has expired", daily.issueClient(now.minus(week)),
+            "it is not valid yet", daily.issueClient(now.plus(week)));
+    Path list = file("list.pem", authority.revoke(null, stolen.chain(), now));
+
+    for (Revocations revocations : List.of(Revocations.NONE, Revocations.load(List.of(list)))) {
+      cases.forEach(
+          (reason, client) ->
+              assertThatThrownBy(() -> validate(List.of(root), revocations, client.chain()))
+                  .isInstanceOfSatisfying(
+                      CertificateException.class,
+                      rejection ->
+                          assertThat(CertificateValidator.describeRejection(rejection, now))
+                              .startsWith(reason)));
+    }
   }
 
   @Test

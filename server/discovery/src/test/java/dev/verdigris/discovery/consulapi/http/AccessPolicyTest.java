@@ -58,6 +58,18 @@ class AccessPolicyTest {
     assertThatThrownBy(() -> access.authorize(local, route)).hasMessageContaining("ACL not found");
   }
 
+  @Test
+  void anonymousAccessNoneOverridesTheDefaultToken() {
+    var user = new User("app", Role.READ, List.of(), List.of(TokenHash.of("default")), List.of());
+    var access =
+        new AccessPolicy(
+            new Identities(List.of(user)), true, AnonymousAccess.NONE, TokenHash.of("default"));
+    var client = new AccessPolicy.Client(InetAddress.getLoopbackAddress(), "", "localhost", false);
+
+    assertThatThrownBy(() -> access.authorize(client, Route.get("kv/", _ -> Response.OK)))
+        .hasMessageContaining("send a user's token");
+  }
+
   private static void authorize(Grants grants, String path, Permission permission) {
     var user =
         new User(
