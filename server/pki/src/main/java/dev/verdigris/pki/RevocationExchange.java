@@ -130,7 +130,8 @@ final class RevocationExchange {
       cluster.update(Cluster.REVOCATIONS, all -> all.putAll(missing));
     } catch (StoreException | SqliteException failure) {
       var own = new HashMap<>(missing);
-      own.keySet().removeIf(id -> relayed.containsKey(id) || announced.contains(id));
+      own.keySet().removeAll(announced);
+      own.keySet().removeIf(id -> authenticate(id, relayed.getOrDefault(id, "")).isPresent());
       if (!own.isEmpty()) {
         cluster.announceRevocations(own); // The peers store them instead.
       }

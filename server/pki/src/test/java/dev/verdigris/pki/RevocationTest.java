@@ -136,6 +136,20 @@ class RevocationTest {
   }
 
   @Test
+  void signerThatCannotWriteAnnouncesARevocationDespiteAnInvalidRelayedRecord() throws Exception {
+    Host member = fleet.join("member", ONCE).start();
+    String id = fleet.join("web", ONCE).subject.id();
+    fleet.relayed.put(id, "invalid");
+    first.revoke("web");
+    fleet.isWritable = false;
+    assertThatThrownBy(() -> first.exchange.publish(first.signer.issuer()))
+        .isInstanceOf(StoreException.class);
+
+    fleet.isWritable = true;
+    assertThat(member.sync()).containsOnly(id);
+  }
+
+  @Test
   void deletedOrDamagedRecordIsRestored() throws Exception {
     Host member = fleet.join("member", ONCE).start();
     String id = fleet.join("web", ONCE).subject.id();
