@@ -116,9 +116,6 @@ public record Revocations(List<RevocationList> lists) {
 
   /// Returns the CAs in a file, except those that another of them has revoked.
   ///
-  /// The signature of a CRL without entries is not checked. That CRL has no effect, most clusters
-  /// have one, and a process's first check of a signature is slow.
-  ///
   /// @throws TlsException if the file is unreadable, all CAs are revoked, or a CRL is not signed by
   ///     its stated issuer
   public List<X509Certificate> authorities(Path file) throws TlsException {
@@ -133,7 +130,6 @@ public record Revocations(List<RevocationList> lists) {
                           .equals(list.content().getIssuerX500Principal()))
               .toList();
       if (list.nodeId() == null
-          && list.content().getRevokedCertificates() != null
           && !matchingIssuers.isEmpty()
           && matchingIssuers.stream().noneMatch(list::isSignedBy)) {
         throw new TlsException(

@@ -97,18 +97,18 @@ class RevocationsTest {
         .hasMessageContaining("was not signed by the CA");
   }
 
+  /// An empty one counts too, because it would lift the revocations of the list that it replaces.
   @Test
-  void crlNotSignedByItsIssuerIsRejectedUnlessItIsEmpty() throws Exception {
+  void crlNotSignedByItsIssuerIsRejected() throws Exception {
     CertificateAuthority impostor = CertificateAuthority.create(now); // with the same subject name
     Path authorities = authorityFile(List.of(root));
     Path filled = file("filled.pem", impostor.revoke(null, impostor.issueClient(now).chain(), now));
     Path empty = file("empty.pem", impostor.revoke(null, List.of(), now));
 
-    assertThatThrownBy(() -> Revocations.load(List.of(empty, filled)).authorities(authorities))
-        .hasMessageContaining(filled + " is not signed by its stated issuer");
-    var revocations = Revocations.load(List.of(empty));
-    assertThat(revocations.authorities(authorities)).containsExactly(root);
-    validate(List.of(root), revocations, good.chain());
+    for (Path list : List.of(filled, empty)) {
+      assertThatThrownBy(() -> Revocations.load(List.of(list)).authorities(authorities))
+          .hasMessageContaining(list + " is not signed by its stated issuer");
+    }
   }
 
   /// An empty list of CAs would make the node accept every peer.
