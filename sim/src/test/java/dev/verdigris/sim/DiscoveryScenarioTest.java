@@ -127,6 +127,38 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void maintenanceWithoutARowEndsAfterARestartIfPeersMissedItsEnd() {
+    cluster.setDiskFull(owner, true, false);
+    clients.setMaintenance(owner, true, () -> {});
+    assertAnswersWithin(1, web, false);
+    Runnable heal = cluster.cut(List.of(owner), hosts.subList(0, HOSTS - 1), true, true);
+    clients.setMaintenance(owner, false, () -> {});
+    observe(1);
+    cluster.crash(owner);
+    heal.run();
+    cluster.setDiskFull(owner, false, false);
+    observe(10);
+
+    cluster.start(owner);
+
+    assertAnswersWithin(5, web, true);
+  }
+
+  @Test
+  void maintenanceWithoutARowLastsThroughARestart() {
+    cluster.setDiskFull(owner, true, false);
+    clients.setMaintenance(owner, true, () -> {});
+    assertAnswersWithin(1, web, false);
+    observe(5);
+    cluster.crash(owner);
+
+    cluster.start(owner);
+
+    DiscoveryAgent peer = Objects.requireNonNull(hosts.getFirst().agent);
+    assertThat(countSamples(10, () -> peer.returns(web))).isZero();
+  }
+
+  @Test
   void criticalInstanceIsDeregisteredOnceAFullDiskHasSpace() throws InvalidDefinitionException {
     Definitions expiring =
         Definitions.parseFile(

@@ -154,8 +154,16 @@ final class Gossip {
     }
     if (log.isComplete()) {
       incomplete.remove(source);
+      reportStart(log);
     } else {
       incomplete.put(source, sender);
+    }
+  }
+
+  private void reportStart(HealthLog log) {
+    if (!log.isStartReported && log.presence() != null) {
+      log.isStartReported = true;
+      out.accept(new HealthEffect.RunStarted(log.source));
     }
   }
 

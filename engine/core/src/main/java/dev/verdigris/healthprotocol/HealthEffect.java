@@ -31,6 +31,10 @@ public sealed interface HealthEffect {
   record DeregistrationRequested(HealthEntry.DeregistrationRequest request)
       implements HealthEffect {}
 
+  /// The log of a peer's new run is complete up to its presence, so it has all that the peer has
+  /// announced at its start. This node may have missed the end of the previous log.
+  record RunStarted(ActorId owner) implements HealthEffect {}
+
   /// A peer runs but no longer announces, as after a downgrade. Only its rows count from now on.
   record AnnouncementsEnded(ActorId owner) implements HealthEffect {}
 

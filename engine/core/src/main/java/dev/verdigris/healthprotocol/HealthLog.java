@@ -67,6 +67,9 @@ final class HealthLog {
   /// Whether the log has ever belonged to an active member.
   boolean wasCurrent;
 
+  /// Whether [HealthEffect.RunStarted] has been emitted for this log.
+  boolean isStartReported;
+
   // The log of a quiet node has only its presence, so these two are allocated on demand.
   private SequencedMap<Object, Stored> entries = NO_ENTRIES;
   private Set<String> unchecked = Collections.emptySet();

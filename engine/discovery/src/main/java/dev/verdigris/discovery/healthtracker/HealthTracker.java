@@ -176,6 +176,7 @@ public final class HealthTracker implements AutoCloseable {
           directory
               .namesOf(owner)
               .forEach(name -> thread.editor().putAnnounced(name, change, false));
+      case HealthEffect.RunStarted(var owner) -> endUnconfirmedMaintenance(owner);
       case HealthEffect.AnnouncementsEnded(var owner) ->
           directory
               .namesOf(owner)
@@ -184,6 +185,20 @@ public final class HealthTracker implements AutoCloseable {
           onDeregistrationRequest.accept(request);
       case HealthEffect.StatusChanged(var owner, var status) ->
           directory.namesOf(owner).forEach(name -> setStatus(name, status));
+    }
+  }
+
+  /// Ends each maintenance that only an earlier run has announced. No row would ever end it.
+  private void endUnconfirmedMaintenance(ActorId owner) {
+    CatalogEditor editor = thread.editor();
+    for (String name : directory.namesOf(owner)) {
+      editor.removeAnnounced(
+          name,
+          each ->
+              each instanceof Maintenance maintenance
+                  && maintenance.isOn()
+                  && !editor.hasRow(name, each)
+                  && !protocol().changesOf(owner).contains(each));
     }
   }
 
