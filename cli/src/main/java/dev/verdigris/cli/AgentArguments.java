@@ -92,7 +92,7 @@ final class AgentArguments {
         return Map.of();
       }
     }
-    return Map.copyOf(options);
+    return options;
   }
 
   /// Returns whether picocli would also treat `value` as an option value and leave it unchanged.

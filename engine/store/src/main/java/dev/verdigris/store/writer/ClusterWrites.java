@@ -77,6 +77,7 @@ public final class ClusterWrites {
   }
 
   /// See [dev.verdigris.store.Replication#awaitRunningMerge].
+  @SuppressWarnings("LockNotBeforeTry") // Nothing runs while the lock is held.
   public void awaitRunningMerge() {
     merging.lock();
     merging.unlock();
