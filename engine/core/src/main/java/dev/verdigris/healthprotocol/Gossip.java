@@ -298,7 +298,7 @@ final class Gossip {
     var forgotten = new ArrayList<HealthLog>();
     Duration keptMax = LINGER.multipliedBy(2);
     for (HealthLog log : logs.values()) {
-      if (log.hasEntries()) {
+      if (log.hasEntries()) { // Most logs have none, and the call would allocate for each.
         log.expire(now, entry -> reportRemoved(log.source, entry, now));
       }
       if (isCurrent(log, ring.find(log.source))) {
