@@ -3,7 +3,7 @@ module verdigris/postgres/clients
 go 1.26
 
 require (
-	github.com/jackc/pgx/v5 v5.13.0
+	github.com/jackc/pgx/v5 v5.14.1
 	github.com/lib/pq v1.12.3
 )
 
