@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,6 +53,7 @@ final class ComponentSet implements ComponentContext {
   private final StopRequest stopRequest;
   private final SocketBinder sockets;
   private final List<Entry<?>> entries = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
   private volatile Supplier<Config> latestConfig;
   private volatile @Nullable ClientObserver clientObserver;
   private volatile @Nullable ConfigReloader boundReloader;
@@ -105,6 +107,7 @@ final class ComponentSet implements ComponentContext {
     }
     isStarted = true;
     resources.add("readiness", () -> isStarted = false);
+    started.complete(null);
   }
 
   /// Reloads each component whenever a key of its section changes.
@@ -227,6 +230,11 @@ final class ComponentSet implements ComponentContext {
             problem ->
                 new NodeProblem(ProblemCode.COMPONENT_FAILING, problem.since(), problem.reason()))
         .toList();
+  }
+
+  @Override
+  public CompletableFuture<Void> started() {
+    return started.copy();
   }
 
   @Override

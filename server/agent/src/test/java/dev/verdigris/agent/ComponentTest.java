@@ -21,6 +21,7 @@ import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.ConfigSchema;
 import dev.verdigris.config.ConfigSource;
 import dev.verdigris.config.PostgresConfig;
+import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import dev.verdigris.http.component.ApiSettings;
 import dev.verdigris.node.lifecycle.ShutdownStack;
 import dev.verdigris.node.runtime.NodeHooks;
@@ -35,12 +36,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +68,7 @@ class ComponentTest {
     final List<String> events = new CopyOnWriteArrayList<>();
     volatile Component.StartPhase phase = Component.StartPhase.DEFAULT;
     volatile boolean startedAfterApi;
+    volatile Consumer<ComponentSet> onStart = _ -> {};
 
     @Override
     public Class<Settings> type() {
@@ -93,6 +98,7 @@ class ComponentTest {
         @Override
         public void start() {
           startedAfterApi = !((ComponentSet) context).addresses(ApiSettings.class).isEmpty();
+          onStart.accept((ComponentSet) context);
           events.add("start " + level);
         }
 
@@ -138,6 +144,28 @@ class ComponentTest {
     try (Agent _ = Agent.start(read(""))) {
       assertThat(tank.events).containsExactly("start 50");
       assertThat(tank.startedAfterApi).isEqualTo(startsAfterApi);
+    }
+  }
+
+  @Test
+  void consulApiRespondsOnlyWhenAllComponentsHaveStarted() throws Exception {
+    var status = new CompletableFuture<Integer>();
+    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      tank.onStart =
+          components -> {
+            int port = components.addresses(DiscoveryConfig.class).getFirst().getPort();
+            URI uri = URI.create("http://127.0.0.1:" + port + "/v1/catalog/services");
+            var _ =
+                client
+                    .sendAsync(
+                        HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                    .thenAccept(response -> status.complete(response.statusCode()));
+            assertThat(status.copy()).failsWithin(Duration.ofSeconds(2));
+          };
+      String discovery = "discovery.dns_addr = []\ndiscovery.consul_api_addr = '127.0.0.1:0'";
+      try (Agent _ = Agent.start(read(discovery))) {
+        assertThat(status.get()).isEqualTo(200);
+      }
     }
   }
 

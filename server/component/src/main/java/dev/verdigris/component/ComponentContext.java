@@ -8,6 +8,7 @@ import dev.verdigris.store.Health;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /// What the server offers to a component. Valid for the lifetime of one actor, and thread-safe.
 public interface ComponentContext {
@@ -47,6 +48,9 @@ public interface ComponentContext {
 
   /// Returns the web routes of all components. Do not call this before [Component#start].
   List<WebRoute> webRoutes();
+
+  /// Returns a future that completes when all components have started, and never if one fails to.
+  CompletableFuture<Void> started();
 
   /// Returns whether the node is ready, and all components have started and are ready.
   boolean isReady();

@@ -21,6 +21,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the Consul API.
@@ -112,6 +113,11 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
             context,
             () -> context.server().latestConfig(DiscoveryConfig.class).frontEnd(DnsConfig.class));
     var kv = new KvStore(node.store(), node.liveQueries(), context.catalog()::nextIndex);
+    // Scripts take a response of this API to mean that the node's other listeners are open too.
+    var mayServe =
+        CompletableFuture.allOf(
+            StartupHold.extend(context.mayServe(), List.of(kv.firstLoad())),
+            context.server().started());
     var listener =
         new Listener(
             Endpoints.routes(context.catalog(), context.registry(), kv, context.queries(), agent),
@@ -119,7 +125,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
             Listener.Limits.forWatchers(config.watchersMax()),
             stats,
             context.server().sockets(),
-            StartupHold.extend(context.mayServe(), List.of(kv.firstLoad())));
+            mayServe);
     try {
       AddressSet plain = listener.listen(rules.addresses(), null);
       if (config.tls() != null) {
