@@ -70,10 +70,16 @@ class Cluster:
         for name in ("empty", "cut_off"):
             self._await_start(name, "http")
 
-    def write(self, statements: list[str]) -> str:
-        """Commits on node a, waits until its running peers have it, and returns its token."""
-        response = self._http.post(f"{self.addresses['a']}/v1/transactions", json=statements)
-        position = response.raise_for_status().headers.get("verdigris-position", "")
+    def write_everywhere(self, statements: list[str]) -> None:
+        """Commits on each running peer, so that it also affects rows that have not spread yet."""
+        for name in sorted(self._running & set("abc")):
+            self.write(statements, name)
+
+    def write(self, statements: list[str], node: str = "a") -> str:
+        """Commits on a node, waits until its running peers have it, and returns its token."""
+        response = self._http.post(f"{self.addresses[node]}/v1/transactions", json=statements)
+        assert response.is_success, f"status {response.status_code}: {response.text}"
+        position = response.headers.get("verdigris-position", "")
         for name in self._running & set("abc") if position else []:
             query = {"after": position, "timeout": WAIT_SECONDS}
             url = f"{self.addresses[name]}/v1/queries"

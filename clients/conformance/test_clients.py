@@ -118,7 +118,7 @@ def test_case(
     cluster: Cluster, drivers: dict[str, Driver], variables: dict[str, Any], case: dict[str, Any]
 ) -> None:
     """All clients take each step together, so that they share waits and the killing of a node."""
-    cluster.write([f"DELETE FROM {table(name)}" for name in drivers])
+    cluster.write_everywhere([f"DELETE FROM {table(name)}" for name in drivers])
     with ExitStack() as stack, ThreadPoolExecutor(len(drivers)) as threads:
         stack.callback(cluster.thaw)
         runs = [
