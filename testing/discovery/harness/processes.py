@@ -13,6 +13,7 @@ from typing import Self, TypeVar
 T = TypeVar("T")
 
 TIMEOUT_SECONDS = 90
+_COMMAND_TIMEOUT_SECONDS = 600  # Importing 100,000 keys takes minutes on an overloaded machine.
 _POLL_SECONDS = 0.05
 # Below the kernel's ephemeral ports, one of which any client may take while a server restarts,
 # and below those that the JUnit tests choose, which run at the same time in CI.
@@ -86,7 +87,7 @@ def run(command: Command, env: Mapping[str, str] | None = None) -> subprocess.Co
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
-        timeout=TIMEOUT_SECONDS,
+        timeout=_COMMAND_TIMEOUT_SECONDS,
         check=False,
     )
 
