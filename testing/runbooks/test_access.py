@@ -6,6 +6,8 @@ from contextlib import closing
 from functools import partial
 from http.client import HTTPConnection
 
+import pytest
+
 from harness import launchers
 from harness.cluster import Cluster
 from harness.host import Host
@@ -49,6 +51,7 @@ def test_compromised_host_is_shut_out_despite_full_disks(cluster: Cluster) -> No
     await_equal(partial(peers, other), 0)
 
 
+@pytest.mark.old_release
 def test_running_node_without_policies_rejects_a_user_with_one(cluster: Cluster) -> None:
     (host,) = cluster.create("a", launcher=launchers.release("0.3.0"))
     host.launcher = launchers.current()  # The package is upgraded before the node restarts.

@@ -12,6 +12,8 @@ from socket import create_connection
 from threading import Event, Lock
 from typing import Any
 
+import pytest
+
 from harness import launchers
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.host import API_PORT, Host
@@ -143,10 +145,12 @@ def contains(hosts: list[Host], rows: list[int]) -> bool:
     return all(set(rows) <= set(host.column(IDS)) for host in hosts)
 
 
+@pytest.mark.old_release
 def test_replace_a_signer_that_0_2_0_has_set_up(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.release("0.2.0"))
     early = cluster.new_host("early")
-    assert "to 0.3.0 first" in early.run_rejected("join", cluster.token, *early.setup_options())
+    rejection = early.run_rejected("join", cluster.token, *early.setup_options())
+    assert "runs Verdigris 0.2.0; upgrade it first" in rejection
 
     cluster.stop()
     a.launcher = b.launcher = launchers.current()
