@@ -58,7 +58,7 @@
         <configuration>
           <environmentVariables>
             <!-- JVM options for nodes started by the distribution's launcher. -->
-            <VERDIGRIS_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</VERDIGRIS_JAVA_OPTS>
+            <VERDIGRIS_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7 -XX:+UseSerialGC</VERDIGRIS_JAVA_OPTS>
           </environmentVariables>
         </configuration>
       </plugin>

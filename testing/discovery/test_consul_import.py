@@ -68,7 +68,7 @@ def test_repeat_brings_changes_and_deletions_and_reports_conflicts(directory: Pa
 
 
 def test_many_keys_and_tokens_fit_the_memory_limit(directory: Path) -> None:
-    limit = {"VERDIGRIS_MEMORY_LIMIT_MIB": "512"}
+    limit = {"VERDIGRIS_MEMORY_LIMIT_MIB": "512", "VERDIGRIS_JAVA_OPTS": ""}
     value = base64.b64encode(bytes(200)).decode()
     with datacenter(directory, "a") as [host]:
         keys = [f"app/{number % 100}/setting-{number}" for number in range(100_000)]

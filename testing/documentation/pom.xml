@@ -37,7 +37,7 @@
         <configuration>
           <environmentVariables>
             <!-- The nodes that the shell blocks start exit before C2 compilation pays off. -->
-            <VERDIGRIS_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</VERDIGRIS_JAVA_OPTS>
+            <VERDIGRIS_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7 -XX:+UseSerialGC</VERDIGRIS_JAVA_OPTS>
           </environmentVariables>
         </configuration>
       </plugin>

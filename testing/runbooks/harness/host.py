@@ -25,8 +25,8 @@ DNS_PORT = 18600
 XDS_PORT = 18502
 METRICS_PORT = 19090
 
-# These nodes run too briefly to profit from the C2 compiler, which takes a third of their CPU time.
-_JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+# These nodes run too briefly for the default options, which need half as much CPU time again.
+_JAVA_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7 -XX:+UseSerialGC"
 _REQUEST_TIMEOUT_SECONDS = 60
 _NO_CHECK_TIME = 0x200000  # OpenSSL's X509_V_FLAG_NO_CHECK_TIME
 
