@@ -3,6 +3,7 @@
 from functools import partial
 
 from harness.cluster import SERVICE, Cluster, join_token
+from harness.preload import build_library
 from harness.waiting import await_equal, await_true
 
 ITEMS = "SELECT name FROM items ORDER BY id"
@@ -45,6 +46,24 @@ def test_recover_and_restore_after_a_disk_loss_revive_no_user(cluster: Cluster) 
     cluster.await_column(ITEMS, ["two", "new"])
     await_equal(lambda: (b.accepts(kept), b.accepts(removed)), (True, False))
     cluster.await_healthy()
+
+
+def test_restore_keeps_an_unreadable_database_without_hard_links(cluster: Cluster) -> None:
+    (host,) = cluster.create("a")
+    host.execute("INSERT INTO items VALUES (1, 'one')")
+    backup = cluster.directory / "backup.db"
+    host.run("backup", backup)
+    host.stop()
+    damaged = b"not a database" * 1000
+    host.database.write_bytes(damaged)
+
+    host.variables["LD_PRELOAD"] = str(build_library("no_hard_links", cluster.directory))
+    host.variables["VERDIGRIS_UNVERIFIED_USERS"] = "keep"
+    host.run("restore", backup)
+    host.start()
+
+    assert (host.data / "state.db-damaged").read_bytes() == damaged
+    assert host.column(ITEMS) == ["one"]
 
 
 def test_restored_node_catches_up_and_revives_no_user(cluster: Cluster) -> None:

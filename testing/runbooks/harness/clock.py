@@ -1,14 +1,13 @@
 """Lets days pass for running nodes."""
 
-import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
 
 from harness.host import Host
+from harness.preload import build_library
 from harness.waiting import await_true
 
-_SOURCE = Path(__file__).with_name("shift_clock.c")
 _STEP_SECONDS = 6 * 3_600
 
 
@@ -16,13 +15,11 @@ class Clock:
     """The offset that the clocks of some hosts have in common."""
 
     def __init__(self, directory: Path) -> None:
-        self._library = directory / "shift_clock.so"
+        self._library = build_library("shift_clock", directory)
         self._file = directory / "clock-offset"
         self._file.touch()
         self.offset_seconds = 0
         self.reset()
-        options = ["-Wall", "-Wextra", "-Werror", "-shared", "-fPIC"]
-        subprocess.run(["cc", *options, "-o", self._library, _SOURCE, "-ldl"], check=True)
 
     def attach(self, host: Host) -> None:
         """Applies from the host's next start on."""
