@@ -10,6 +10,7 @@ import dev.verdigris.component.WebRoute;
 import dev.verdigris.discovery.bridge.BridgeState;
 import dev.verdigris.discovery.bridge.Coordinator;
 import dev.verdigris.discovery.bridge.Reconciler;
+import dev.verdigris.discovery.bridge.RegionStatus;
 import dev.verdigris.discovery.bridge.Row;
 import dev.verdigris.discovery.bridge.RowChange;
 import dev.verdigris.node.lifecycle.Scheduler;
@@ -207,7 +208,7 @@ final class BridgeComponent implements Component<BridgeConfig> {
             "The longest time for which a region's data has not been current.",
             () ->
                 gateway.status.regions().stream()
-                    .filter(row -> !row.text(1).equals("current"))
+                    .filter(row -> RegionStatus.of(row.text(1)) != RegionStatus.CURRENT)
                     .mapToDouble(row -> (System.currentTimeMillis() - row.number(2)) / 1e3)
                     .max()
                     .orElse(0)));

@@ -18,7 +18,7 @@ public final class Freshness {
 
   /// Returns whether a status means that the region's changes of health do not arrive.
   public static boolean isSilent(String status) {
-    return !status.equals("current") && !status.equals("held");
+    return RegionStatus.of(status).isSilent();
   }
 
   /// @param live see [Coordinator.Observation]
@@ -47,9 +47,10 @@ public final class Freshness {
               old == null
                   || (isSilent(old.text(1))
                       && unixMillis - old.number(2) < EXPORT_WAIT_MAX.toMillis());
-          String status =
+          RegionStatus status =
               status(mayWait && isStarting(gateways) ? List.of() : gateways, !gateways.isEmpty());
-          status = isImporting || isSilent(status) ? status : "unknown";
+          status = isImporting || status.isSilent() ? status : RegionStatus.UNKNOWN;
+          String label = status.toString();
           Long rtt =
               gateways.stream()
                   .flatMap(row -> live.getOrDefault(row.id(), List.of()).stream())
@@ -58,13 +59,13 @@ public final class Freshness {
                   .orElse(null);
           rtt = region.equals(self.region()) ? Long.valueOf(0) : rtt;
           if (old == null) {
-            regional.putRegion(region, status, false, rtt);
-          } else if (!old.text(1).equals(status)) {
-            regional.putRegion(region, status, isSilent(old.text(1)) && isSilent(status), rtt);
+            regional.putRegion(region, label, false, rtt);
+          } else if (!old.text(1).equals(label)) {
+            regional.putRegion(region, label, isSilent(old.text(1)) && status.isSilent(), rtt);
           } else if (rtt != null
               && (old.values().get(3) == null
                   || Math.abs(rtt - old.number(3)) > Math.max(5, rtt / 5))) {
-            regional.putRegion(region, status, true, rtt);
+            regional.putRegion(region, label, true, rtt);
           }
         });
     previous.keySet().forEach(regional::deleteRegion);
@@ -78,13 +79,13 @@ public final class Freshness {
   }
 
   /// Returns the best status that one of a region's gateways supports.
-  private static String status(List<GatewayRow> gateways, boolean isReachable) {
-    String best = isReachable ? "stale" : "unreachable";
+  private static RegionStatus status(List<GatewayRow> gateways, boolean isReachable) {
+    RegionStatus best = isReachable ? RegionStatus.STALE : RegionStatus.UNREACHABLE;
     for (GatewayRow gateway : copying(gateways, "")) {
       boolean isHeld =
           gateway.bridges().all().stream()
               .anyMatch(each -> each.writes().startsWith(":") && !each.reason().isEmpty());
-      best = isHeld && !best.equals("current") ? "held" : "current";
+      best = isHeld && best != RegionStatus.CURRENT ? RegionStatus.HELD : RegionStatus.CURRENT;
     }
     return best;
   }
