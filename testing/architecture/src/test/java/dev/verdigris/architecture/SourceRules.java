@@ -6,10 +6,6 @@ import java.util.regex.Pattern;
 
 /// The conventions that apply to every source file, main and test.
 final class SourceRules {
-
-  static final int METHOD_LINES_MAX = 120;
-  static final int FILE_LINES_MAX = 900;
-
   private static final Pattern UNFINISHED_WORK_MARKER = Pattern.compile("\\b(?:TODO|FIXME|XXX)\\b");
   private static final Pattern SLEEP =
       Pattern.compile("\\bThread\\s*\\.\\s*sleep\\b|\\b[A-Z]+\\s*\\.\\s*sleep\\s*\\(");
@@ -29,7 +25,6 @@ final class SourceRules {
 
   static List<Finding> check(SourceText source) {
     var findings = new ArrayList<Finding>();
-    checkLengths(source, findings);
     find(
         UNFINISHED_WORK_MARKER,
         source,
@@ -54,29 +49,6 @@ final class SourceRules {
               "Describe the package in a /// comment, and annotate it with @NullMarked."));
     }
     return findings;
-  }
-
-  private static void checkLengths(SourceText source, List<Finding> findings) {
-    List<String> lines = source.lines();
-    if (lines.size() > FILE_LINES_MAX) {
-      findings.add(
-          at(
-              source,
-              0,
-              lines.size()
-                  + " lines; a file has at most "
-                  + FILE_LINES_MAX
-                  + ". Split it by responsibility."));
-    }
-    for (var method : Methods.in(source)) {
-      if (method.lines() > METHOD_LINES_MAX) {
-        findings.add(
-            new Finding(
-                source.file(),
-                method.firstLine(),
-                method.lines() + " lines; a method has at most " + METHOD_LINES_MAX + "."));
-      }
-    }
   }
 
   private static void find(

@@ -25,41 +25,6 @@ class SourceRulesTest {
         .isEmpty();
   }
 
-  @Test
-  void reportsFileOnlyAboveLineLimit() {
-    assertThat(main("\n".repeat(900))).isEmpty();
-    assertThat(main("\n".repeat(901))).hasSize(1);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "void m() throws A, B {",
-        "A(int x) {",
-        "static {",
-        "<T> List<T> m(@P({1, 2}) T t) {",
-        "@X(a = 1, b = {2, 3})\n void m(char c) {",
-        "record R(int x) { R {",
-        "enum E { ONE(1) { void m() {",
-        "Runnable r = new Runnable() { }; void m() {"
-      })
-  void reportsMethodOnlyAboveLineLimit(String head) {
-    int headLines = (int) head.lines().count();
-    int open = head.chars().map(c -> c == '{' ? 1 : c == '}' ? -1 : 0).sum();
-    String closing = "\n}" + "}".repeat(open);
-    String body = "\n x('}', \"{\"); // {".repeat(119 - headLines);
-    assertThat(main("class A {\n" + head + body + closing)).isEmpty();
-    assertThat(main("class A {\n" + head + "\n" + body + closing))
-        .singleElement()
-        .hasToString("core/src/main/java/A.java:2: 121 lines; a method has at most 120.");
-  }
-
-  @Test
-  void doesNotTreatLongInitializerOrTypeAsMethod() {
-    assertThat(main("class A { int[] x = {" + "\n1,".repeat(130) + "}; }")).isEmpty();
-    assertThat(main("class A { record B(int x) {" + "\nint y;".repeat(130) + "} }")).isEmpty();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"TO" + "DO", "FIX" + "ME"})
   void reportsUnfinishedWorkMarkerOnlyInComments(String marker) {

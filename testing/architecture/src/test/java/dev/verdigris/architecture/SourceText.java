@@ -1,7 +1,5 @@
 package dev.verdigris.architecture;
 
-import java.util.List;
-
 /// A Java source file, split into code and comments.
 ///
 /// `code` and `comments` have the same length and line breaks as `text`. Each has spaces in place
@@ -46,10 +44,6 @@ record SourceText(String file, String text, String code, String comments) {
       end = text.indexOf('\n', end + 1);
     }
     return line;
-  }
-
-  List<String> lines() {
-    return text.lines().toList();
   }
 
   boolean isTest() {
