@@ -3,6 +3,8 @@
 from functools import partial
 from pathlib import Path
 
+import pytest
+
 from harness import launchers
 from harness.clock import Clock
 from harness.cluster import Cluster
@@ -76,6 +78,7 @@ def test_host_returns_after_the_retention(cluster: Cluster) -> None:
     a.run("cluster", "confirm-members")
 
 
+@pytest.mark.slow
 def test_rolling_upgrade_heals_a_split_cluster_of_0_4_0(cluster: Cluster) -> None:
     """A stale node of 0.4.0 waits forever if it has one peer, and rebuilds if it has two."""
     clock, (a, away) = create(cluster, launchers.release("0.4.0"), "a", "away")

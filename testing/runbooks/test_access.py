@@ -51,7 +51,7 @@ def test_compromised_host_is_shut_out_despite_full_disks(cluster: Cluster) -> No
     await_equal(partial(peers, other), 0)
 
 
-@pytest.mark.old_release
+@pytest.mark.slow
 def test_running_node_without_policies_rejects_a_user_with_one(cluster: Cluster) -> None:
     (host,) = cluster.create("a", launcher=launchers.release("0.3.0"))
     host.launcher = launchers.current()  # The package is upgraded before the node restarts.

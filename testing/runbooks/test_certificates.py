@@ -105,6 +105,7 @@ def join(cluster: Cluster, name: str, token: str, *options: str) -> Host:
     return host
 
 
+@pytest.mark.slow
 def test_replace_every_host_and_then_the_ca_under_load(cluster: Cluster) -> None:
     first, *others = cluster.create("signer-1", "web-1", "web-2", "web-3")
     for_signers = token_file(cluster, "signers", first.run(*UNATTENDED, "--signer"))
@@ -145,7 +146,7 @@ def contains(hosts: list[Host], rows: list[int]) -> bool:
     return all(set(rows) <= set(host.column(IDS)) for host in hosts)
 
 
-@pytest.mark.old_release
+@pytest.mark.slow
 def test_replace_a_signer_that_0_2_0_has_set_up(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.release("0.2.0"))
     early = cluster.new_host("early")

@@ -19,7 +19,7 @@ def staging() -> Iterator[Cluster]:
 
 
 @pytest.mark.parametrize(
-    "is_old", [False, pytest.param(True, marks=pytest.mark.old_release)], ids=["current", "0.2.0"]
+    "is_old", [False, pytest.param(True, marks=pytest.mark.slow)], ids=["current", "0.2.0"]
 )
 def test_host_of_another_cluster_joins_only_without_its_database(
     cluster: Cluster, staging: Cluster, is_old: bool

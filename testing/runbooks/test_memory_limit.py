@@ -64,7 +64,7 @@ def try_connect(host: Host) -> Connection | None:
     return connection
 
 
-@pytest.mark.parametrize("limit_mib", [192, 256])
+@pytest.mark.parametrize("limit_mib", [192, pytest.param(256, marks=pytest.mark.slow)])
 def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> None:
     host, peer = cluster.new_host("small"), cluster.new_host("peer")
     host.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": str(limit_mib)}
@@ -103,7 +103,9 @@ def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> No
             connection.close()
 
 
-@pytest.mark.parametrize(("limit_mib", "size"), [(192, 3 << 20), (384, 8_380_000)])
+@pytest.mark.parametrize(
+    ("limit_mib", "size"), [(192, 3 << 20), pytest.param(384, 8_380_000, marks=pytest.mark.slow)]
+)
 def test_largest_rows_replicate(cluster: Cluster, limit_mib: int, size: int) -> None:
     hosts = cluster.create("a", "b", "c")
     cluster.stop()

@@ -25,7 +25,7 @@ def add_past_hosts(host: Host, actors: list[bytes], epoch: int) -> None:
             database.execute("INSERT INTO __vg_epoch VALUES (?, ?, 1, 5, 0)", [actor, epoch])
 
 
-@pytest.mark.old_release
+@pytest.mark.slow
 def test_upgrade_recovers_from_the_actor_limit(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.release("0.3.0"))
     cluster.stop()

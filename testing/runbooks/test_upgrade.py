@@ -101,7 +101,7 @@ def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
     b.run("node", "renew")
 
 
-@pytest.mark.old_release
+@pytest.mark.slow
 def test_peer_of_0_3_0_is_reported_until_it_is_upgraded(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b", launcher=launchers.release("0.3.0"))
     a.stop()
@@ -115,7 +115,7 @@ def test_peer_of_0_3_0_is_reported_until_it_is_upgraded(cluster: Cluster) -> Non
     await_equal(lambda: a.health()["problems"], [])
 
 
-@pytest.mark.old_release
+@pytest.mark.slow
 def test_upgrade_repairs_a_database_that_0_2_0_has_reseeded(cluster: Cluster) -> None:
     (host,) = cluster.create("a", launcher=launchers.release("0.2.0"))
     host.execute("INSERT INTO items VALUES (1, 'kept')")
