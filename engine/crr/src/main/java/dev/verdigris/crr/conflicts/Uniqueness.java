@@ -391,7 +391,11 @@ public final class Uniqueness implements MergedConstraint {
     if (found == null) {
       restoreValue(rows, unique, claim, conflict);
     } else if (found.equals(claim.row())) {
-      conflicts.remove(conflict);
+      if (rows.hasPlaceholder(unique, claim.row())) { // one that happens to equal its value
+        restoreValue(rows, unique, claim, conflict);
+      } else {
+        conflicts.remove(conflict);
+      }
     } else {
       resolve(rows, unique, claim, Objects.requireNonNull(rows.claim(unique, found)), conflict);
     }

@@ -60,6 +60,18 @@ class CrowdedPlaceholdersTest {
     }
   }
 
+  /// Row 2 arrives with a duplicate in `m`, and its first placeholder for `n` is its own value.
+  @Test
+  void rowKeepsValueThatEqualsItsOwnPlaceholder() {
+    Replica a = group.open(TABLE);
+    run(a, "INSERT INTO t VALUES (1, 1, 7)");
+    a.apply(run(group.open(TABLE), "INSERT INTO t VALUES (2, -22555, 7)"));
+
+    a.apply(run(group.open(TABLE), "INSERT INTO t VALUES (3, -22555, 8)"));
+
+    assertThat(text(a, "SELECT id FROM t WHERE n = -22555")).isEqualTo("2");
+  }
+
   @Test
   void hiddenLoserReturnsOncePlaceholderIsFree() {
     Replica a = group.open(TABLE);
