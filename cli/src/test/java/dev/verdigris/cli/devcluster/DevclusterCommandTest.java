@@ -68,7 +68,8 @@ class DevclusterCommandTest {
       again.await("Restart it with: ");
       assertThat(again.output())
           .containsPattern(
-              "verdigris: (near|far) exited; last lines of .*agent.log:\n.*Agent: ready");
+              "(?s)verdigris: (near|far) exited; last lines of .*agent.log:\n.*Agent: ready")
+          .doesNotContain(" DEBUG ");
       again.stop();
     }
   }

@@ -40,6 +40,7 @@ public final class Logging {
       return;
     }
     context.reset();
+    set(filter); // before there is an appender, because the reset has enabled debug messages
     var console = new OutputStreamAppender<ILoggingEvent>();
     console.setContext(context);
     console.setEncoder(
@@ -49,7 +50,6 @@ public final class Logging {
     console.setOutputStream(startOutput());
     console.start();
     context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(console);
-    set(filter);
   }
 
   /// Waits up to 2 s until the events logged so far have been written. This happens automatically
