@@ -217,20 +217,17 @@ public final class Uniqueness implements MergedConstraint {
 
   /// Resolves conflicts and returns the rows whose visible values changed.
   ///
-  /// @param moved the rows to search if a listed row has vanished, since its key may have changed
+  /// @param written the rows that a client has written, since a listed row's key may have changed
   /// @param reordered the tables whose placeholders are ordered even if no conflict is affected
   private List<RowKey> resolve(
-      Collection<Conflict> affected, Supplier<List<RowKey>> moved, List<String> reordered) {
+      Collection<Conflict> affected, Supplier<List<RowKey>> written, List<String> reordered) {
     changed.clear();
     if (!affected.isEmpty() || !reordered.isEmpty()) {
       sql.withoutForeignKeys(
           () -> {
-            boolean anyRowMissing = false;
-            for (Conflict conflict : affected) {
-              anyRowMissing |= !resolve(conflict);
-            }
-            if (anyRowMissing) {
-              moved.get().forEach(this::resolveRekeyed);
+            affected.forEach(this::resolve);
+            if (!affected.isEmpty()) {
+              resolveRekeyed(written.get());
             }
             Stream.concat(
                     affected.stream().map(conflict -> conflict.row().table()), reordered.stream())
@@ -353,36 +350,63 @@ public final class Uniqueness implements MergedConstraint {
                         && rows.hasPlaceholder(unique, row.key()));
   }
 
-  /// Handles a row that shows a placeholder but was listed under its previous key.
-  private void resolveRekeyed(RowKey row) {
-    UniqueRows rows = rows(row.table());
-    if (rows != null) {
-      rows.uniques()
-          .forEach(
-              (columns, unique) -> {
-                if (rows.hasPlaceholder(unique, row.key())) {
-                  Claim claim = Objects.requireNonNull(rows.claim(unique, row.key()));
-                  var conflict = new Conflict(Kind.UNIQUE, row, columns, row);
-                  if (rows.setPlaceholder(unique, claim, 0)) {
-                    resolve(conflict);
-                  } else {
-                    leaveUndecided(conflict, claim);
-                  }
-                }
-              });
+  /// Lists the rows that still show the placeholder of their previous key, and replaces it.
+  private void resolveRekeyed(List<RowKey> written) {
+    var rekeyed = new ArrayList<RowKey>();
+    for (RowKey row : written) {
+      if (resolveIfRekeyed(row)) {
+        rekeyed.add(row);
+      }
     }
+    // A row's placeholder may have been taken by the row that had its key before.
+    rekeyed.forEach(this::resolveIfRekeyed);
+  }
+
+  private boolean resolveIfRekeyed(RowKey row) {
+    UniqueRows rows = rows(row.table());
+    if (rows == null) {
+      return false;
+    }
+    boolean isRekeyed = false;
+    for (UniqueKey unique : rows.uniques().values()) {
+      Claim claim = rows.hasPlaceholder(unique, row.key()) ? rows.claim(unique, row.key()) : null;
+      if (claim != null) {
+        var conflict = new Conflict(Kind.UNIQUE, row, Conflicts.columns(unique.columns()), row);
+        if (isListed(row, conflict.columns()) && showsOwnPlaceholder(rows, unique, claim)) {
+          continue;
+        }
+        isRekeyed = true;
+        if (rows.setPlaceholder(unique, claim, 0)) {
+          changed.add(row);
+          resolve(conflict);
+        } else {
+          leaveUndecided(conflict, claim);
+        }
+      }
+    }
+    return isRekeyed;
+  }
+
+  private boolean isListed(RowKey row, String columns) {
+    return conflicts.of(Kind.UNIQUE, row).stream()
+        .anyMatch(conflict -> conflict.columns().equals(columns));
+  }
+
+  /// NULL does not depend on the key, and [#orderPlaceholders] assigns those that may collide.
+  private static boolean showsOwnPlaceholder(UniqueRows rows, UniqueKey unique, Claim claim) {
+    return unique.mayBeNull()
+        || unique.placeholdersMayCollide()
+        || claim.row().equals(rows.findPlaceholderOwner(unique, claim, 0));
   }
 
   /// Determines which row owns the values of a conflict.
-  ///
-  /// @return false if the conflicting row no longer exists
-  private boolean resolve(Conflict conflict) {
+  private void resolve(Conflict conflict) {
     UniqueRows rows = rows(conflict.row().table());
     UniqueKey unique = rows == null ? null : rows.uniques().get(conflict.columns());
     Claim claim = rows == null || unique == null ? null : rows.claim(unique, conflict.row().key());
     if (rows == null || unique == null || claim == null) {
       conflicts.remove(conflict);
-      return false;
+      return;
     }
     PackedKey found =
         claim.hasNull() || !rows.appliesTo(unique, claim.row())
@@ -399,7 +423,6 @@ public final class Uniqueness implements MergedConstraint {
     } else {
       resolve(rows, unique, claim, Objects.requireNonNull(rows.claim(unique, found)), conflict);
     }
-    return true;
   }
 
   private void resolve(

@@ -153,6 +153,38 @@ class UniqueTest {
   }
 
   @Test
+  void losingRowCanMoveToAnotherKeyWhileItsOldKeyIsReused() {
+    createPersonTable();
+    run(a, "INSERT INTO person VALUES (1, NULL, 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, NULL, 'ida', 2)");
+    syncAll();
+
+    run(b, "UPDATE person SET id = 3 WHERE id = 2", "INSERT INTO person VALUES (2, NULL, 'o', 4)");
+    syncAll();
+
+    assertOnBoth("SELECT id, login FROM person ORDER BY id", "1,ida 2,o 3,ida (conflict 3)");
+    assertThat(text(b, CONFLICTS)).isEqualTo(text(a, CONFLICTS)).isNotEmpty();
+  }
+
+  @Test
+  void losingRowsCanSwapKeys() {
+    createPersonTable();
+    Replica c = group.open();
+    sendMissing(a, c);
+    run(a, "INSERT INTO person VALUES (1, NULL, 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, NULL, 'ida', 2)");
+    run(c, "INSERT INTO person VALUES (3, NULL, 'ida', 3)");
+    group.syncAll();
+
+    run(b, "UPDATE person SET id = -id WHERE id > 1", "UPDATE person SET id = 5 + id WHERE id < 0");
+    syncAll();
+
+    assertOnBoth(
+        "SELECT * FROM person ORDER BY id",
+        "1,null,ida,1 2,null,ida (conflict 2),3 3,null,ida (conflict 3),2");
+  }
+
+  @Test
   void rowsCanSwapUniqueValues() {
     createPersonTable();
     run(a, "INSERT INTO person VALUES (1, 'a@x', 'a', 1), (2, 'b@x', 'b', 2)");
