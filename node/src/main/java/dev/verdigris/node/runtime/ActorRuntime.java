@@ -141,6 +141,9 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         resources.add("transport preloader", TransportPreloader.begin(gossip, peerLink));
     storage = ActorStorage.open(settings, clock, inbox, resets, resources);
     Store store = storage.store();
+    var firstCatchUp = FirstCatchUp.load(store, catchUp);
+    catchUp.whenCaughtUp(firstCatchUp::save);
+    resources.add("first catch-up", firstCatchUp::save);
     resources.add(
         "integrity monitor",
         IntegrityMonitor.start(store, database, problems, IntegrityMonitor.Schedule.DEFAULT));
@@ -266,6 +269,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
 
   private void publishCatchUp(Effect effect) {
     if (effect instanceof Effect.EmitEvent(Event.CaughtUp _)) {
+      catchUp.markEverCaughtUp();
       catchUp.markCaughtUp();
     } else if (effect instanceof Effect.EmitEvent(Event.CatchUpTimedOut _)) {
       catchUp.markReady();

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 public final class CatchUpStatus {
   private final Milestone ready = new Milestone();
   private final Milestone caughtUp = new Milestone();
+  private volatile boolean hasEverCaughtUp;
   private volatile long begunNanos = System.nanoTime();
 
   private static final class Milestone {
@@ -42,6 +43,20 @@ public final class CatchUpStatus {
   /// Returns whether the node has applied everything that its peers had when it met them.
   public boolean isCaughtUp() {
     return caughtUp.isReached();
+  }
+
+  /// Returns whether the database has caught up with its cluster, in this run or an earlier one. It is
+  /// false for a new or restored database until then, however long the node has waited. A node that
+  /// expects no peers catches up as soon as it has started.
+  ///
+  /// The database may have fallen behind since, so also wait until the node [is ready][#isReady].
+  public boolean hasEverCaughtUp() {
+    return hasEverCaughtUp;
+  }
+
+  /// Makes [#hasEverCaughtUp] true. Only the node's runtime calls this.
+  public void markEverCaughtUp() {
+    hasEverCaughtUp = true;
   }
 
   /// Records that the node starts to contact its peers.

@@ -16,6 +16,9 @@ public final class Layout {
   /// The key in `__vg_state` that marks a database that no actor owns.
   private static final String UNOWNED_KEY = "nobodys";
 
+  /// The key in `__vg_state` that marks a database that has not caught up with its cluster yet.
+  private static final String JOINING_KEY = "joining";
+
   private static final String CREATE =
       """
       CREATE TABLE __vg_state(key TEXT PRIMARY KEY NOT NULL, value) WITHOUT ROWID;
@@ -115,6 +118,18 @@ public final class Layout {
   public static void assignOwner(Connection connection, ActorId owner) {
     insertOwner(connection, owner);
     connection.exec("DELETE FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'");
+    setJoining(connection, true); // A backup or a peer's snapshot may be old or incomplete.
+  }
+
+  public static boolean isJoining(Connection connection) {
+    return connection.query("SELECT 1 FROM __vg_state WHERE key = ?1", JOINING_KEY).exist();
+  }
+
+  public static void setJoining(Connection connection, boolean isJoining) {
+    connection.exec(
+        isJoining
+            ? "REPLACE INTO __vg_state VALUES ('" + JOINING_KEY + "', 1)"
+            : "DELETE FROM __vg_state WHERE key = '" + JOINING_KEY + "'");
   }
 
   private static void insertOwner(Connection connection, ActorId owner) {

@@ -3,6 +3,7 @@ package dev.verdigris.store.database;
 import dev.verdigris.crr.HiddenSchemaReader;
 import dev.verdigris.crr.conflicts.ConflictTable;
 import dev.verdigris.crr.discards.DiscardLog;
+import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.types.ChunkSink;
 import dev.verdigris.crr.types.DiscardedWrite;
 import dev.verdigris.crr.types.HiddenSchemaStats;
@@ -379,6 +380,16 @@ public final class Store
   @Override
   public void setClusterId(int id) {
     writer.runLocal(replica -> replica.setClusterId(id));
+  }
+
+  /// Returns whether the database is marked as one that has not caught up with its cluster yet.
+  public boolean isJoining() {
+    return reads.readInternal(reader -> Layout.isJoining(reader.connection()));
+  }
+
+  public void setJoining(boolean isJoining) {
+    writer.runLocal(
+        replica -> replica.writeLocalState(connection -> Layout.setJoining(connection, isJoining)));
   }
 
   public ClusterIdentity clusterIdentity() {
