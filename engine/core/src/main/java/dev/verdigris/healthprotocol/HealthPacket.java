@@ -11,7 +11,17 @@ public record HealthPacket(Identity sender, ActorId to, Body body) {
   public static final int BUCKETS_MAX = 64;
 
   /// The content of a packet.
-  public sealed interface Body {}
+  public sealed interface Body {
+    /// Returns whether this may return on a connection that the recipient has opened. A request may
+    /// not, because it also tests whether the recipient accepts connections.
+    default boolean isResponse() {
+      return switch (this) {
+        case Pong _, Heads _ -> true;
+        case Ping _, Digest _ -> false;
+        case Updates updates -> updates.relayUntil() == null;
+      };
+    }
+  }
 
   /// Carries parts of logs.
   ///

@@ -8,6 +8,23 @@ import java.util.List;
 /// `probe` is the sequence number of the sender's current probe. A response echoes it, so that late
 /// responses can be ignored.
 public sealed interface SwimBody {
+  /// Returns whether this may return on a connection that the recipient has opened. A request may
+  /// not, because it also tests whether the recipient accepts connections.
+  default boolean isResponse() {
+    return switch (this) {
+      case Ack _,
+          Pinging _,
+          IndirectAck _,
+          ForwardedAck _,
+          Feed _,
+          MemberRange _,
+          TooFarAhead _,
+          YouAreDown _ ->
+          true;
+      case Ping _, PingRequest _, IndirectPing _, Announce _, CompareMembers _, Gossip _ -> false;
+    };
+  }
+
   /// Checks that the recipient is alive. The response is [Ack].
   record Ping(long probe) implements SwimBody {}
 

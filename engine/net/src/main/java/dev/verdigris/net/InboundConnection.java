@@ -8,6 +8,7 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -40,13 +41,16 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
   private final long number;
   private volatile @Nullable QuicChannel channel;
   private @Nullable InboundRoute route;
-  private @Nullable InetSocketAddress from;
+  private volatile @Nullable InetSocketAddress from;
 
   /// The address at which the peer says that it listens.
   private @Nullable InetSocketAddress claimed;
 
+  /// Whether the peer would be accepted as the server at that address.
+  private boolean isClaimVerified;
+
   private volatile long lastUsedNanos = System.nanoTime();
-  private volatile long lastDatagramNanos = lastUsedNanos;
+  private boolean hasReceivedPayload;
   private boolean isIntroduced;
   private boolean isAskedToClose;
   private boolean established;
@@ -127,7 +131,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
         switch (datagram.readByte()) {
           case Datagrams.PAYLOAD -> {
             recordUse();
-            lastDatagramNanos = lastUsedNanos;
+            updateReturnPath(from.getAddress());
             Datagrams.deliver(context, from, number, datagram);
           }
           case Datagrams.INTRODUCTION -> onIntroduction((QuicChannel) ctx.channel(), datagram);
@@ -137,6 +141,16 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     } finally {
       datagram.release();
     }
+  }
+
+  private void updateReturnPath(InetAddress source) {
+    if (claimed != null && isClaimVerified) {
+      context.returnPaths().put(claimed, this);
+    } else if (!hasReceivedPayload) {
+      // If the introduction was lost, this connection may be the successor of any from that host.
+      context.returnPaths().removeAllFrom(source);
+    }
+    hasReceivedPayload = true;
   }
 
   private void onIntroduction(QuicChannel quic, ByteBuf body) {
@@ -154,12 +168,13 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     if (address == null || from == null) {
       return;
     }
-    inbound.removeReturnPath(address, this);
+    isClaimVerified = false;
+    context.returnPaths().remove(address, this);
     PeerPolicy policy = context.trust().policy();
     Consumer<Boolean> onVerdict =
         mayServe -> {
-          if (mayServe && quic.isOpen() && policy == context.trust().policy()) {
-            inbound.addReturnPath(address, this);
+          if (mayServe && policy == context.trust().policy()) {
+            isClaimVerified = true;
           }
         };
     var verdict = policy.mayClientServe(quic, from.getAddress(), address.getAddress());
@@ -170,12 +185,16 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /// Thread-safe. Sends a datagram and returns true if one has arrived within `window`.
-  boolean respond(byte[] payload, Duration window) {
+  /// Thread-safe.
+  boolean isFrom(InetAddress host) {
+    InetSocketAddress source = from;
+    return source != null && source.getAddress().equals(host);
+  }
+
+  /// Thread-safe. Sends a datagram, or returns false if the connection has closed.
+  boolean respond(byte[] payload) {
     QuicChannel quic = channel;
-    if (quic == null
-        || !quic.isActive()
-        || System.nanoTime() - lastDatagramNanos > window.toNanos()) {
+    if (quic == null || !quic.isActive()) {
       return false;
     }
     Datagrams.sendPayload(quic, payload, context.counters());
@@ -301,7 +320,8 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     }
     context.connections().remove(this);
     if (claimed != null) {
-      inbound.removeReturnPath(claimed, this);
+      isClaimVerified = false;
+      context.returnPaths().remove(claimed, this);
     }
     inbound.remove(quic);
   }

@@ -6,7 +6,6 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -14,7 +13,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /// Tracks all inbound connections and the threads that serve their bidirectional streams.
 /// Thread-safe.
@@ -22,27 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class InboundConnections {
   private final TransportContext context;
   private final Set<QuicChannel> connections = ConcurrentHashMap.newKeySet();
-  private final Map<InetSocketAddress, InboundConnection> returnPaths = new ConcurrentHashMap<>();
   private final AtomicInteger openBiStreams = new AtomicInteger();
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("bi-stream-", 0).factory());
 
   InboundConnections(TransportContext context) {
     this.context = context;
-  }
-
-  /// Returns the latest connection from the node that listens at `address`, or null if no node has
-  /// proven that it may.
-  @Nullable InboundConnection returnPath(InetSocketAddress address) {
-    return returnPaths.get(address);
-  }
-
-  void addReturnPath(InetSocketAddress address, InboundConnection connection) {
-    returnPaths.put(address, connection);
-  }
-
-  void removeReturnPath(InetSocketAddress address, InboundConnection connection) {
-    returnPaths.remove(address, connection);
   }
 
   /// Registers a connection, or returns false if the connection limit is reached.

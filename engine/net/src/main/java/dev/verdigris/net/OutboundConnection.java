@@ -268,7 +268,10 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     try {
       if (established && !ended && datagram.isReadable()) {
         switch (datagram.readByte()) {
-          case Datagrams.PAYLOAD -> Datagrams.deliver(context, peer.address(), number, datagram);
+          case Datagrams.PAYLOAD -> {
+            context.returnPaths().remove(peer.address());
+            Datagrams.deliver(context, peer.address(), number, datagram);
+          }
           case Datagrams.CLOSE_REQUEST -> closeIfUnusedFor(context.times().idleBeforeEviction());
           default -> {} // a type of a later release
         }

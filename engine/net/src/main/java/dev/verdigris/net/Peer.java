@@ -106,11 +106,6 @@ final class Peer {
     return acceptsCompression;
   }
 
-  /// Thread-safe.
-  boolean isConnected() {
-    return state == State.UP;
-  }
-
   /// Thread-safe. Dials if the peer was reported unreachable, so that the handler learns of its
   /// return although there is nothing to send.
   void dialIfUnreachable() {

@@ -37,13 +37,6 @@ import org.jspecify.annotations.Nullable;
 public final class QuicTransport implements AutoCloseable {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
 
-  /// A datagram counts as a response for this long after one has arrived from its recipient. Later
-  /// ones use the outbound connection, on which this node notices a failure.
-  private static final Duration RESPONSE_WINDOW = Duration.ofMillis(100);
-
-  /// The same if a dial would be needed. It covers the response to an indirect probe.
-  private static final Duration RESPONSE_WINDOW_WITHOUT_CONNECTION = Duration.ofSeconds(1);
-
   private final TransportContext context;
   private final TlsContexts tls;
   private final EventLoopGroup loops;
@@ -174,8 +167,7 @@ public final class QuicTransport implements AutoCloseable {
     context.setAdvertised(address);
   }
 
-  /// Sends one datagram, best effort. Never blocks. If the recipient has just sent a datagram, this
-  /// one returns on the same connection, so that a response needs no handshake.
+  /// Sends one datagram on the outbound connection, best effort. Never blocks.
   ///
   /// @param payload at least one byte; must not be modified afterwards. A payload above
   ///     [TransportConfig#datagramBytesMax] is dropped if it exceeds the path MTU
@@ -183,13 +175,22 @@ public final class QuicTransport implements AutoCloseable {
     if (payload.length == 0) {
       throw new IllegalArgumentException("a datagram must not be empty");
     }
-    if (!respond(to, payload) && !withPeer(to, peer -> peer.sendDatagram(payload))) {
+    if (!withPeer(to, peer -> peer.sendDatagram(payload))) {
       context.counters().datagramsDropped.increment();
     }
   }
 
-  private boolean respond(InetSocketAddress to, byte[] payload) {
-    InboundConnection returnPath = inbound.returnPath(to);
+  /// Like [#sendDatagram], but uses the connection on which the recipient's latest datagram has
+  /// arrived, so that it needs no handshake. A probe must not be sent this way: it would succeed
+  /// although this node cannot connect to the recipient.
+  public void sendResponse(InetSocketAddress to, byte[] payload) {
+    if (payload.length == 0 || !sendOnReturnPath(to, payload)) {
+      sendDatagram(to, payload);
+    }
+  }
+
+  private boolean sendOnReturnPath(InetSocketAddress to, byte[] payload) {
+    InboundConnection returnPath = context.returnPaths().find(to);
     if (returnPath == null
         || closed
         || payload.length > TransportConfig.MTU_BYTES_MIN - TransportConfig.DATAGRAM_OVERHEAD_BYTES
@@ -200,9 +201,7 @@ public final class QuicTransport implements AutoCloseable {
     if (peer != null) {
       peer.dialIfUnreachable();
     }
-    boolean isConnected = peer != null && peer.isConnected();
-    return returnPath.respond(
-        payload, isConnected ? RESPONSE_WINDOW : RESPONSE_WINDOW_WITHOUT_CONNECTION);
+    return returnPath.respond(payload);
   }
 
   /// Sends one unidirectional message. It arrives completely or not at all, in any order relative

@@ -15,6 +15,7 @@ final class TransportContext {
   private final SampleSchedule samples = new SampleSchedule(System.nanoTime());
   private final DialRateLimiter dials = new DialRateLimiter(System.nanoTime());
   private final ConnectionLimiter connections = new ConnectionLimiter(this::config);
+  private final ReturnPaths returnPaths = new ReturnPaths();
   private final AtomicLong connectionNumbers = new AtomicLong();
   private final Set<InetSocketAddress> udpBlocked = ConcurrentHashMap.newKeySet();
   private volatile TransportConfig config;
@@ -43,6 +44,10 @@ final class TransportContext {
 
   ConnectionLimiter connections() {
     return connections;
+  }
+
+  ReturnPaths returnPaths() {
+    return returnPaths;
   }
 
   /// Returns the modifiable set of the connected peers that respond only over TCP.

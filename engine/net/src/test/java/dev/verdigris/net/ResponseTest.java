@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests when a response returns on the connection of its request.
 class ResponseTest {
@@ -70,6 +71,46 @@ class ResponseTest {
     }
   }
 
+  @Test
+  void requestIsDialedAlthoughTheRecipientHasJustSentADatagram() throws Exception {
+    var events = new Recorder();
+    var node = nodes.start(TlsIdentity.ephemeral(), events);
+    var prober = nodes.start(TlsIdentity.ephemeral(), proberEvents);
+    prober.sendDatagram(node.localAddress(), bytes("ping"));
+    await().until(() -> events.datagrams.contains("ping"));
+
+    node.sendDatagram(prober.localAddress(), bytes("request"));
+
+    await().until(() -> proberEvents.datagrams.contains("request"));
+    assertThat(node.stats().dials()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void responseAvoidsAConnectionThatThePeerHasAbandoned(boolean isIntroductionLost)
+      throws Exception {
+    TlsIdentity identity = presenting(nodeAt(LOOPBACK));
+    var restarted = nodes.start(identity, proberEvents);
+    var responder = startResponder(identity, restarted.localAddress());
+    var crashedEvents = new Recorder();
+    var crashed = nodes.start(identity, crashedEvents);
+    crashed.advertise(restarted.localAddress());
+    crashed.sendDatagram(responder.localAddress(), bytes("ping"));
+    await().until(() -> crashedEvents.datagrams.contains("pong"));
+
+    try (var unintroduced = new RawPeer(identity, responder.localAddress())) {
+      if (isIntroductionLost) {
+        unintroduced.datagram(new byte[] {Datagrams.PAYLOAD, 1});
+      } else {
+        responder.sendDatagram(restarted.localAddress(), bytes("request"));
+        await().until(() -> proberEvents.datagrams.contains("request"));
+        restarted.sendResponse(responder.localAddress(), bytes("ping"));
+      }
+
+      await().until(() -> proberEvents.datagrams.contains("pong"));
+    }
+  }
+
   private long dialsForResponse(TlsIdentity identity) throws Exception {
     var prober = nodes.start(identity, proberEvents);
     var responder = startResponder(identity, prober.localAddress());
@@ -85,7 +126,7 @@ class ResponseTest {
         new Recorder() {
           @Override
           public void datagram(InetSocketAddress from, long connection, byte[] payload) {
-            Objects.requireNonNull(responder.get()).sendDatagram(prober, bytes("pong"));
+            Objects.requireNonNull(responder.get()).sendResponse(prober, bytes("pong"));
           }
         };
     QuicTransport started = nodes.start(identity, events);

@@ -609,7 +609,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
 
   @Override
   public void sendHealth(NodeAddress to, HealthPacket packet) {
-    transport.sendDatagram(Addresses.socket(to), HealthCodec.encode(packet));
+    if (packet.body().isResponse()) {
+      transport.sendResponse(Addresses.socket(to), HealthCodec.encode(packet));
+    } else {
+      transport.sendDatagram(Addresses.socket(to), HealthCodec.encode(packet));
+    }
   }
 
   @Override

@@ -64,6 +64,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   @Override
   public void accept(Effect effect) {
     switch (effect) {
+      case Effect.Send(var to, Message.SwimPacket packet) when packet.body().isResponse() ->
+          transport.sendResponse(Addresses.socket(to), MessageCodec.encode(packet));
       case Effect.Send(var to, Message.SwimPacket packet) ->
           transport.sendDatagram(Addresses.socket(to), MessageCodec.encode(packet));
       case Effect.Send(var to, Message.Push push) -> push(to, push);

@@ -63,19 +63,24 @@ final class AgentLink implements TransportHandler, AutoCloseable {
   }
 
   void send(Message message) {
-    if (message instanceof Message.SwimPacket) {
-      sendDatagram(MessageCodec.encode(message));
+    if (message instanceof Message.SwimPacket packet) {
+      sendDatagram(MessageCodec.encode(message), packet.body().isResponse());
     } else if (!crowd.isPartitioned()) {
       transport.sendUni(crowd.agentSocket, MessageCodec.encode(message));
     }
   }
 
   void send(HealthPacket packet) {
-    sendDatagram(HealthCodec.encode(packet));
+    sendDatagram(HealthCodec.encode(packet), packet.body().isResponse());
   }
 
-  private void sendDatagram(byte[] payload) {
-    if (!crowd.isPartitioned()) {
+  private void sendDatagram(byte[] payload, boolean isResponse) {
+    if (crowd.isPartitioned()) {
+      return;
+    }
+    if (isResponse) {
+      transport.sendResponse(crowd.agentSocket, payload);
+    } else {
       transport.sendDatagram(crowd.agentSocket, payload);
     }
   }
