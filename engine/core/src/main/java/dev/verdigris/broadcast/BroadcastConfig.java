@@ -21,6 +21,10 @@ public record BroadcastConfig(
     return new BroadcastConfig(other, tree, gossip, limits);
   }
 
+  public BroadcastConfig with(TreeConfig other) {
+    return new BroadcastConfig(mode, other, gossip, limits);
+  }
+
   public BroadcastConfig with(BroadcastLimits other) {
     return new BroadcastConfig(mode, tree, gossip, other);
   }

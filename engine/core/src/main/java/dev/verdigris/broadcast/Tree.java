@@ -31,12 +31,6 @@ final class Tree {
   /// How many peers on each side count as [adjacent][#adjacentPeers].
   private static final int ADJACENT_PER_SIDE = 3;
 
-  /// Hubs are used in clusters with more peers than this.
-  static final int HUBLESS_PEERS_MAX = 256;
-
-  /// A zone is halved until its blocks have at most this many members on average.
-  private static final int BLOCK_SIZE_MAX = 64;
-
   /// The number of peers among which [#readvertisePeer] chooses.
   private static final int READVERTISE_CANDIDATES = 16;
 
@@ -85,7 +79,9 @@ final class Tree {
   /// Delivers the rumor to the whole cluster through hubs, if that saves connections. This node covers
   /// the share of a missing hub itself.
   void deliverThroughHubs() {
-    if (bulky || map.size() <= HUBLESS_PEERS_MAX || map.zones().size() > config.zonesDirectMax()) {
+    if (bulky
+        || map.size() <= config.hublessPeersMax()
+        || map.zones().size() > config.zonesDirectMax()) {
       deliverFromRoot();
       return;
     }
@@ -93,7 +89,7 @@ final class Tree {
     // A node that has just started knows few zones, and would push to nearly all members directly.
     ClusterMap.Zone unzoned = map.find(0);
     long block =
-        unzoned != null && unzoned.size() > HUBLESS_PEERS_MAX
+        unzoned != null && unzoned.size() > config.hublessPeersMax()
             ? self - ClusterMap.firstPosition(ClusterMap.zoneOf(self))
             : self;
     var own = new ArrayList<Share>();
@@ -127,7 +123,7 @@ final class Tree {
     if (zone == null) {
       return null;
     }
-    int blocks = Integer.highestOneBit(2 * Math.ceilDiv(zone.size(), BLOCK_SIZE_MAX) - 1);
+    int blocks = Integer.highestOneBit(2 * Math.ceilDiv(zone.size(), config.blockSizeMax()) - 1);
     long width = (zone.last() - zone.first() + 1) / blocks;
     long blockFirst = position - (position - zone.first()) % width;
     Range range = Range.partOf(blockFirst, blockFirst + width - 1, share);

@@ -30,6 +30,7 @@ import java.time.Duration;
 ///     peers in the local zone, so that nodes missed by every other path eventually learn of them.
 ///     Each interval costs two messages, or five in a cluster of 800 nodes
 /// @param requestsMax how many times a rumor is requested before it is left to sync
+/// @param hublessPeersMax a writer with more peers than this sends through hubs
 public record TreeConfig(
     int entries,
     int entriesBulky,
@@ -41,10 +42,22 @@ public record TreeConfig(
     int lazyPeers,
     int remoteLazyZones,
     Duration readvertiseAfter,
-    int requestsMax) {
+    int requestsMax,
+    int hublessPeersMax) {
   public static final TreeConfig DEFAULT =
       new TreeConfig(
-          4, 2, 4L << 10, Duration.ofMillis(100), 16, 32, 1_000, 4, 4, Duration.ofMillis(500), 6);
+          4,
+          2,
+          4L << 10,
+          Duration.ofMillis(100),
+          16,
+          32,
+          1_000,
+          4,
+          4,
+          Duration.ofMillis(500),
+          6,
+          256);
 
   private static final int FANOUT_MIN = 2;
 
@@ -61,9 +74,31 @@ public record TreeConfig(
         || lazyPeers < 1
         || remoteLazyZones < 1
         || !readvertiseAfter.isPositive()
-        || requestsMax < 1) {
+        || requestsMax < 1
+        || hublessPeersMax < 4) {
       throw new IllegalArgumentException("a broadcast tree setting is out of range: " + this);
     }
+  }
+
+  public TreeConfig withHublessPeersMax(int peers) {
+    return new TreeConfig(
+        entries,
+        entriesBulky,
+        bulkyBytes,
+        farRttMin,
+        fanoutMax,
+        zonesDirectMax,
+        unzonedDirectMax,
+        lazyPeers,
+        remoteLazyZones,
+        readvertiseAfter,
+        requestsMax,
+        peers);
+  }
+
+  /// A zone is halved until its blocks of writers have at most this many members on average.
+  int blockSizeMax() {
+    return hublessPeersMax / 4;
   }
 
   /// Returns the number of parts into which a range of `count` members is split. Unless the range

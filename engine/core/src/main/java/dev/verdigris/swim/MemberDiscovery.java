@@ -63,7 +63,7 @@ final class MemberDiscovery {
   /// them what has changed since.
   void announceAfterStart(Consumer<? super Effect> out) {
     List<Member> neighbors = members.neighbors().sample(config.bootstrapFanout(), random);
-    if (members.activeCount() <= Neighbors.ALL_MAX) {
+    if (members.neighbors().areAllMembers()) {
       announce(neighbors, out); // The feeds and the first probes cover all members.
     } else {
       neighbors.forEach(neighbor -> sender.send(neighbor, new SwimBody.Gossip(), out));
@@ -86,7 +86,8 @@ final class MemberDiscovery {
   /// in which all members are neighbors, so that a node that restarts is not met by hundreds.
   void announceToDown(Consumer<? super Effect> out) {
     out.accept(new StartTimer(new TimerKey.AnnounceToDown(), config.announceDownPeriod()));
-    double share = (double) members.downCount() * Neighbors.ALL_MAX / (members.activeCount() + 1);
+    double share =
+        (double) members.downCount() * members.neighbors().allMax() / (members.activeCount() + 1);
     int count = (int) Math.min(config.announceDownFanout(), share + random.nextDouble());
     announce(members.sampleDown(count, random), out);
   }

@@ -67,9 +67,13 @@ final class Members {
   private long rejected;
 
   Members(ActorId self, int membersMax) {
+    this(self, membersMax, SwimConfig.Rings.DEFAULT);
+  }
+
+  Members(ActorId self, int membersMax, SwimConfig.Rings rings) {
     this.self = self;
     this.membersMax = membersMax;
-    neighbors = new Neighbors(self, active);
+    neighbors = new Neighbors(self, active, rings);
   }
 
   /// Returns whether the update's fields are in range. Implausible updates are ignored.

@@ -19,11 +19,7 @@ import java.util.random.RandomGenerator;
 /// one member affects few nodes. Two neighbors also have at least three neighbors in common, through
 /// which one can probe the other without opening a connection.
 final class Neighbors {
-  /// With up to this many active members, all of them are neighbors.
-  static final int ALL_MAX = 48;
-
-  private static final int RINGS = 3;
-  private static final int PER_SIDE = 4;
+  private final SwimConfig.Rings rings;
 
   private final ActorId self;
   private final RandomAccessSet active;
@@ -40,7 +36,7 @@ final class Neighbors {
     private final boolean isClockwise;
     private final long origin;
     private final List<Member> members = new ArrayList<>();
-    private final long[] distances = new long[PER_SIDE];
+    private final long[] distances = new long[rings.perSide()];
 
     Side(int ring, boolean isClockwise) {
       this.ring = ring;
@@ -55,7 +51,7 @@ final class Neighbors {
     }
 
     boolean wouldAdmit(Member member) {
-      return Long.compareUnsigned(distanceTo(member), distances[PER_SIDE - 1]) < 0;
+      return Long.compareUnsigned(distanceTo(member), distances[rings.perSide() - 1]) < 0;
     }
 
     void offer(Member member) {
@@ -64,18 +60,19 @@ final class Neighbors {
       while (at > 0 && Long.compareUnsigned(distance, distances[at - 1]) < 0) {
         at--;
       }
-      if (at < PER_SIDE) {
-        System.arraycopy(distances, at, distances, at + 1, PER_SIDE - at - 1);
+      if (at < rings.perSide()) {
+        System.arraycopy(distances, at, distances, at + 1, rings.perSide() - at - 1);
         distances[at] = distance;
         members.add(at, member);
-        if (members.size() > PER_SIDE) {
+        if (members.size() > rings.perSide()) {
           members.removeLast();
         }
       }
     }
   }
 
-  Neighbors(ActorId self, RandomAccessSet active) {
+  Neighbors(ActorId self, RandomAccessSet active, SwimConfig.Rings rings) {
+    this.rings = rings;
     this.self = self;
     this.active = active;
   }
@@ -91,7 +88,7 @@ final class Neighbors {
         isOutdated
             || member.isNeighbor
             || sides.isEmpty()
-            || active.size() <= ALL_MAX
+            || areAllMembers()
             || sides.stream().anyMatch(side -> side.wouldAdmit(member));
   }
 
@@ -109,11 +106,11 @@ final class Neighbors {
 
   private List<Member> choose() {
     sides.clear();
-    if (active.size() <= ALL_MAX) {
+    if (areAllMembers()) {
       return List.copyOf(active.members());
     }
     var chosen = new LinkedHashSet<Member>();
-    for (int i = 0; i < 2 * RINGS; i++) {
+    for (int i = 0; i < 2 * rings.count(); i++) {
       var side = new Side(i / 2, i % 2 == 0);
       active.members().forEach(side::offer);
       sides.add(side);
@@ -127,8 +124,17 @@ final class Neighbors {
     if (isOutdated) {
       return true;
     }
-    List<Member> chosen = new Neighbors(self, active).choose();
+    List<Member> chosen = new Neighbors(self, active, rings).choose();
     return chosen.size() == neighbors.size() && chosen.stream().allMatch(each -> each.isNeighbor);
+  }
+
+  /// Returns whether the cluster is so small that every active member is a neighbor.
+  boolean areAllMembers() {
+    return active.size() <= rings.allMax();
+  }
+
+  int allMax() {
+    return rings.allMax();
   }
 
   boolean contains(Member member) {
@@ -157,7 +163,7 @@ final class Neighbors {
       int index = sides.get(i).members.indexOf(neighbor);
       if (index >= 0) {
         common.addAll(sides.get(i).members);
-        common.addAll(sides.get(i ^ 1).members.subList(0, PER_SIDE - 1 - index));
+        common.addAll(sides.get(i ^ 1).members.subList(0, rings.perSide() - 1 - index));
       }
     }
     return List.copyOf(common);

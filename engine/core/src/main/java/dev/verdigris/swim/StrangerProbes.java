@@ -75,7 +75,7 @@ final class StrangerProbes {
       }
     }
     next.addAll(verifying);
-    if (members.activeCount() > Neighbors.ALL_MAX) {
+    if (!members.neighbors().areAllMembers()) {
       boolean isSurveyDue = ++periods % PERIODS_PER_SURVEY == 0;
       for (Member member : members.sampleActive(perPeriod, null, random)) {
         if (isStranger(member) && (isSurveyDue || member.distance() == null)) {

@@ -72,7 +72,7 @@ public final class Swim {
     this.config = config;
     this.random = random;
     self = new LocalMember(identity, clock);
-    members = new Members(identity.actor(), config.limits().membersMax());
+    members = new Members(identity.actor(), config.limits().membersMax(), config.rings());
     dissemination = new Dissemination(config.limits().backlogMax());
     health = new LocalHealthMultiplier(config.probing().healthMax());
     damping = new FlapDamping(config.gossiping());

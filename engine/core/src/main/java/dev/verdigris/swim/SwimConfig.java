@@ -7,7 +7,12 @@ import java.time.Duration;
 /// Every node should use the same values. Mixed values work, but the node with the shortest
 /// timeouts then determines which members are suspected.
 public record SwimConfig(
-    Probing probing, Suspecting suspecting, Gossiping gossiping, Joining joining, Limits limits) {
+    Probing probing,
+    Suspecting suspecting,
+    Gossiping gossiping,
+    Joining joining,
+    Limits limits,
+    Rings rings) {
 
   public static final SwimConfig DEFAULT =
       new SwimConfig(
@@ -29,6 +34,11 @@ public record SwimConfig(
           Gossiping.DEFAULT,
           Joining.DEFAULT,
           Limits.DEFAULT);
+
+  public SwimConfig(
+      Probing probing, Suspecting suspecting, Gossiping gossiping, Joining joining, Limits limits) {
+    this(probing, suspecting, gossiping, joining, limits, Rings.DEFAULT);
+  }
 
   /// Configures failure detection.
   ///
@@ -245,8 +255,26 @@ public record SwimConfig(
     }
   }
 
+  /// Configures the choice of [Neighbors]. Simulations shrink it, so that a few nodes behave like many.
+  ///
+  /// @param allMax with up to this many active members, all of them are neighbors. Default 48
+  /// @param count the number of rings. Default 3
+  /// @param perSide the neighbors in each direction on one ring. Default 4
+  public record Rings(int allMax, int count, int perSide) {
+    static final Rings DEFAULT = new Rings(48, 3, 4);
+
+    public Rings {
+      Rule.require(count > 0 && perSide > 0, "count and perSide must be positive");
+      Rule.require(allMax >= 2 * perSide, "allMax must be at least twice perSide");
+    }
+  }
+
+  public SwimConfig with(Rings other) {
+    return new SwimConfig(probing, suspecting, gossiping, joining, limits, other);
+  }
+
   public SwimConfig with(Limits other) {
-    return new SwimConfig(probing, suspecting, gossiping, joining, other);
+    return new SwimConfig(probing, suspecting, gossiping, joining, other, rings);
   }
 
   public SwimConfig withPacketBytesMax(int bytes) {

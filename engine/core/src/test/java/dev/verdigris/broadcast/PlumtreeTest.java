@@ -549,7 +549,7 @@ class PlumtreeTest {
   void slicesPartitionTheCluster() {
     for (long seed = 0; seed < 40; seed++) {
       var random = new SplittableRandom(seed);
-      int hosts = 1 + random.nextInt(Tree.HUBLESS_PEERS_MAX);
+      int hosts = 1 + random.nextInt(TreeConfig.DEFAULT.hublessPeersMax());
       int regions = 1 + random.nextInt(50);
       var rtt = new double[regions][regions];
       for (double[] row : rtt) {

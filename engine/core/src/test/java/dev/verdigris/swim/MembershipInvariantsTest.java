@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Shows that each check can fail, by changing a member without updating the list.
 class MembershipInvariantsTest {
-  private static final int SIZE = Neighbors.ALL_MAX + 20;
+  private static final int SIZE = SwimConfig.Rings.DEFAULT.allMax() + 20;
 
   private final Members members = new Members(SwimCluster.actor(0), 1_000);
 

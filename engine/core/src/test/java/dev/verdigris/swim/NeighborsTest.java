@@ -20,7 +20,8 @@ class NeighborsTest {
 
   @Test
   void allMembersOfASmallClusterAreNeighbors() {
-    assertThat(neighborsIn(listOf(0, Neighbors.ALL_MAX + 1))).hasSize(Neighbors.ALL_MAX);
+    assertThat(neighborsIn(listOf(0, SwimConfig.Rings.DEFAULT.allMax() + 1)))
+        .hasSize(SwimConfig.Rings.DEFAULT.allMax());
   }
 
   @Test

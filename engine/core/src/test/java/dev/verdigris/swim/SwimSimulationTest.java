@@ -353,7 +353,7 @@ class SwimSimulationTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void nearbyNodesAgreeOnZoneWithoutExtraPacketsOrIncarnations(long seed) {
-    var cluster = new SwimCluster(Neighbors.ALL_MAX + 1, seed);
+    var cluster = new SwimCluster(SwimConfig.Rings.DEFAULT.allMax() + 1, seed);
     cluster.latencyMax = Duration.ofMillis(2);
     cluster.startAllKnowingEachOther();
     cluster.run(Duration.ofSeconds(1));
@@ -361,14 +361,14 @@ class SwimSimulationTest {
     cluster.run(Duration.ofSeconds(30));
     assertThat(cluster.packets - before)
         .as(cluster.context())
-        .isLessThan((Neighbors.ALL_MAX + 1) * 30 * 9);
+        .isLessThan((SwimConfig.Rings.DEFAULT.allMax() + 1) * 30 * 9);
     int common = cluster.host(0).swim().zone();
     assertThat(common).isPositive();
     for (SwimCluster.Host host : cluster.hosts()) {
       assertThat(host.swim().incarnation()).as(cluster.context()).isZero();
       assertThat(host.swim().peers())
           .as(cluster.context())
-          .hasSize(Neighbors.ALL_MAX)
+          .hasSize(SwimConfig.Rings.DEFAULT.allMax())
           .allMatch(peer -> peer.zone() == common);
     }
   }
