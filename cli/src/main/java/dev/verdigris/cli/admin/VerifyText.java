@@ -41,6 +41,9 @@ final class VerifyText {
       lines.add("... and " + count(unlisted, "more difference"));
     }
     lines.add(summary(report));
+    if (report.get("schema_mismatch") instanceof String mismatch) {
+      lines.add("Clients may see other rows here than on peers, because " + mismatch + ".");
+    }
     if (hasOutcome(differences, "repairable")) {
       lines.add(
           "Run `verdigris cluster verify --repair` to repair the rows whose right state is known.");

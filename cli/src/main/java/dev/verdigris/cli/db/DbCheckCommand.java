@@ -66,12 +66,18 @@ public final class DbCheckCommand extends CliCommand implements Callable<Integer
     List<String> trusted = ClusterAuthorities.of(target());
     boolean isDamaged =
         report.findings().stream().anyMatch(each -> each.part() == Finding.Part.FILE);
-    if (isDamaged || !ClusterIdentity.of(file).isForeignTo(trusted)) {
+    if (isDamaged) {
       return report;
     }
     var findings = new ArrayList<>(report.findings());
-    findings.addFirst(
-        new Finding(Finding.Part.FILE, null, null, null, null, ClusterGuard.describeForeign(file)));
+    if (report.isClean()) {
+      findings.addAll(DatabaseCheck.findSchemaMismatches(file));
+    }
+    if (ClusterIdentity.of(file).isForeignTo(trusted)) {
+      findings.addFirst(
+          new Finding(
+              Finding.Part.FILE, null, null, null, null, ClusterGuard.describeForeign(file)));
+    }
     return new CheckReport(
         findings,
         report.notShown(),

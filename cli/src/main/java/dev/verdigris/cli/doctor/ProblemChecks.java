@@ -73,6 +73,11 @@ final class ProblemChecks {
                   text,
                   "watch the progress with `verdigris sync lag`; if the node has no peers, check"
                       + " gossip.bootstrap"));
+      case SCHEMA_MISMATCH ->
+          fault(
+              text,
+              "remove the cause on this node, then run `verdigris reload` if the problem remains"
+                  + " (docs/reference/schema.md)");
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
       case UDP_BLOCKED ->
           fault(

@@ -33,7 +33,7 @@ class ClusterVerifyCommandTest {
     return Agent.start(
         Config.parse(
             """
-            db = { path = '%1$s/%2$s/state.db', schema_paths = ['%1$s/schema.sql'] }
+            db = { path = '%1$s/%2$s/state.db', schema_paths = ['%1$s/schema.sql'], ddl = 'cluster' }
             api.bind_addr = '127.0.0.1:0'
             gossip = { bind_addr = '127.0.0.1:0', plaintext = true, bootstrap = [%3$s] }
             admin.uds_path = '%1$s/%2$s/admin.sock'
@@ -57,15 +57,39 @@ class ClusterVerifyCommandTest {
   }
 
   @Test
+  void schemaMismatchFailsVerifyAndCheckUntilItsCauseIsRemoved() throws Exception {
+    Files.writeString(directory.resolve("schema.sql"), "");
+    String[] check = {"--db-path=" + directory.resolve("a/state.db"), "db", "check"};
+    try (Agent first = start("a", "");
+        Agent second = start("b", "'127.0.0.1:" + first.gossipAddress().getPort() + "'")) {
+      execute(first, "CREATE VIEW orders AS SELECT 1");
+      execute(second, "CREATE TABLE orders (id INTEGER PRIMARY KEY)");
+      await().atMost(TIMEOUT).untilAsserted(() -> verify(3));
+
+      assertThat(verify(3).out()).contains("table orders", "view");
+      var cli = new Cli();
+      assertThat(cli.execute(check)).isEqualTo(3);
+      assertThat(cli.out()).contains("orders", "the cluster's definition cannot be applied");
+
+      execute(first, "DROP VIEW orders");
+      await().atMost(TIMEOUT).untilAsserted(() -> verify(0));
+      assertThat(new Cli().execute(check)).isZero();
+    }
+  }
+
+  private static void execute(Agent agent, String sql) {
+    URI api = URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort());
+    new VerdigrisClient(api, null).transact(List.of(Statement.of(sql)), null);
+  }
+
+  @Test
   void exitCodeAndOutputShowWhetherRowsDiffer() throws Exception {
     Files.writeString(
         directory.resolve("schema.sql"), "CREATE TABLE t (id TEXT NOT NULL PRIMARY KEY, a TEXT);");
     try (Agent first = start("a", "")) {
       assertThat(verify(4).out()).contains("this node knows no other member");
       assertThat(verify(1, "--table", "u").err()).contains("no replicated table named u");
-      URI api = URI.create("http://127.0.0.1:" + first.apiAddresses().getFirst().getPort());
-      new VerdigrisClient(api, null)
-          .transact(List.of(Statement.of("INSERT INTO t VALUES ('k' || char(27), 'x')")), null);
+      execute(first, "INSERT INTO t VALUES ('k' || char(27), 'x')");
       try (Agent _ = start("b", "'127.0.0.1:" + first.gossipAddress().getPort() + "'");
           Connection file = Connection.open(directory.resolve("b/state.db"), OpenMode.READ_WRITE)) {
         file.exec("PRAGMA busy_timeout = 30000");

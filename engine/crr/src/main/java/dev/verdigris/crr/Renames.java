@@ -65,7 +65,9 @@ public final class Renames {
     renamed.forEach(move -> objects.dropTriggers(presentTable(move.from())));
     if (!renamed.isEmpty()) {
       objects.dropViews();
-      userObjects.withoutBrokenViews(() -> inSafeOrder(renamed).forEach(this::renameTable));
+      userObjects.withoutBroken(
+          renamed.stream().map(Move::from).toList(),
+          () -> inSafeOrder(renamed).forEach(this::renameTable));
     }
     for (Move move : inSafeOrder(moves)) {
       sql.get("UPDATE __vg_table SET name = ?2 WHERE name = ?1")
@@ -107,7 +109,7 @@ public final class Renames {
       objects.dropTriggers(table);
       if (!renamed.isEmpty()) {
         objects.dropViews();
-        userObjects.withoutBrokenViews(() -> renameColumns(table, renamed));
+        userObjects.withoutBroken(List.of(), () -> renameColumns(table, renamed));
       }
     }
     for (Move move : inSafeOrder(moves)) {

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// transaction. Another node that merges the rows then [reconciles][#reconcile] its tables.
 /// Everything runs within the current transaction, while local writes are being captured.
 public final class ClusterSchema {
+  private static final String ALL_TABLES = "all tables of the cluster";
+
   private final Engine engine;
   private final Connection connection;
   private final ClusterTable schemaTable;
@@ -66,11 +68,34 @@ public final class ClusterSchema {
   /// Makes the local tables match the cluster schema. A table that cannot be changed stays as it
   /// is, and is retried next time.
   ///
+  /// Local triggers are checked against the result of all changes. Only if that breaks one are
+  /// they checked after each table, to find the changes that must wait.
+  ///
   /// @param filesChanged whether schema files may have changed tables that cluster tables reference
   public SchemaChange.Outcome reconcile(boolean filesChanged) {
     if (!ClusterTable.isKnown(engine.tables())) {
       return SchemaChange.Outcome.of(List.of(), List.of());
     }
+    var triggers = new UserTriggers(engine);
+    triggers.recordWorking();
+    SchemaChange.Outcome outcome;
+    engine.savepoint(ALL_TABLES);
+    try {
+      outcome = reconcileTables(filesChanged, triggers, false);
+      triggers.requireStillWorking();
+    } catch (SchemaException _) {
+      engine.rollbackTo(ALL_TABLES);
+      engine.onSchemaRollback();
+      materializer.failures().clear();
+      outcome = reconcileTables(filesChanged, triggers, true);
+    }
+    engine.release(ALL_TABLES);
+    return outcome;
+  }
+
+  /// @param protectsTriggers whether a change that breaks a trigger waits, if it [can][#canWait]
+  private SchemaChange.Outcome reconcileTables(
+      boolean filesChanged, UserTriggers triggers, boolean protectsTriggers) {
     boolean isNew = schemaTable.createIfMissing();
     ClusterElements elements = schemaTable.elements();
     SortedMap<String, Map<SchemaElement.Id, ClusterTable.Applied>> before = schemaTable.applied();
@@ -80,15 +105,22 @@ public final class ClusterSchema {
     var changed = new LinkedHashSet<String>();
     var overruled = new ArrayList<String>();
     Function<String, List<String>> reconcile =
-        table -> reconcileTable(table, elements, before.get(elements.identity(table)), changed);
+        table ->
+            reconcileTable(
+                table, elements, before.get(elements.identity(table)), changed, protectsTriggers);
     // Drop and rename tables first, because their names may be reused.
     Map<Boolean, List<String>> byExistence =
         pending.stream().collect(Collectors.partitioningBy(elements::shouldExist));
     List<String> existing = byExistence.getOrDefault(true, List.of());
 
     for (String table : byExistence.getOrDefault(false, List.of())) {
-
       overruled.addAll(reconcile.apply(table));
+    }
+    // Views and triggers follow a rename only while all their tables exist. So first put the tables
+    // in place that take the names of the dropped ones. The loop below completes them.
+    for (String table : existing.stream().filter(changed::contains).toList()) {
+      reconcileTable(
+          table, elements, before.get(elements.identity(table)), changed, protectsTriggers);
     }
     changed.addAll(tryNameTables(existing, elements));
     for (String table : existing) {
@@ -108,7 +140,8 @@ public final class ClusterSchema {
         .forEach(parents::add);
     for (String table : pending) {
       if (elements.referencesAny(table, parents)) {
-        reconcileTable(table, elements, before.get(elements.identity(table)), changed);
+        reconcileTable(
+            table, elements, before.get(elements.identity(table)), changed, protectsTriggers);
       }
     }
     materializer.failures().keySet().retainAll(pending);
@@ -119,7 +152,8 @@ public final class ClusterSchema {
 
     var failures = new TreeMap<String, String>();
     materializer.failures().forEach((table, why) -> failures.put(elements.displayName(table), why));
-    return new SchemaChange.Outcome(List.copyOf(changed), List.of(), Map.of(), failures, overruled);
+    return new SchemaChange.Outcome(
+        List.copyOf(changed), List.of(), Map.of(), failures, overruled, triggers.dropped());
   }
 
   /// Returns the tables that may differ from the cluster schema, followed by those whose foreign
@@ -189,13 +223,19 @@ public final class ClusterSchema {
       String table,
       ClusterElements elements,
       @Nullable Map<SchemaElement.Id, ClusterTable.Applied> before,
-      Set<String> changed) {
+      Set<String> changed,
+      boolean protectsTriggers) {
+    var triggers = new UserTriggers(engine);
+    if (protectsTriggers && canWait(table, elements)) {
+      triggers.recordWorking();
+    }
     materializer.failures().remove(table);
     engine.savepoint(ORIGIN);
     try {
       materializer.dropClashingIndexes(table, elements);
       String local = materializer.localNames().localName(table, elements);
       if (materializer.materialize(table, elements)) {
+        triggers.requireStillWorking();
         changed.add(elements.shouldExist(table) ? table : local);
       }
       if (elements.isLive(table) && !elements.shouldExist(table)) {
@@ -215,9 +255,26 @@ public final class ClusterSchema {
     return materializer.recordApplied(table, elements, before, materializer.failures().get(table));
   }
 
+  /// Returns whether this node can keep its definition of a table without harm to other tables. The
+  /// rows of a dropped table are already deleted. If it stayed, it would leave its children without
+  /// parents, and receive the writes that are meant for its successor.
+  private boolean canWait(String table, ClusterElements elements) {
+    String local = materializer.localNames().localName(table, elements);
+    return elements.shouldExist(table)
+        || elements.tables().stream()
+            .filter(elements::isLive)
+            .noneMatch(
+                other -> Name.of(other).is(local) || elements.referencesAny(other, Set.of(local)));
+  }
+
+  /// Returns whether [#reconcile] has anything to retry after a client has changed local objects.
+  public boolean hasWaitingChanges() {
+    return ClusterTable.hasFailures(engine.sql()) || hasMissingObjects();
+  }
+
   /// Returns whether a cluster table or index is missing locally although its name is free. This
   /// happens when a client drops the local object that had the name.
-  public boolean hasMissingObjects() {
+  private boolean hasMissingObjects() {
     if (!ClusterTable.isPresent(engine.tables())) {
       return false;
     }

@@ -1,9 +1,9 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.TableDrops;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
-import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Versions can arrive in any order. A statement that reuses a name therefore also
 /// [restates][#restateFormerHolders] the drops and renames that have freed it.
 final class ClusterTable {
-  static final String NAME = Names.TABLE_PREFIX + "schema";
+  static final String NAME = TableDrops.SCHEMA_TABLE;
   private static final int KEY_COLUMNS = 3;
 
   /// `past` lists the definitions that the current one replaced, so that a node can distinguish a
@@ -332,6 +332,12 @@ final class ClusterTable {
     }
     rows.reset();
     return elements;
+  }
+
+  /// Returns whether this node could not apply the definition of any table.
+  static boolean hasFailures(EngineSql sql) {
+    return sql.query("SELECT 1 FROM sqlite_schema WHERE name = '__vg_followed'").exist()
+        && sql.query("SELECT 1 FROM __vg_followed WHERE refused IS NOT NULL").exist();
   }
 
   void clearApplied(String tableIdentity) {

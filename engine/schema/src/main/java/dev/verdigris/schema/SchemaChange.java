@@ -69,22 +69,25 @@ public final class SchemaChange {
   /// @param failures the cluster tables whose definition could not be applied on this node, with
   ///     the reason
   /// @param overruled descriptions of the definitions that lost to concurrent ones
+  /// @param droppedTriggers the local triggers on the tables that other nodes have dropped
   public record Outcome(
       List<String> changed,
       List<String> omittedTables,
       Map<String, SourceLocation> locations,
       Map<String, String> failures,
-      List<String> overruled) {
+      List<String> overruled,
+      List<String> droppedTriggers) {
     public Outcome {
       changed = List.copyOf(changed);
       omittedTables = List.copyOf(omittedTables);
       locations = Collections.unmodifiableMap(new TreeMap<>(locations));
       failures = Collections.unmodifiableMap(new TreeMap<>(failures));
       overruled = List.copyOf(overruled);
+      droppedTriggers = List.copyOf(droppedTriggers);
     }
 
     public static Outcome of(List<String> changed, List<String> omittedTables) {
-      return new Outcome(changed, omittedTables, Map.of(), Map.of(), List.of());
+      return new Outcome(changed, omittedTables, Map.of(), Map.of(), List.of(), List.of());
     }
   }
 
@@ -114,9 +117,12 @@ public final class SchemaChange {
     }
     var duplicates = new DuplicateCheck(engine, change.existing.tables().keySet());
     var violations = new ViolationCheck(engine, change.existing.tables().keySet());
+    var triggers = new UserTriggers(engine);
+    triggers.recordWorking();
     change.execute();
     if (!change.changed.isEmpty()) {
       change.alterations.finish();
+      triggers.requireStillWorking(change::location);
     }
     duplicates.rejectNew();
     violations.rejectNew(change.changed, change::location);
@@ -125,12 +131,13 @@ public final class SchemaChange {
         permission == Permission.DESTRUCTIVE ? List.of() : omittedTables,
         change.desired.locations(),
         Map.of(),
+        List.of(),
         List.of());
   }
 
   /// Applies one table definition from the cluster schema, even if that is destructive. If the key
   /// changes, the rows under the old key move to shadow storage, as for a dropped table. The caller
-  /// must call [Alterations#finish] after the last table.
+  /// must call [Alterations#finish] after the last table, and check the [UserTriggers].
   ///
   /// @return whether anything changed
   /// @throws SchemaException if the definition cannot be applied. The caller must roll back its
@@ -171,14 +178,9 @@ public final class SchemaChange {
   }
 
   private void execute() {
-    boolean mayBreak = engine.tables().haveUserTriggers();
-    Map<String, String> broken = mayBreak ? UserTriggers.broken(connection) : Map.of();
     // Merged rows may violate a CHECK constraint. A local change must add no violation, which
     // ViolationCheck verifies.
     engine.sql().withoutChecks(() -> steps.forEach(this::run));
-    if (mayBreak) {
-      rejectNewlyBrokenTriggers(broken);
-    }
     if (!steps.isEmpty()) {
       alterations.reloadTables();
     }
@@ -213,24 +215,6 @@ public final class SchemaChange {
             + "; fix the rows or change the definition",
         location(step.table()),
         code);
-  }
-
-  private void rejectNewlyBrokenTriggers(Map<String, String> before) {
-    UserTriggers.broken(connection)
-        .forEach(
-            (table, problem) -> {
-              if (!before.containsKey(table)) {
-                throw new SchemaException(
-                    Code.TRIGGER_BREAKS,
-                    "triggers of table '"
-                        + table
-                        + "' would break, and every write to it would fail ("
-                        + problem
-                        + "); drop them on this node, or recreate them to work with both the old"
-                        + " and the new schema",
-                    location(table));
-              }
-            });
   }
 
   private @Nullable SourceLocation location(String table) {

@@ -66,6 +66,13 @@ public record SchemaView(List<Table> tables, Map<String, String> failures, List<
     }
   }
 
+  /// Reads only the [#failures], which is cheap if there are none.
+  public static Map<String, String> readFailures(EngineSql sql) {
+    return ClusterTable.hasFailures(sql)
+        ? withDifferences(sql, List.of(), ClusterTable.read(sql)).failures()
+        : Map.of();
+  }
+
   private static SchemaView withDifferences(
       EngineSql sql, List<Table> tables, ClusterNames naming) {
     var failures = new TreeMap<String, String>();

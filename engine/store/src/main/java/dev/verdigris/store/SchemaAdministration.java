@@ -9,6 +9,7 @@ import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import java.util.List;
+import java.util.Map;
 
 /// Changes and inspects the schema of the replicated tables.
 ///
@@ -30,6 +31,13 @@ public interface SchemaAdministration {
 
   /// Describes the replicated tables, for display.
   SchemaView schemaView();
+
+  /// Returns the tables whose cluster definition this node cannot apply, or whose triggers do not
+  /// compile, each with the reason. Waits for the writer.
+  Map<String, String> schemaMismatches();
+
+  /// Returns a counter that increases after each commit that changes the schema. Does not block.
+  long schemaGeneration();
 
   /// Returns statistics on the stored data that the current schema does not show.
   HiddenSchemaStats hiddenSchemaStats();

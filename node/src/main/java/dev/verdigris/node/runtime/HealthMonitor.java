@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 
 /// Detects the problems of an actor that no other part reports: stalls, isolation, parked versions,
-/// an unfinished catch-up and the state of the disk. A poll never waits for the event loop or
-/// the database. Thread-safe.
+/// schema mismatches, an unfinished catch-up and the state of the disk. A poll never waits for the
+/// event loop or the database. Thread-safe.
 final class HealthMonitor {
   /// The event loop runs only short steps, and peers declare a node down after about this long.
   static final int LOOP_STALL_POLLS = 10;
@@ -31,6 +33,7 @@ final class HealthMonitor {
 
   private static final int LIMIT_CHECK_POLLS = 600;
   private static final int ADDRESSES_SHOWN_MAX = 10;
+  private static final int TABLES_SHOWN_MAX = 5;
 
   private static final System.Logger LOG = System.getLogger(HealthMonitor.class.getName());
 
@@ -40,6 +43,8 @@ final class HealthMonitor {
   private final Sampler<ProtocolSample> protocol;
   private final Sampler<Long> parked;
   private final Sampler<Boolean> limits = new Sampler<>(this::checkLimits, false);
+  private final Sampler<Boolean> schema = new Sampler<>(this::checkSchema, false);
+  private volatile long checkedSchemaGeneration = -1;
   private volatile boolean hasParked;
   private long polls;
   private final Instant started = Instant.now();
@@ -93,6 +98,9 @@ final class HealthMonitor {
         writerStallMessage(period.multipliedBy(writerPolls)));
     if (polls++ % LIMIT_CHECK_POLLS == 0) {
       var _ = limits.refresh();
+    }
+    if (store.schemaGeneration() != checkedSchemaGeneration) {
+      var _ = schema.refresh();
     }
     DiskSpace space = store.diskSpace();
     report(
@@ -160,6 +168,23 @@ final class HealthMonitor {
         ProblemCode.LIMIT_NEAR,
         !near.isEmpty(),
         String.join("; ", near) + "; at the limit, changes from other nodes are parked");
+  }
+
+  private boolean checkSchema() {
+    long generation = store.schemaGeneration();
+    Map<String, String> mismatches = store.schemaMismatches();
+    checkedSchemaGeneration = generation;
+    String message =
+        mismatches.entrySet().stream()
+            .limit(TABLES_SHOWN_MAX)
+            .map(table -> "table " + table.getKey() + ": " + table.getValue())
+            .collect(
+                Collectors.joining("; ", "this node's schema does not match the cluster's: ", ""));
+    boolean isPresent = !mismatches.isEmpty();
+    if (report(ProblemCode.SCHEMA_MISMATCH, isPresent, message) && isPresent) {
+      LOG.log(Level.WARNING, "{0} problem={1}", message, ProblemCode.SCHEMA_MISMATCH.code());
+    }
+    return isPresent;
   }
 
   private long countParked() {

@@ -30,6 +30,9 @@ public enum ProblemCode {
   DUPLICATE_ACTOR(false),
   /// Remote transactions are stored but cannot be applied.
   PARKED_VERSIONS(false),
+  /// This node cannot apply the cluster's definition of a table, or its triggers do not fit it. All
+  /// nodes often have the same triggers, so this must not take a node out of service.
+  SCHEMA_MISMATCH(false),
   /// Past tables or columns use 80 % of a limit.
   LIMIT_NEAR(false),
 

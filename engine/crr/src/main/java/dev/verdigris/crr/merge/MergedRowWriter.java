@@ -435,7 +435,12 @@ final class MergedRowWriter {
               ? visibleValue(column, value)
               : isNew ? implicitDefault(column) : visibleValue(column, valueOf(column));
         });
-    placeholders.run(() -> withValues(statement.get()));
+    Runnable write = () -> placeholders.run(() -> withValues(statement.get()));
+    if (!isNew && deletions != null && deletions.hasLocalUpdateAction(table)) {
+      sql.withoutForeignKeys(write); // The children would keep the placeholder after the conflict.
+    } else {
+      write.run();
+    }
   }
 
   private Statement withValues(String statement) {

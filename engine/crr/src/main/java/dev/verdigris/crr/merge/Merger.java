@@ -27,6 +27,7 @@ public final class Merger {
   private final Tables tables;
   private final Sites sites;
   private final Deletions deletions;
+  private final TableDrops drops = new TableDrops();
   private final Map<String, TableRows> rowsByTable = new HashMap<>();
   // The table and column of each change in the current version. The arrays are reused.
   private TableRows[] tableOf = new TableRows[RETAINED_CAPACITY];
@@ -43,6 +44,11 @@ public final class Merger {
   public void clearCaches() {
     rowsByTable.clear();
     Arrays.fill(tableOf, null);
+  }
+
+  /// Starts a version. All its slices must be [resolved][#resolve] before the first is merged.
+  public void beginVersion() {
+    drops.clear();
   }
 
   /// Resolves the tables and columns of the changes without writing anything.
@@ -64,6 +70,7 @@ public final class Merger {
       tableOf[i] = sameRow ? tableOf[i - 1] : rows(change.table(), change.key().valueCount());
       if (!sameRow) {
         tableOf[i].requireKey(change.key());
+        drops.add(change);
       }
       columnOf[i] = tableOf[i].column(change);
       previous = change;
@@ -116,14 +123,34 @@ public final class Merger {
       List<Change> changes,
       @Nullable DiscardDetector discards,
       ChangedRows changed) {
-    int tableUntil = 0;
+    for (int next = 0; next < changes.size(); ) {
+      int from = next;
+      int until = endOfTable(from, changes.size());
+      ReplicatedTable table = tableOf[from].table();
+      if (table.isPresent() && drops.contains(table)) {
+        tableOf[from] = new TableRows(sql, sites, table); // runs no actions of local tables
+        Runnable merge = () -> mergeTable(site, version, changes, from, until, discards, changed);
+        sql.withoutTriggers(() -> sql.withoutForeignKeys(merge));
+      } else {
+        mergeTable(site, version, changes, from, until, discards, changed);
+      }
+      next = until;
+    }
+  }
+
+  /// Merges adjacent changes to one table.
+  private void mergeTable(
+      long site,
+      long version,
+      List<Change> changes,
+      int tableFrom,
+      int tableUntil,
+      @Nullable DiscardDetector discards,
+      ChangedRows changed) {
+    TableRows rows = tableOf[tableFrom];
     int newUntil = 0;
     boolean written = false; // applies to the changes before `newUntil`
-    for (int from = 0; from < changes.size(); ) {
-      TableRows rows = tableOf[from];
-      if (from >= tableUntil) {
-        tableUntil = endOfTable(from, changes.size());
-      }
+    for (int from = tableFrom; from < tableUntil; ) {
       if (from >= newUntil) {
         newUntil = rows.endOfNewRows(changes, columnOf, from, tableUntil);
         written = rows.insertNewRows(site, version, changes, from, newUntil);
@@ -136,11 +163,9 @@ public final class Merger {
       if (written || rows.merge(site, version, changes, columnOf, from, to, discards)) {
         changed.add(rows.table(), changes.subList(from, to));
       }
-      if (to >= tableUntil) {
-        rows.endMerge();
-      }
       from = to;
     }
+    rows.endMerge();
   }
 
   private int endOfTable(int from, int end) {

@@ -171,6 +171,7 @@ public final class RemoteWrites {
   private @Nullable String merge(long site, CompleteVersion version, Effects effects)
       throws MergeAttemptException {
     boolean savepoint = effects.retryPolicy().hasSavepoints();
+    merger.beginVersion();
     try {
       resolve(version.slices());
     } catch (UnmergeableException e) {

@@ -40,7 +40,7 @@ public final class Deletions {
       if (!withChildren.isEmpty()) {
         sql.enforceForeignKeys(false);
       }
-      deletion.run();
+      runWithoutLocalChildren(deletion);
       return;
     }
     sql.control("SAVEPOINT vg_local_actions");
@@ -55,6 +55,25 @@ public final class Deletions {
       deletion.run();
     }
     sql.control("RELEASE vg_local_actions");
+  }
+
+  /// Returns whether an update of the table can make SQLite change the rows of a local table.
+  public boolean hasLocalUpdateAction(ReplicatedTable table) {
+    return references.referrers(table).stream()
+        .anyMatch(referrer -> referrer.isLocal() && referrer.hasUpdateAction());
+  }
+
+  /// SQLite compiles the triggers of child tables even if no action runs, and they may be broken.
+  private void runWithoutLocalChildren(Runnable deletion) {
+    try {
+      deletion.run();
+    } catch (SqliteException e) {
+      if (!ForcedWrite.isRetryable(sql, e) || !sql.enforcesForeignKeys()) {
+        throw e;
+      }
+      sql.enforceForeignKeys(false);
+      deletion.run();
+    }
   }
 
   private void runWithActions(

@@ -5,6 +5,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,8 @@ import java.util.stream.Collectors;
 
 /// Adjusts the views and triggers that users have defined, where SQLite's own rename does not.
 public final class UserObjects {
+  private static final String TRIGGER_ERROR = "error in trigger ";
+
   private final Connection connection;
 
   /// @param table the lowercase name of the view, or of the table or view that has the trigger
@@ -27,10 +30,14 @@ public final class UserObjects {
     this.connection = connection;
   }
 
-  /// Runs `renames` while the views that do not compile are removed, because SQLite renames nothing
-  /// while there is one. A view is in this state between the drop of its table and the rename that
-  /// replaces the table.
-  public void withoutBrokenViews(Runnable renames) {
+  /// Runs `renames` while the views and triggers that do not compile are removed, because SQLite
+  /// renames nothing while there is one. They are in this state between the drop of a table that
+  /// they use and the rename that replaces the table.
+  ///
+  /// @param renamedTables the tables that get new names. Their triggers cannot be removed, because
+  ///     they could not be recreated
+  /// @param renames may be rolled back and run again
+  public void withoutBroken(Collection<String> renamedTables, Runnable renames) {
     List<Definition> all = definitions();
     Set<String> broken =
         all.stream()
@@ -40,8 +47,44 @@ public final class UserObjects {
     List<Definition> removed =
         all.stream().filter(definition -> broken.contains(definition.table())).toList();
     removed.reversed().forEach(this::drop);
-    renames.run();
+    runWithoutBrokenTriggers(renamedTables.stream().map(Names::lowerAscii).toList(), renames);
     removed.forEach(definition -> connection.exec(definition.sql()));
+  }
+
+  /// SQLite cannot compile one trigger alone, but the error of a rename identifies it.
+  private void runWithoutBrokenTriggers(List<String> renamedTables, Runnable renames) {
+    connection.exec("SAVEPOINT vg_renames");
+    try {
+      renames.run();
+    } catch (SqliteException e) {
+      if (!e.message().startsWith(TRIGGER_ERROR)) {
+        throw e;
+      }
+      connection.exec("ROLLBACK TO vg_renames");
+      List<Definition> triggers = triggers();
+      Definition broken =
+          triggers.stream()
+              .filter(trigger -> e.message().startsWith(TRIGGER_ERROR + trigger.name() + ": "))
+              .filter(trigger -> !renamedTables.contains(trigger.table()))
+              .findFirst()
+              .orElseThrow(() -> e);
+      drop(broken);
+      runWithoutBrokenTriggers(renamedTables, renames);
+      restore(broken, triggers.indexOf(broken));
+    }
+    connection.exec("RELEASE vg_renames");
+  }
+
+  /// Creates a trigger at its former position, which decides when it fires.
+  private void restore(Definition trigger, int position) {
+    List<Definition> later = triggers().stream().skip(position).toList();
+    later.forEach(this::drop);
+    connection.exec(trigger.sql());
+    later.forEach(definition -> connection.exec(definition.sql()));
+  }
+
+  private List<Definition> triggers() {
+    return definitions().stream().filter(definition -> !definition.isView()).toList();
   }
 
   private boolean compiles(String view) {
@@ -79,7 +122,6 @@ public final class UserObjects {
     connection.exec("DROP " + definition.type() + " main." + Names.quoted(definition.name()));
   }
 
-  /// Returns the views and then the triggers, each in the order of their creation.
   /// Recreates the user triggers whose text `rewrite` changes. Later triggers on the same table are
   /// also recreated, to preserve SQLite's newest-first firing order.
   ///
@@ -112,6 +154,7 @@ public final class UserObjects {
         row.requireText(3));
   }
 
+  /// Returns the views and then the triggers, each in the order of their creation.
   private List<Definition> definitions() {
     String query =
         "SELECT type, name, tbl_name, sql FROM main.sqlite_schema "

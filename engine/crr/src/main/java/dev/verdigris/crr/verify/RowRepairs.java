@@ -185,6 +185,7 @@ public final class RowRepairs {
   }
 
   private void merge(Stamp version, List<Change> changes) {
+    merger.beginVersion();
     try {
       preparations.unknownSchema().resolveOrRegister(merger, changes);
     } catch (UnmergeableException e) {

@@ -87,6 +87,7 @@ import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,7 @@ public final class Store
   private final GroupCommit groupCommit;
   private final Writer writer;
   private final ClusterWrites clusterWrites;
+  private final LongSupplier schemaGeneration;
   private final ReadService reads;
   private final ProtectedRecords protectedRecords;
   private final Checkpointer checkpointer;
@@ -138,7 +140,8 @@ public final class Store
     this.writer =
         new Writer(replica, groupCommit, config.localJobsMax(), commits, disk, listener::stopped);
     this.clusterWrites = new ClusterWrites(writer, commits, disk);
-    this.reads = new ReadService(file, config, transactions::schemaGeneration, corruption::report);
+    this.schemaGeneration = transactions::schemaGeneration;
+    this.reads = new ReadService(file, config, schemaGeneration, corruption::report);
     this.protectedRecords = new ProtectedRecords(this, reads);
     transactions.onProtectedChange(protectedRecords::notifyListeners);
     replica.connection().onCorruption(corruption::report);
@@ -453,6 +456,16 @@ public final class Store
   /// Returns the replicated records that SQL clients cannot access.
   public ProtectedRecords protectedRecords() {
     return protectedRecords;
+  }
+
+  @Override
+  public Map<String, String> schemaMismatches() {
+    return writer.callLocal(Deadline.NONE, replica -> replica.schema().mismatches());
+  }
+
+  @Override
+  public long schemaGeneration() {
+    return schemaGeneration.getAsLong();
   }
 
   @Override

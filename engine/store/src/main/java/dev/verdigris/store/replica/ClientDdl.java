@@ -4,6 +4,7 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.schema.SchemaException;
+import dev.verdigris.schema.UserTriggers;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import java.util.List;
@@ -20,8 +21,10 @@ final class ClientDdl {
   /// Runs a DDL statement. Outside cluster mode, this handles only changes to local tables that
   /// SQLite cannot make itself.
   ///
+  /// @param triggers belongs to the transaction, and is checked by [#finishTransaction]
   /// @return false if the statement is not handled here; nothing was done
-  static boolean tryExecute(Engine engine, ClientSqlAuthorizer authorizer, String sql) {
+  static boolean tryExecute(
+      Engine engine, ClientSqlAuthorizer authorizer, UserTriggers triggers, String sql) {
     ClusterStatement statement = ClusterStatement.read(engine, sql);
     if (statement == null
         || authorizer.locationOf(statement.table()) != null
@@ -34,6 +37,7 @@ final class ClientDdl {
           engine,
           authorizer,
           enforced -> {
+            triggers.recordWorking();
             List<String> changed = schema.change(statement, enforced);
             noticeMissingParents(schema, changed, authorizer);
             return changed;
@@ -51,12 +55,21 @@ final class ClientDdl {
     return true;
   }
 
-  /// Call this at the end of a transaction that has changed tables. If it has freed a table name,
-  /// other nodes will give that name to a waiting table when they receive the change, so this node
-  /// does the same. This is deferred to the end because the transaction itself may reuse the name.
-  static void reassignFreedNames(Engine engine, ClientSqlAuthorizer authorizer) {
+  /// Call this at the end of a transaction that has changed the schema. It rejects the transaction
+  /// if its result breaks a trigger.
+  ///
+  /// It then applies the cluster's changes that were waiting for a name to become free, or for a
+  /// local object to be dropped. This is deferred to the end because the transaction itself may
+  /// reuse the name.
+  static void finishTransaction(
+      Engine engine, ClientSqlAuthorizer authorizer, UserTriggers triggers) {
+    try {
+      triggers.requireStillWorking();
+    } catch (SchemaException rejection) {
+      throw authorizer.deny(rejection);
+    }
     ClusterSchema schema = schema(engine, authorizer);
-    if (authorizer.allowsClusterDdl() && schema.hasMissingObjects()) {
+    if (authorizer.allowsClusterDdl() && schema.hasWaitingChanges()) {
       runInSavepoint(engine, authorizer, _ -> schema.reconcile(false).changed());
     }
   }

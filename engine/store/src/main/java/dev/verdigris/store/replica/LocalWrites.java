@@ -149,7 +149,7 @@ public final class LocalWrites {
       T value = work.run(session);
       authorizer.disable();
       if (authorizer.hasSchemaChange() && connection.inTransaction()) {
-        ClientDdl.reassignFreedNames(engine, authorizer);
+        session.finishDdl();
       }
       return value;
     } finally {

@@ -9,6 +9,7 @@ import dev.verdigris.schema.Migration;
 import dev.verdigris.schema.PostgresSteps;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
+import dev.verdigris.schema.UserTriggers;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
@@ -29,10 +30,12 @@ final class PrivilegedOperations {
 
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
+  private final UserTriggers triggers;
 
   PrivilegedOperations(Engine engine, ClientSqlAuthorizer authorizer) {
     this.engine = engine;
     this.authorizer = authorizer;
+    this.triggers = new UserTriggers(engine);
   }
 
   KeyGenerator keys() {
@@ -118,10 +121,15 @@ final class PrivilegedOperations {
     }
     authorizer.disable();
     try {
-      return ClientDdl.tryExecute(engine, authorizer, sql);
+      return ClientDdl.tryExecute(engine, authorizer, triggers, sql);
     } finally {
       authorizer.resume(); // Keeps the denial reason, if there is one.
     }
+  }
+
+  /// See [ClientDdl#finishTransaction]. The authorizer must be disabled.
+  void finishDdl() {
+    ClientDdl.finishTransaction(engine, authorizer, triggers);
   }
 
   /// See [Migration#plan].

@@ -11,6 +11,8 @@ import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaChange;
 import dev.verdigris.schema.SchemaException;
 import dev.verdigris.schema.SchemaText;
+import dev.verdigris.schema.SchemaView;
+import dev.verdigris.schema.UserTriggers;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
@@ -19,7 +21,9 @@ import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Changes the replicated tables of a replica to match its schema files and the cluster schema.
@@ -63,6 +67,14 @@ public final class SchemaManager {
   /// schema files change, because tables created with DDL may reference the tables in those files.
   public SchemaResult reconcileWithCluster() {
     return usesClusterSchema ? applyClusterSchema(true) : SchemaResult.NOTHING;
+  }
+
+  /// See [dev.verdigris.store.SchemaAdministration#schemaMismatches].
+  public Map<String, String> mismatches() {
+    engine.reloadIfInvalidated();
+    var mismatches = new TreeMap<>(new UserTriggers(engine).broken());
+    mismatches.putAll(SchemaView.readFailures(engine.sql()));
+    return mismatches;
   }
 
   /// Returns whether changes to these tables require [#applyClusterSchema].

@@ -98,6 +98,11 @@ public final class WriteSession implements LocalSession {
     return reliesOnStoredRows || privileged.hasUnchangedRow();
   }
 
+  /// See [PrivilegedOperations#finishDdl].
+  void finishDdl() {
+    privileged.finishDdl();
+  }
+
   /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.
   private boolean tryRunInternally(String sql) {
     return privileged.tryRunForeignKeysOff(sql)

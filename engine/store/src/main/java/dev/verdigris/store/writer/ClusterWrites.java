@@ -161,6 +161,13 @@ public final class ClusterWrites {
                     Level.WARNING,
                     "schema definition overridden by concurrent DDL on another node definition={0}",
                     definition));
+    if (!outcome.droppedTriggers().isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "dropped the triggers on a table that another node has dropped or rebuilt; recreate those"
+              + " that you need triggers={0}",
+          outcome.droppedTriggers());
+    }
     commits.publish(result.commit());
   }
 }

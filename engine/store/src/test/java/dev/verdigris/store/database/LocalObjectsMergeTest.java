@@ -70,6 +70,74 @@ class LocalObjectsMergeTest {
     assertThat(text(b, ROWS)).isEqualTo("1,1");
   }
 
+  @Test
+  void placeholderOfAnEarlyChangeDoesNotCascadeToALocalTable() {
+    String table = "CREATE TABLE t(id INTEGER PRIMARY KEY, n INT UNIQUE, code TEXT UNIQUE)";
+    Replica a = group.open(table);
+    Replica b = group.open(table);
+    b.apply(run(a, "INSERT INTO t VALUES (1, 1, 'x'), (2, 2, 'y')"));
+    run(
+        b,
+        "CREATE TABLE pin(code REFERENCES t(code) ON UPDATE CASCADE)",
+        "INSERT INTO pin VALUES ('y')");
+
+    var release = run(a, "UPDATE t SET n = 3 WHERE id = 1");
+    b.apply(run(a, "UPDATE t SET n = 1 WHERE id = 2"));
+    b.apply(release);
+    assertThat(text(b, "SELECT * FROM pin")).isEqualTo("y");
+
+    b.apply(run(a, "UPDATE t SET code = 'z' WHERE id = 2"));
+    assertThat(text(b, "SELECT * FROM pin")).isEqualTo("z");
+  }
+
+  /// The deletion overtakes the move, and the reuse of the value overtakes its release.
+  @Test
+  void triggersThatSeeReorderedChangesWriteNoReplicatedRow() {
+    Replica a = group.open();
+    Replica b = group.open();
+    b.apply(
+        run(
+            a,
+            "CREATE TABLE p(id INTEGER PRIMARY KEY, code TEXT UNIQUE)",
+            TABLE,
+            "INSERT INTO p VALUES (1, 'x'), (2, 'y'), (3, 'z')",
+            "INSERT INTO t VALUES (1, 1)"));
+    String body = " BEGIN UPDATE t SET n = NULL; DELETE FROM t; REPLACE INTO t VALUES (1, 9); END";
+    run(
+        b,
+        "CREATE TABLE pin(p REFERENCES p ON DELETE CASCADE)",
+        "INSERT INTO pin VALUES (1)",
+        "CREATE TRIGGER deleted AFTER DELETE ON p" + body,
+        "CREATE TRIGGER updated AFTER UPDATE ON p" + body,
+        "CREATE TRIGGER unpinned AFTER DELETE ON pin" + body);
+
+    var move = run(a, "UPDATE t SET n = 2", "UPDATE p SET code = 'w' WHERE id = 2");
+    b.apply(run(a, "DELETE FROM p WHERE id = 1", "UPDATE p SET code = 'y' WHERE id = 3"));
+    b.apply(run(a, "ALTER TABLE p ADD extra"));
+    assertThat(text(b, ROWS)).isEqualTo("1,1");
+    b.apply(move);
+    group.syncAll();
+
+    assertThat(text(a, ROWS)).isEqualTo(text(b, ROWS)).isEqualTo("1,2");
+    assertThat(text(b, "SELECT * FROM pin")).isEmpty();
+  }
+
+  @Test
+  void brokenTriggerOfALocalChildRejectsNoDeletion() {
+    Replica a = group.open(TABLE);
+    Replica b = group.open(TABLE);
+    b.apply(run(a, "INSERT INTO t VALUES (1, 1), (2, 2)"));
+    run(
+        b,
+        "CREATE TABLE pin(t REFERENCES t ON DELETE CASCADE)",
+        "CREATE TRIGGER broken AFTER DELETE ON pin BEGIN DELETE FROM missing; END");
+
+    b.apply(run(a, "DELETE FROM t WHERE id = 1"));
+
+    assertThat(text(b, PARKED)).isEmpty();
+    assertThat(text(b, ROWS)).isEqualTo("2,2");
+  }
+
   /// Without a user trigger, the merge overrides the clause in any case.
   @ParameterizedTest
   @ValueSource(strings = {"IGNORE", "ROLLBACK", "FAIL", "REPLACE"})

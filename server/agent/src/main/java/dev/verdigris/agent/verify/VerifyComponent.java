@@ -7,12 +7,15 @@ import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
 import dev.verdigris.node.settings.VerifySettings;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.verify.ReplicaVerifier;
 import dev.verdigris.node.verify.VerifyReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Connects the node's [ReplicaVerifier], which starts and stops with the node, to the server.
 final class VerifyComponent implements Component<VerifySettings> {
@@ -88,10 +91,19 @@ final class VerifyComponent implements Component<VerifySettings> {
                   send(replies, VerifyJson.progress(table, tablesDone, tables, rows));
                 }
               });
-      replies.json(VerifyJson.report(report, context.nodeNames()));
+      replies.json(VerifyJson.report(report, context.nodeNames(), schemaMismatch()));
     } catch (UncheckedIOException disconnected) {
       throw new IOException("the client has disconnected", disconnected);
     }
+  }
+
+  /// The comparison covers stored values, which are equal even if this node's tables do not show them.
+  private @Nullable String schemaMismatch() {
+    return context.node().problems().list().stream()
+        .filter(problem -> problem.code() == ProblemCode.SCHEMA_MISMATCH)
+        .map(NodeProblem::message)
+        .findFirst()
+        .orElse(null);
   }
 
   private static void send(AdminHandler.Replies replies, Object value) {

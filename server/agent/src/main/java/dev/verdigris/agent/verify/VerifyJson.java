@@ -22,9 +22,10 @@ final class VerifyJson {
     return Map.of("progress", json);
   }
 
-  static Map<String, Object> report(VerifyReport report, Map<ActorId, String> names) {
+  static Map<String, Object> report(
+      VerifyReport report, Map<ActorId, String> names, @Nullable String schemaMismatch) {
     var json = new LinkedHashMap<String, Object>();
-    json.put("result", result(report));
+    json.put("result", schemaMismatch == null ? result(report) : "different");
     json.put("node", report.node().toString());
     json.put("tables", (long) report.tables());
     json.put("rows", report.rows());
@@ -34,6 +35,9 @@ final class VerifyJson {
         "peers", report.peers().stream().map(peer -> peer(peer, names.get(peer.actor()))).toList());
     json.put("differences", report.differences().stream().map(VerifyJson::difference).toList());
     json.put("unreadable_tables", report.unreadable());
+    if (schemaMismatch != null) {
+      json.put("schema_mismatch", schemaMismatch);
+    }
     return json;
   }
 
