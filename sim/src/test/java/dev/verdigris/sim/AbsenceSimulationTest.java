@@ -22,7 +22,7 @@ class AbsenceSimulationTest {
         @Override
         public List<Effect> filterEffect(int host, Effect effect) {
           return List.of(
-              effect instanceof Effect.CompareKeys(_, var horizon)
+              effect instanceof Effect.CompareKeys(_, var horizon, _)
                   ? new Effect.AdoptHorizon(horizon, 1)
                   : effect);
         }

@@ -1,21 +1,26 @@
 package dev.verdigris.deletion;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// The local database, as a [KeyComparison] uses it. Each call is one transaction.
 public interface LocalRows {
-  /// Adopts the peer's initial causal lengths.
+  /// Adopts the peer's initial causal lengths. Local inserts use them once the `missing` versions have
+  /// arrived.
   ///
   /// @return all tables that have clocks
-  List<TableRef> begin(InitialLengths lengths);
+  List<TableRef> begin(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing);
 
   /// Reads the next live rows of a table whose causal length is below a limit.
   ///
@@ -31,7 +36,7 @@ public interface LocalRows {
 
   /// Adopts a peer's marks without comparing any key.
   default void adopt(Effect.AdoptHorizon task) {
-    begin(InitialLengths.ofAllTables(task.initialCausalLength()));
+    begin(InitialLengths.ofAllTables(task.initialCausalLength()), Collections.emptySortedMap());
     finish(task.horizon());
   }
 

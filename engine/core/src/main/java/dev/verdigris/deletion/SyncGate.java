@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// own does not. It would receive that version without its deletions, and would send rows that the
 /// peer can no longer recognize as deleted.
 public final class SyncGate {
-  /// A peer that has not caught up may lack the versions that prove a deletion. A stale node looks
-  /// for a better one for this long, unless it has no rows to judge.
+  /// A peer that has not caught up may lack the versions that prove a deletion, and does not show
+  /// which versions are missing. A stale node looks for a better one for this long.
   static final Duration PEER_SEARCH_TIME = Duration.ofSeconds(15);
 
   /// Leaves time to sync with other peers after a comparison has failed.
@@ -75,13 +77,30 @@ public final class SyncGate {
     Duration staleFor = now.since(report(peer.actor(), false, now, out).since());
     boolean mayFindBetterPeer =
         !peer.isCaughtUp() && !peer.isOnlyPeer() && staleFor.compareTo(PEER_SEARCH_TIME) < 0;
-    if (!mayFindBetterPeer || local.actors().isEmpty()) {
+    if (!mayFindBetterPeer) {
       plan(
           new Comparison(
-              new Effect.CompareKeys(peer.actor(), peer.horizon()), peer.horizon(), 0, false),
+              new Effect.CompareKeys(peer.actor(), peer.horizon(), missing(local, peer)),
+              peer.horizon(),
+              0,
+              false),
           now);
     }
     return false;
+  }
+
+  /// Includes the versions of the peer's horizon, which a peer that is itself catching up may lack.
+  private static SortedMap<ActorId, RangeSet> missing(SyncState local, PeerState peer) {
+    var missing = new TreeMap<ActorId, RangeSet>();
+    peer.horizon()
+        .entries()
+        .forEach(each -> missing.put(each.actor(), RangeSet.of(each.version(), each.version())));
+    peer.versions()
+        .actors()
+        .forEach((actor, known) -> missing.merge(actor, known.completeVersions(), RangeSet::plus));
+    missing.replaceAll((actor, versions) -> versions.minus(completeVersions(local, actor)));
+    missing.values().removeIf(RangeSet::isEmpty);
+    return missing;
   }
 
   /// A contested version counts as missing, because the node may have the other transaction of that number.

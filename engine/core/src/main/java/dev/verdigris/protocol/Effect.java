@@ -7,7 +7,9 @@ import dev.verdigris.model.Epoch;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.RangeSet;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 
 /// An action that the state machine requests from its driver (the node runtime or the simulator).
 /// The driver performs effects in order and reports any result as an [Input].
@@ -119,7 +121,15 @@ public sealed interface Effect {
 
   /// Removes the local rows whose tombstones a peer has collected, and then adopts the peer's horizon.
   /// The results are [Input.HorizonRaised] on success, and then [Input.KeysCompared].
-  record CompareKeys(ActorId peer, GcHorizon horizon) implements Effect {}
+  ///
+  /// @param missing the versions that this node must receive to have the peer's rows
+  record CompareKeys(ActorId peer, GcHorizon horizon, SortedMap<ActorId, RangeSet> missing)
+      implements Effect {
+    /// Creates a comparison after which no sync follows.
+    public CompareKeys(ActorId peer, GcHorizon horizon) {
+      this(peer, horizon, Collections.emptySortedMap());
+    }
+  }
 
   /// Like [CompareKeys], for a new node that joins through release 0.4.0 and has nothing to compare.
   ///

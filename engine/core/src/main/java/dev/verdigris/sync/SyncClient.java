@@ -251,7 +251,9 @@ public final class SyncClient {
 
   private void recordCaughtUp(ClientSession session, Timestamp at, Consumer<? super Effect> out) {
     shared.gate().onCaughtUp(session.peer, session.peerWatermarks, out);
-    shared.retention().onCaughtUp(at);
+    if (catchUp.isCaughtUp() || session.peerCatchingUp == null) { // two joining nodes prove nothing
+      shared.retention().onCaughtUp(at);
+    }
   }
 
   private void beginRound(List<Peer> peers, Moment now, Consumer<? super Effect> out) {

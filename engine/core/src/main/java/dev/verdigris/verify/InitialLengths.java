@@ -1,6 +1,7 @@
 package dev.verdigris.verify;
 
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -32,5 +33,14 @@ public record InitialLengths(long base, SortedMap<String, Long> byTable) {
     var raised = new TreeMap<>(byTable);
     raised.put(table, length);
     return new InitialLengths(base, raised);
+  }
+
+  /// Returns the greater length of each table.
+  public InitialLengths max(InitialLengths other) {
+    var both = new InitialLengths(Math.max(base, other.base), byTable);
+    for (Map.Entry<String, Long> table : other.byTable.entrySet()) {
+      both = both.with(table.getKey(), table.getValue());
+    }
+    return both;
   }
 }

@@ -76,7 +76,7 @@ class SyncGateTest {
     assertThat(effects)
         .containsExactly(
             new Effect.EmitEvent(new Event.Staleness(PEER, false)),
-            new Effect.CompareKeys(PEER, FIVE),
+            new Effect.CompareKeys(PEER, FIVE, new TreeMap<>(Map.of(WRITER, RangeSet.of(5, 9)))),
             new Effect.EmitEvent(new Event.Staleness(null, false)));
   }
 
@@ -111,9 +111,9 @@ class SyncGateTest {
   }
 
   @Test
-  void emptyNodeUsesAnyPeerAtOnce() {
+  void emptyNodePrefersAPeerThatHasCaughtUp() {
     gate.admits(peer(9, FIVE, false), new SyncState(new TreeMap<>()), now, effects::add);
-    assertThat(gate.isComparing()).isTrue();
+    assertThat(gate.isComparing()).isFalse();
   }
 
   @Test

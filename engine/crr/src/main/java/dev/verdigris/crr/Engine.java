@@ -21,6 +21,7 @@ import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.RemoteWrites;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
+import dev.verdigris.crr.reap.AwaitedVersions;
 import dev.verdigris.crr.reap.HorizonUpgrade;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
@@ -42,6 +43,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.crr.types.HostOwnedTables;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.crr.verify.AbsentRows;
@@ -59,6 +61,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
@@ -77,6 +80,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -708,13 +712,45 @@ public final class Engine implements AutoCloseable {
       tables.present().stream()
           .filter(table -> table.initialCausalLength() > before.of(table.identity()))
           .forEach(objects::recreateTriggers);
-      // Other connections reload their tables only if the schema version changes, also for an
-      // absent table.
-      sql.connection().exec("CREATE VIEW __vg_reload AS SELECT 1; DROP VIEW __vg_reload");
-      tables.invalidate();
-      refresh();
-      sql.connection().clearStatementCache(); // compiled with the old triggers
+      reloadMarks();
     }
+  }
+
+  /// Records a peer's initial causal lengths, and uses them once the [AwaitedVersions] have arrived.
+  /// A host's own catalog rows do not wait, because they should replace any others.
+  public void adoptInitialLengths(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
+    var hostOwned = new TreeMap<>(lengths.byTable());
+    hostOwned.keySet().removeIf(table -> !HostOwnedTables.contains(table));
+    raiseInitialLengths(new InitialLengths(1, hostOwned));
+    if (new GcMarks(sql).adopt(lengths)) {
+      reloadMarks();
+    }
+    if (tables.haveDeferredLengths()) {
+      new AwaitedVersions(sql).add(missing);
+      checkAwaitedVersions();
+    }
+  }
+
+  /// Starts to use the adopted initial causal lengths if no version is awaited. Call it after [#save].
+  public void checkAwaitedVersions() {
+    if (tables.haveDeferredLengths() && new AwaitedVersions(sql).removeArrived()) {
+      stopAwaitingVersions();
+    }
+  }
+
+  /// Starts to use the adopted initial causal lengths.
+  public void stopAwaitingVersions() {
+    new AwaitedVersions(sql).clear();
+    raiseInitialLengths(new GcMarks(sql).knownLengths());
+  }
+
+  private void reloadMarks() {
+    // Other connections reload their tables only if the schema version changes, also for an
+    // absent table.
+    sql.connection().exec("CREATE VIEW __vg_reload AS SELECT 1; DROP VIEW __vg_reload");
+    tables.invalidate();
+    refresh();
+    sql.connection().clearStatementCache(); // compiled with the old triggers
   }
 
   /// See [Reaper#remove].

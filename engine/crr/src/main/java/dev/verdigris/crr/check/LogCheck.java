@@ -1,6 +1,7 @@
 package dev.verdigris.crr.check;
 
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
@@ -14,6 +15,7 @@ import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.verify.InitialLengths;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ final class LogCheck {
   private final Findings findings;
   private final CheckProgress progress;
   private Set<Long> owners = Set.of();
+  private InitialLengths knownLengths = InitialLengths.NONE;
   private long entries;
 
   LogCheck(EngineSql sql, Findings findings, CheckProgress progress) {
@@ -70,6 +73,7 @@ final class LogCheck {
   /// @return the entries that belong to this pass
   LoggedWrites read(SchemaCheck tables, VersionVectorCheck versionVector, int pass, int passes) {
     owners = NewIdentity.owners(sql);
+    knownLengths = new GcMarks(sql).knownLengths();
     var logged = new LoggedWrites();
     Statement rows =
         sql.get(
@@ -187,7 +191,7 @@ final class LogCheck {
               + table.keys().size()
               + " columns");
     } else if (!owners.contains(chunk.site())
-        && table.initialCausalLength() == 1
+        && knownLengths.of(table.identity()) == 1
         && !hasClock(table, key)) {
       // A local version may list a row without a clock if the statement that wrote it was rolled
       // back. With tombstone GC, log entries also outlive their clocks.

@@ -22,7 +22,7 @@ public final class PushFilter {
   /// @param pushed positions in `batch`
   public static List<Changeset> apply(
       EngineSql sql, Tables tables, List<Changeset> batch, RangeSet pushed) {
-    if (pushed.isEmpty() || tables.initialLengths().equals(InitialLengths.NONE)) {
+    if (pushed.isEmpty() || tables.knownLengths().equals(InitialLengths.NONE)) {
       return batch;
     }
     var kept = new ArrayList<Changeset>(batch.size());
@@ -39,7 +39,7 @@ public final class PushFilter {
   private static boolean mayRevive(EngineSql sql, Tables tables, Changeset.Full changeset) {
     Change checked = null;
     for (Change change : changeset.changes()) {
-      if (change.causalLength() < tables.initialLengths().of(change.table())
+      if (change.causalLength() < tables.knownLengths().of(change.table())
           && mayBeUpdate(change)
           && (checked == null || !checked.isOfSameRow(change))) {
         checked = change;

@@ -18,7 +18,6 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.verify.InitialLengths;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Garbage-collects tombstones, [dropped columns][DroppedColumns] and [empty absent tables][EmptyTables].
@@ -85,11 +84,7 @@ public final class Reaper {
     public static final Marks NONE = new Marks(GcHorizon.EMPTY, InitialLengths.NONE);
 
     public Marks plus(Marks other) {
-      InitialLengths both = lengths;
-      for (Map.Entry<String, Long> table : other.lengths.byTable().entrySet()) {
-        both = both.with(table.getKey(), table.getValue());
-      }
-      return new Marks(horizon.withAll(other.horizon.entries()), both);
+      return new Marks(horizon.withAll(other.horizon.entries()), lengths.max(other.lengths));
     }
   }
 

@@ -15,6 +15,9 @@ public final class GcMarks {
   /// Followed by a table's identity.
   private static final String TABLE_LENGTH = "initial length:";
 
+  /// Precedes the key of a length that a peer has, and that local inserts may not use yet.
+  private static final String ADOPTED = "adopted ";
+
   /// Followed by an actor ID.
   private static final String HORIZON = "horizon:";
 
@@ -26,22 +29,45 @@ public final class GcMarks {
     this.sql = sql;
   }
 
+  /// Returns the lengths that local inserts use.
   public InitialLengths lengths() {
+    return lengths("");
+  }
+
+  private InitialLengths lengths(String prefix) {
     var byTable = new TreeMap<String, Long>();
-    withPrefix(TABLE_LENGTH).forEach(row -> byTable.put(row.requireText(0), row.columnLong(1)));
+    withPrefix(prefix + TABLE_LENGTH)
+        .forEach(row -> byTable.put(row.requireText(0), row.columnLong(1)));
     return new InitialLengths(
-        sql.state(BASE_LENGTH).firstOr(1L, row -> row.columnLong(0)), byTable);
+        sql.state(prefix + BASE_LENGTH).firstOr(1L, row -> row.columnLong(0)), byTable);
+  }
+
+  /// Returns the lengths below which a tombstone may have been collected, here or on a peer.
+  public InitialLengths knownLengths() {
+    return lengths().max(lengths(ADOPTED));
+  }
+
+  /// Raises only the [#knownLengths].
+  ///
+  /// @return whether any has changed
+  public boolean adopt(InitialLengths lengths) {
+    InitialLengths known = knownLengths();
+    return !known.max(lengths).equals(known) && raise(ADOPTED, lengths);
   }
 
   /// @return whether any length has changed, in which case the caller must recreate the triggers
   public boolean raise(InitialLengths lengths) {
+    return raise("", lengths);
+  }
+
+  private boolean raise(String prefix, InitialLengths lengths) {
     boolean changed = false;
-    if (lengths.base() > 1 && raise(BASE_LENGTH, lengths.base())) {
+    if (lengths.base() > 1 && raise(prefix + BASE_LENGTH, lengths.base())) {
       DatabaseFormat.Feature.TOMBSTONE_GC.markUsed(sql);
       changed = true;
     }
     for (Map.Entry<String, Long> table : lengths.byTable().entrySet()) {
-      if (raise(TABLE_LENGTH + table.getKey(), table.getValue())) {
+      if (raise(prefix + TABLE_LENGTH + table.getKey(), table.getValue())) {
         DatabaseFormat.Feature.GC_HORIZON.markUsed(sql);
         changed = true;
       }

@@ -26,6 +26,7 @@ public final class Tables {
   private Identities identities = Identities.NONE;
   private long schemaVersion = -1;
   private InitialLengths initialLengths = InitialLengths.NONE;
+  private InitialLengths knownLengths = InitialLengths.NONE;
   private boolean userTriggers;
   private boolean newTriggers;
   private boolean conflicts;
@@ -97,6 +98,16 @@ public final class Tables {
     return initialLengths;
   }
 
+  /// See [GcMarks#knownLengths].
+  public InitialLengths knownLengths() {
+    return knownLengths;
+  }
+
+  /// Returns whether a peer has an initial causal length that local inserts do not use yet.
+  public boolean haveDeferredLengths() {
+    return !knownLengths.equals(initialLengths);
+  }
+
   /// Loads one new or changed table.
   public void load(int id) {
     var header =
@@ -122,6 +133,7 @@ public final class Tables {
             != 0;
     conflicts = sql.hasTable(Names.CONFLICTS);
     initialLengths = new GcMarks(sql).lengths();
+    knownLengths = new GcMarks(sql).knownLengths();
     identities = Identities.load(sql);
     present.clear();
     byName.clear();

@@ -65,7 +65,8 @@ public final class ContentReader {
               case VerifyRequest.ListRows list -> listRows(list);
               case VerifyRequest.Fetch fetch -> fetch(fetch);
               case VerifyRequest.ListCollected() ->
-                  new VerifyResponse.Collected(sites.actor(Sites.OWN), new GcMarks(sql).lengths());
+                  new VerifyResponse.Collected(
+                      sites.actor(Sites.OWN), new GcMarks(sql).knownLengths());
               case VerifyRequest.FindAbsent find ->
                   new KeyReader(sql, tables, sites).findAbsent(find);
               case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->
@@ -161,7 +162,7 @@ public final class ContentReader {
     var marks = new GcMarks(sql);
     return new VerifyResponse.Rows(
         mergedVersions(versions),
-        marks.lengths().of(request.table().name()),
+        marks.knownLengths().of(request.table().name()),
         rows,
         table == null ? List.of() : new DropMarks(sql, tables).columns(table),
         deletionBacklog(marks, versions));

@@ -134,8 +134,8 @@ public final class RowRepairs {
     return true;
   }
 
-  private static boolean mayHaveLostTombstone(ReplicatedTable table, RowState row) {
-    return row.causalLength() < table.initialCausalLength();
+  private boolean mayHaveLostTombstone(ReplicatedTable table, RowState row) {
+    return row.causalLength() < tables.knownLengths().of(table.identity());
   }
 
   private static boolean restoresCells(RowState current, RowState target) {

@@ -233,8 +233,8 @@ public final class Replica implements AutoCloseable {
   public LocalRows localRows(Consumer<RemoteResult> onCommitted) {
     return new LocalRows() {
       @Override
-      public List<TableRef> begin(InitialLengths lengths) {
-        return core.tombstones().beginComparison(lengths);
+      public List<TableRef> begin(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
+        return core.tombstones().beginComparison(lengths, missing);
       }
 
       @Override

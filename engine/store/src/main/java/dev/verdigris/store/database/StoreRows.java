@@ -1,7 +1,9 @@
 package dev.verdigris.store.database;
 
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.reader.ReadService;
@@ -10,6 +12,7 @@ import dev.verdigris.store.writer.Writer;
 import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.TableRef;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the local steps of a comparison of keys on the threads of a [Store]. The methods block.
@@ -25,9 +28,9 @@ final class StoreRows implements LocalRows {
   }
 
   @Override
-  public List<TableRef> begin(InitialLengths lengths) {
+  public List<TableRef> begin(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
     return writer.callLocal(
-        Deadline.NONE, replica -> replica.tombstones().beginComparison(lengths));
+        Deadline.NONE, replica -> replica.tombstones().beginComparison(lengths, missing));
   }
 
   @Override

@@ -82,6 +82,7 @@ public final class ChangeMerger {
           schema.recordDroppedWrites(merged.touched());
           engine.save(pending);
           engine.saveEpochs(epochs);
+          engine.checkAwaitedVersions();
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
           transactions.commit();

@@ -3,11 +3,14 @@ package dev.verdigris.store.replica;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.GcMarks;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.TableRef;
 import java.util.List;
+import java.util.SortedMap;
 
 /// The write side of tombstone garbage collection: removes tombstones, and stores the [GcMarks] that
 /// take their place.
@@ -36,6 +39,7 @@ public final class TombstoneCollector {
     if (!marks.horizon().isEmpty()) {
       transactions.inTransaction(
           () -> {
+            engine.stopAwaitingVersions(); // They may have been lost with their only copy.
             engine.raiseInitialLengths(marks.lengths());
             new GcMarks(engine.sql()).raise(marks.horizon());
           });
@@ -43,8 +47,9 @@ public final class TombstoneCollector {
   }
 
   /// See [dev.verdigris.deletion.LocalRows#begin].
-  public List<TableRef> beginComparison(InitialLengths lengths) {
-    transactions.inTransaction(() -> engine.raiseInitialLengths(lengths));
+  public List<TableRef> beginComparison(
+      InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
+    transactions.inTransaction(() -> engine.adoptInitialLengths(lengths, missing));
     return engine.tables().all().stream()
         .map(table -> new TableRef(table.identity(), table.keys().size()))
         .toList();

@@ -203,6 +203,46 @@ class KeyComparisonTest {
   }
 
   @Test
+  void insertBeforeTheSyncNeitherResetsNorRevivesARowThatHasNotArrived() {
+    write(peer, "INSERT INTO t VALUES (3, 'a', 'b'), (4, 'a', 'b')");
+    write(peer, "UPDATE t SET a = 'edited' WHERE id = 3");
+    deleteAndCollect("id = 1");
+    write(peer, "DELETE FROM t WHERE id = 4");
+    Peers.compareKeys(stale, peer);
+    assertThat(Checker.check(stale.connection(), CheckProgress.NONE).findings()).isEmpty();
+    Replica restarted = open(ReplicaConfig.image(stale.image()));
+
+    write(restarted, "INSERT INTO t VALUES (3, 'z', 'z'), (4, 'z', 'z') ON CONFLICT DO NOTHING");
+    Peers.sendMissing(restarted, peer);
+
+    assertThat(query(peer, "SELECT id || a FROM t")).containsExactly("2a", "3edited");
+  }
+
+  @Test
+  void nodeThatAwaitsVersionsPassesOnTheDeletions() {
+    Replica other = open(ReplicaConfig.memory(new ActorId(0, 3)), TABLE);
+    Peers.sendMissing(peer, other);
+    deleteAndCollect("id = 1");
+    Peers.compareKeys(stale, peer);
+
+    Peers.compareKeys(other, stale);
+
+    assertThat(query(other, IDS)).containsExactly("2");
+  }
+
+  @Test
+  void collectionEndsTheWaitForVersionsThatNeverArrive() {
+    write(peer, "REPLACE INTO t VALUES (1, 'a', 'b')");
+    deleteAndCollect("id = 1");
+    Peers.compareKeys(stale, peer);
+
+    write(stale, "DELETE FROM t");
+    collect(stale);
+
+    assertThat(stale.tables().initialLengths()).isEqualTo(peer.tables().initialLengths());
+  }
+
+  @Test
   void collectionChangesNeitherOtherTablesNorTheRecordsOfUsers() {
     peer.applySchema(List.of(TABLE, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL, a)"));
     for (String sql :

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PartialVersion;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Exchanges changesets between replicas in tests.
 final class Peers {
@@ -49,7 +52,10 @@ final class Peers {
 
   /// Has a stale replica compare its keys with a peer.
   static LocalRows.Outcome compareKeys(Replica stale, Replica peer) {
-    var task = new Effect.CompareKeys(peer.actor(), peer.loadGcState().horizon());
+    var versions = new TreeMap<ActorId, RangeSet>();
+    peer.versionVector().forEach((actor, known) -> versions.put(actor, known.completeVersions()));
+    versions.values().removeIf(RangeSet::isEmpty);
+    var task = new Effect.CompareKeys(peer.actor(), peer.loadGcState().horizon(), versions);
     return new KeyComparison(task, stale.localRows(_ -> {}))
         .run(request -> peer.verify(request, _ -> {}));
   }
