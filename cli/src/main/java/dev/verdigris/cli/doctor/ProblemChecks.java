@@ -79,6 +79,11 @@ final class ProblemChecks {
               "remove the cause on this node, then run `verdigris reload` if the problem remains"
                   + " (docs/reference/schema.md)");
       case OUTDATED_PEER -> fault(text, "see docs/operations/upgrade.md");
+      case INBOUND_BLOCKED ->
+          fault(
+              text,
+              "open that port in the firewalls between these hosts, or correct gossip.external_addr"
+                  + " if peers must use another address");
       case UDP_BLOCKED ->
           fault(
               text,

@@ -25,6 +25,9 @@ final class Datagrams {
   /// Asks the dialing node to close the connection if it is idle.
   static final byte CLOSE_REQUEST = 3;
 
+  /// Reports to the dialing node that a dial to its advertised address has timed out.
+  static final byte DIAL_TIMED_OUT = 4;
+
   private Datagrams() {}
 
   /// Sends a datagram that consists of its type.

@@ -133,6 +133,9 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
             recordUse();
             updateReturnPath(from.getAddress());
             Datagrams.deliver(context, from, number, datagram);
+            if (claimed != null && context.dialTimeouts().removeUnreported(claimed)) {
+              Datagrams.sendSignal((QuicChannel) ctx.channel(), Datagrams.DIAL_TIMED_OUT);
+            }
           }
           case Datagrams.INTRODUCTION -> onIntroduction((QuicChannel) ctx.channel(), datagram);
           default -> {} // a keep-alive, or a type of a later release
@@ -157,6 +160,9 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
     if (!isIntroduced) {
       isIntroduced = true;
       claimed = Datagrams.readIntroduction(body);
+      if (claimed != null) {
+        context.dialTimeouts().clearReports(claimed);
+      }
       context.connections().add(this, quic.eventLoop());
       verifyClaim(quic);
     }

@@ -273,6 +273,10 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
             Datagrams.deliver(context, peer.address(), number, datagram);
           }
           case Datagrams.CLOSE_REQUEST -> closeIfUnusedFor(context.times().idleBeforeEviction());
+          case Datagrams.DIAL_TIMED_OUT ->
+              context
+                  .dialTimeouts()
+                  .addReport(peer.address(), context.times().connectTimeout(), System.nanoTime());
           default -> {} // a type of a later release
         }
       }

@@ -229,6 +229,7 @@ final class Peer {
       failedDials = 0;
       minRttNanos = 0;
       isReportedUnreachable = false;
+      context.dialTimeouts().removeUnreported(address);
       recordUse();
       context.counters().openOutgoing.increment();
       notifyHandler(handler -> handler.reachable(address));
@@ -417,7 +418,9 @@ final class Peer {
 
   private void report(Unreachable cause) {
     isReportedUnreachable = true;
-    if (cause.reason() == Reason.REFUSED) {
+    if (cause.reason() == Reason.NO_ANSWER) {
+      context.dialTimeouts().addUnreported(address);
+    } else if (cause.reason() == Reason.REFUSED) {
       context
           .log()
           .warn("peer rejected the connection to=" + address + " reason=" + cause.detail());

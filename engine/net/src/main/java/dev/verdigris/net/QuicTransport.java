@@ -68,7 +68,10 @@ public final class QuicTransport implements AutoCloseable {
     loops
         .next()
         .scheduleWithFixedDelay(
-            () -> peers.values().removeIf(peer -> peer.retire(unused)),
+            () -> {
+              peers.values().removeIf(peer -> peer.retire(unused));
+              context.dialTimeouts().retain(peers.keySet());
+            },
             SWEEP_INTERVAL.toSeconds(),
             SWEEP_INTERVAL.toSeconds(),
             TimeUnit.SECONDS);
@@ -159,6 +162,11 @@ public final class QuicTransport implements AutoCloseable {
   /// Returns the connected peers that respond only over TCP.
   public List<InetSocketAddress> peersWithoutUdp() {
     return List.copyOf(context.udpBlocked());
+  }
+
+  /// Returns the peers that this node can dial, but whose dials to this node keep timing out.
+  public List<InetSocketAddress> peersUnableToDial() {
+    return context.dialTimeouts().reporters(System.nanoTime());
   }
 
   /// Sets the address at which peers dial this node, if it is not the [#localAddress]. Peers can

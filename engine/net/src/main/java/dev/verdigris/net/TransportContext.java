@@ -16,6 +16,7 @@ final class TransportContext {
   private final DialRateLimiter dials = new DialRateLimiter(System.nanoTime());
   private final ConnectionLimiter connections = new ConnectionLimiter(this::config);
   private final ReturnPaths returnPaths = new ReturnPaths();
+  private final DialTimeouts dialTimeouts = new DialTimeouts();
   private final AtomicLong connectionNumbers = new AtomicLong();
   private final Set<InetSocketAddress> udpBlocked = ConcurrentHashMap.newKeySet();
   private volatile TransportConfig config;
@@ -48,6 +49,10 @@ final class TransportContext {
 
   ReturnPaths returnPaths() {
     return returnPaths;
+  }
+
+  DialTimeouts dialTimeouts() {
+    return dialTimeouts;
   }
 
   /// Returns the modifiable set of the connected peers that respond only over TCP.

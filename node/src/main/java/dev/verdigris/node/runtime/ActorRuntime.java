@@ -39,9 +39,9 @@ import dev.verdigris.node.storage.RetiredDatabases;
 import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.node.storage.Stores;
 import dev.verdigris.node.transport.Addresses;
-import dev.verdigris.node.transport.BlockedUdpReporter;
 import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.node.transport.Certificates;
+import dev.verdigris.node.transport.FirewallReporter;
 import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.node.transport.QueueSizes;
 import dev.verdigris.node.transport.TransportPreloader;
@@ -299,11 +299,12 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         "row sizes", scheduler.repeat("row-sizes", Duration.ZERO, ROW_SIZE_PERIOD, rowSizes::poll));
     countPeerConnections();
     clock.pauses().start(() -> new SecureRandom().nextLong());
-    var blockedUdp = new BlockedUdpReporter(problems);
+    var firewall = new FirewallReporter(problems, gossipAddress);
     Runnable onPoll =
         () -> {
           clock.pauses().tick();
-          blockedUdp.update(transport.peersWithoutUdp());
+          firewall.updateInbound(transport.peersUnableToDial());
+          firewall.updateUdp(transport.peersWithoutUdp());
         };
     resources.add("health monitor", healthMonitor.start(scheduler, HEALTH_POLL_PERIOD, onPoll));
   }

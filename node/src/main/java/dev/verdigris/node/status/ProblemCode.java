@@ -70,6 +70,9 @@ public enum ProblemCode {
   /// A live member runs a release that is older than the previous one, or runs that one and is stale.
   OUTDATED_PEER(false),
 
+  /// This node can connect to peers that cannot connect to it.
+  INBOUND_BLOCKED(false),
+
   /// Peers respond only over TCP, because UDP packets to or from them are dropped.
   UDP_BLOCKED(false),
 
