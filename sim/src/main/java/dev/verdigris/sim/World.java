@@ -191,7 +191,8 @@ final class World {
     Runnable deliver = () -> receiver.receive(message);
     int receiving = receiver.host().index;
     switch (message) {
-      case Message.SwimPacket _ -> network.datagram(from.index, receiving, afterNanos, deliver);
+      case Message.SwimPacket packet ->
+          network.datagram(from.index, receiving, packet.body().isResponse(), afterNanos, deliver);
       case Message.Push _, Message.Progress _ ->
           network.oneWay(from.index, receiving, afterNanos, deliver);
     }

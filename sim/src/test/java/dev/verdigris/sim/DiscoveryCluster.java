@@ -362,7 +362,12 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
     }
     DiscoveryAgent agent = to.agent;
     if (agent != null && !isLost(from, to)) {
-      world.network.datagram(from.index, to.index, 0, () -> agent.onPacket(decode(encoded)));
+      world.network.datagram(
+          from.index,
+          to.index,
+          packet.body().isResponse(),
+          0,
+          () -> agent.onPacket(decode(encoded)));
     }
   }
 

@@ -16,9 +16,6 @@ public final class Connections {
   /// Until then, it sends a keep-alive after this much silence.
   private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(15).toNanos();
 
-  /// For this long after a message, a datagram can return on its connection.
-  private static final long RESPONSE_NANOS = Duration.ofSeconds(1).toNanos();
-
   private static final class Connection {
     long readyNanos;
     long usedNanos;
@@ -63,12 +60,10 @@ public final class Connections {
     return Math.max(0, connection.readyNanos - nowNanos);
   }
 
-  /// Returns whether a datagram would be a response on the recipient's connection.
+  /// Returns whether a response can use the recipient's connection.
   boolean canRespond(int from, int to, long nowNanos) {
     Connection reverse = byHost.get(to).get(from);
-    return reverse != null
-        && reverse.readyNanos <= nowNanos
-        && nowNanos - Math.max(reverse.usedNanos, reverse.readyNanos) < RESPONSE_NANOS;
+    return reverse != null && reverse.readyNanos <= nowNanos && !isClosed(reverse, nowNanos);
   }
 
   private static boolean isClosed(Connection connection, long nowNanos) {

@@ -200,10 +200,17 @@ public final class SimNetwork {
   ///
   /// @param afterNanos the delay before it leaves the sender
   public void datagram(int from, int to, long afterNanos, Runnable deliver) {
+    datagram(from, to, false, afterNanos, deliver);
+  }
+
+  /// @param isResponse whether it may use the recipient's connection
+  public void datagram(int from, int to, boolean isResponse, long afterNanos, Runnable deliver) {
     packets++;
-    boolean isResponse =
-        connections != null && connections.canRespond(from, to, schedule.elapsedNanos());
-    long departure = afterNanos + (isResponse ? 0 : connectNanos(from, to));
+    boolean hasReturnPath =
+        isResponse
+            && connections != null
+            && connections.canRespond(from, to, schedule.elapsedNanos());
+    long departure = afterNanos + (hasReturnPath ? 0 : connectNanos(from, to));
     if (isCut(from, to) || losses.nextDouble() < conditions.loss()) {
       return;
     }

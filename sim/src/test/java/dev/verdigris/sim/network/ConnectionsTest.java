@@ -30,10 +30,9 @@ class ConnectionsTest {
   }
 
   @Test
-  void responseNeedsNoConnectionOfItsOwnButALaterDatagramDoes() {
+  void responseNeedsNoConnectionOfItsOwnButARequestDoes() {
     millisToDeliver(0, 1);
-    assertThat(millisToDeliver(1, 0)).isEqualTo(100);
-    advance(Duration.ofSeconds(2));
+    assertThat(millisToDeliver(1, 0, true)).isEqualTo(100);
     assertThat(millisToDeliver(1, 0)).isEqualTo(500);
     assertThat(connections.countOpen(schedule.elapsedNanos())).containsExactly(2, 2);
   }
@@ -48,8 +47,12 @@ class ConnectionsTest {
   }
 
   private long millisToDeliver(int from, int to) {
+    return millisToDeliver(from, to, false);
+  }
+
+  private long millisToDeliver(int from, int to, boolean isResponse) {
     Duration start = schedule.elapsed();
-    network.datagram(from, to, 0, () -> {});
+    network.datagram(from, to, isResponse, 0, () -> {});
     assertThat(schedule.step(Long.MAX_VALUE)).isTrue();
     return schedule.elapsed().minus(start).toMillis();
   }
