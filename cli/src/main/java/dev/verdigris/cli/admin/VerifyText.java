@@ -8,28 +8,37 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Describes the JSON replies of `cluster verify` for a terminal.
 final class VerifyText {
+  /// Further peers with the same status are only counted.
+  private static final int LISTED_PEERS_MAX = 20;
+
   private VerifyText() {}
 
   static String progress(Map<?, ?> update) {
+    String peers =
+        update.get("peers_done") instanceof Long done && done > 0
+            ? done + " of " + update.get("peers") + " peers done; "
+            : "";
     return printable(
-        "table %s (%d of %d), %s so far"
-            .formatted(
-                update.get("table"),
-                number(update, "tables_done") + 1,
-                number(update, "tables"),
-                count(number(update, "rows"), "row")));
+        peers
+            + "table %s (%d of %d), %s so far"
+                .formatted(
+                    update.get("table"),
+                    number(update, "tables_done") + 1,
+                    number(update, "tables"),
+                    count(number(update, "rows"), "row")));
   }
 
   static List<String> lines(Map<?, ?> report) {
     var lines = new ArrayList<String>();
     List<Map<?, ?>> peers = JsonFields.objects(report.get("peers"));
     List<Map<?, ?>> differences = JsonFields.objects(report.get("differences"));
-    peers.forEach(peer -> lines.add(peer(peer)));
+    lines.addAll(peerLines(peers));
     if (report.get("unreadable_tables") instanceof Map<?, ?> unreadable) {
       unreadable.forEach(
           (table, error) ->
@@ -43,6 +52,11 @@ final class VerifyText {
     lines.add(summary(report));
     if (report.get("schema_mismatch") instanceof String mismatch) {
       lines.add("Clients may see other rows here than on peers, because " + mismatch + ".");
+    }
+    long down = countPeers(report, "down");
+    if (down > 0) {
+      lines.add(
+          "Skipped " + count(down, "member") + (down == 1 ? " that is" : " that are") + " down.");
     }
     if (hasOutcome(differences, "repairable")) {
       lines.add(
@@ -59,6 +73,31 @@ final class VerifyText {
     return lines.stream().map(VerifyText::printable).toList();
   }
 
+  static long countPeers(Map<?, ?> report, String status) {
+    return JsonFields.objects(report.get("peers")).stream()
+        .filter(peer -> status.equals(peer.get("status")))
+        .count();
+  }
+
+  private static List<String> peerLines(List<Map<?, ?>> peers) {
+    var lines = new ArrayList<String>();
+    var counts = new TreeMap<String, Integer>();
+    for (Map<?, ?> peer : peers) {
+      if (counts.merge(String.valueOf(peer.get("status")), 1, Integer::sum) <= LISTED_PEERS_MAX) {
+        lines.add(peer(peer));
+      }
+    }
+    counts.forEach(
+        (status, total) -> {
+          if (total > LISTED_PEERS_MAX) {
+            lines.add(
+                "... and %s (%s); --json lists all"
+                    .formatted(count(total - LISTED_PEERS_MAX, "more peer"), status));
+          }
+        });
+    return lines;
+  }
+
   private static String peer(Map<?, ?> peer) {
     return "peer %s (%s): %s"
         .formatted(
@@ -66,7 +105,7 @@ final class VerifyText {
             peer.get("actor_id"),
             switch (String.valueOf(peer.get("status"))) {
               case "compared" -> "compared, " + count(number(peer, "bytes"), "byte") + " exchanged";
-              case "unsupported" -> "skipped: " + peer.get("detail");
+              case "unsupported", "down" -> "skipped: " + peer.get("detail");
               default -> "not compared (" + peer.get("status") + "): " + peer.get("detail");
             });
   }
@@ -104,7 +143,7 @@ final class VerifyText {
     }
     long repaired = number(report, "repaired");
     long unrepaired = number(report, "unrepaired");
-    long compared = peers.stream().filter(peer -> "compared".equals(peer.get("status"))).count();
+    long compared = countPeers(report, "compared");
     if (compared == 0 && repaired + unrepaired == 0) {
       return "No peer was fully compared, so there may be differences.";
     }
@@ -113,7 +152,7 @@ final class VerifyText {
             count(number(report, "rows"), "row"),
             count(number(report, "tables"), "table"),
             compared,
-            count(peers.size(), "peer"),
+            count(peers.size() - countPeers(report, "down"), "peer"),
             repaired + unrepaired == 0
                 ? "no differences found"
                 : String.format(

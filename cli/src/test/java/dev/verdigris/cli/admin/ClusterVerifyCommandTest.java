@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the output and exit codes of `cluster verify` against two in-process nodes.
+/// Tests the output and exit codes of `cluster verify` against in-process nodes.
 @Tag("long")
 class ClusterVerifyCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -116,6 +116,20 @@ class ClusterVerifyCommandTest {
         assertThat(verify(0, "--repair", "--json", "--table", "t").out())
             .contains("\"result\": \"repaired\"", "\"kind\": \"missing_row\"");
         assertThat(verify(0, "--json").out()).contains("\"result\": \"equal\"");
+
+        try (Agent _ = start("c", "'127.0.0.1:" + first.gossipAddress().getPort() + "'")) {
+          await()
+              .atMost(TIMEOUT)
+              .untilAsserted(
+                  () -> assertThat(verify(0, "--fail-if-down").out()).contains("2 of 2 peers"));
+        }
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(verify(0).out())
+                        .contains("1 of 1 peer", "Skipped 1 member that is down."));
+        verify(4, "--fail-if-down");
       }
       assertThat(verify(4).out()).contains("No peer was fully compared");
     }

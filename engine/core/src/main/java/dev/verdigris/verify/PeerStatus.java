@@ -13,6 +13,9 @@ public record PeerStatus(State state, String detail) {
     /// One of the two nodes does not know a message of the other.
     UNSUPPORTED,
     UNREACHABLE,
+
+    /// The member was down when the comparison began, so it was not contacted.
+    DOWN,
     /// The peer or the local node rejected a request or could not read its database.
     FAILED
   }

@@ -77,9 +77,12 @@ final class RowResolver {
   }
 
   /// Judges the rows on both nodes, repairs them as the options allow, and reports the result.
-  void resolve(List<PackedKey> keys) throws RequestFailedException, InterruptedException {
+  ///
+  /// @return the keys of the rows that are right on the peer
+  List<PackedKey> resolve(List<PackedKey> keys)
+      throws RequestFailedException, InterruptedException {
     if (keys.isEmpty()) {
-      return;
+      return List.of();
     }
     var nodes = new ArrayList<>(List.of(self, peer));
     replicas.peers().stream()
@@ -88,22 +91,26 @@ final class RowResolver {
         .forEach(nodes::add);
     Map<ActorId, Rows> earlier = fetch(nodes, List.of(), false);
     replicas.pause(options.settleTime());
+    var correct = new ArrayList<PackedKey>();
     for (int from = 0; from < keys.size(); ) {
       Map<ActorId, Rows> fetched = fetch(List.copyOf(earlier.keySet()), batch(keys, from), true);
       int count = rowCount(fetched);
       judge(self, peer, earlier, fetched, count);
-      judge(peer, self, earlier, fetched, count);
+      correct.addAll(judge(peer, self, earlier, fetched, count));
       from += count;
     }
+    return correct;
   }
 
-  private void judge(
+  /// @return the keys of the rows that are right on `node`
+  private List<PackedKey> judge(
       ActorId node,
       ActorId other,
       Map<ActorId, Rows> earlier,
       Map<ActorId, Rows> fetched,
       int count)
       throws InterruptedException {
+    var correct = new ArrayList<PackedKey>();
     var wrong = new LinkedHashMap<Difference, RowRepair>();
     var differences = new ArrayList<Difference>();
     for (int i = 0; i < count; i++) {
@@ -126,6 +133,7 @@ final class RowResolver {
       switch (RowJudge.judge(subject, List.copyOf(copies.values()))) {
         case Verdict.InFlight _ -> {}
         case Verdict.Correct _ -> {
+          correct.add(row.key());
           if (node.equals(self)) {
             listener.onLocalRowCorrect(table, row.key(), peer);
           }
@@ -149,6 +157,7 @@ final class RowResolver {
       replicas.ask(
           peer, new VerifyRequest.Recheck(table, open)); // otherwise its next pass finds them
     }
+    return correct;
   }
 
   private Difference difference(

@@ -8,13 +8,16 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.verify.VerifyResponse.RowHashes;
 import dev.verdigris.verify.VerifyResponse.Sums;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// One pass that compares the local replica with some peers.
 ///
@@ -40,6 +43,15 @@ public final class Verification {
   private final Map<ActorId, Long> inFlightRows = new TreeMap<>();
   private final SortedMap<TableRef, String> unreadable = new TreeMap<>();
   private long rows;
+
+  /// A peer's copy of a row.
+  ///
+  /// @param hash null if the peer has no such row
+  private record Copy(PackedKey key, @Nullable Long hash) {}
+
+  /// The copies in the current range that differ from the local one, and were judged to be right. A
+  /// wrong local row differs from every peer, and would otherwise cost the settle time with each.
+  private final Set<Copy> correctCopies = new HashSet<>();
 
   public Verification(
       ReplicaAccess replicas, List<ActorId> peers, VerifyOptions options, VerifyListener listener) {
@@ -112,6 +124,7 @@ public final class Verification {
 
   private void compareRange(TableRef table, KeyRange range, Sums local)
       throws InterruptedException {
+    correctCopies.clear();
     // A peer may have more clocks in the range, such as tombstones that this node has collected.
     var request = new VerifyRequest.Digest(table, range, 2 * options.rangeRows(), 1);
     for (Map.Entry<ActorId, VerifyResponse> response : askPeers(request).entrySet()) {
@@ -166,8 +179,7 @@ public final class Verification {
     return buckets;
   }
 
-  private List<PackedKey> differingRows(
-      TableRef table, KeyRange range, ActorId peer, RangeSet buckets)
+  private List<Copy> differingRows(TableRef table, KeyRange range, ActorId peer, RangeSet buckets)
       throws RequestFailedException, InterruptedException {
     if (buckets.isEmpty()) {
       return List.of();
@@ -182,14 +194,19 @@ public final class Verification {
     var keys = new TreeSet<>(local.keySet());
     keys.addAll(remote.keySet());
     keys.removeIf(key -> Objects.equals(local.get(key), remote.get(key)));
-    return List.copyOf(keys);
+    return keys.stream()
+        .map(key -> new Copy(key, remote.get(key)))
+        .filter(copy -> !correctCopies.contains(copy))
+        .toList();
   }
 
-  private void resolve(TableRef table, ActorId peer, List<PackedKey> keys)
+  private void resolve(TableRef table, ActorId peer, List<Copy> copies)
       throws RequestFailedException, InterruptedException {
+    List<PackedKey> keys = copies.stream().map(Copy::key).toList();
     var resolver = new RowResolver(replicas, options, listener, table, peer);
     List<PackedKey> suspects = resolver.suspects(keys);
-    resolver.resolve(suspects);
+    var correct = new HashSet<>(resolver.resolve(suspects));
+    copies.stream().filter(copy -> correct.contains(copy.key())).forEach(correctCopies::add);
     long inFlight = inFlightRows.merge(peer, (long) keys.size() - suspects.size(), Long::sum);
     if (inFlight > IN_FLIGHT_ROWS_MAX + rows / ROWS_PER_IN_FLIGHT_ROW) {
       throw new RequestFailedException(

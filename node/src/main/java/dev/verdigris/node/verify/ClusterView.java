@@ -2,37 +2,32 @@ package dev.verdigris.node.verify;
 
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.net.QuicTransport;
-import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.swim.MemberView;
-import dev.verdigris.time.HybridClock;
-import dev.verdigris.wire.VerifyCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The members at one moment, and the means to reach them.
 final class ClusterView {
   private final Identity self;
   private final List<MemberView> members;
-  private final QuicTransport transport;
-  private final HybridClock clock;
+  private final Function<Identity, ReplicaSession> newSession;
 
   /// The latest generation of an active member at each address.
   private final Map<NodeAddress, Timestamp> latestAt;
 
   /// @param members all known members, including those that are down
-  ClusterView(Identity self, List<MemberView> members, QuicTransport transport, HybridClock clock) {
+  ClusterView(
+      Identity self, List<MemberView> members, Function<Identity, ReplicaSession> newSession) {
     this.self = self;
     this.members = members;
-    this.transport = transport;
-    this.clock = clock;
+    this.newSession = newSession;
     latestAt = HashMap.newHashMap(members.size());
     BinaryOperator<Timestamp> later = BinaryOperator.maxBy(Timestamp::compareTo);
     notDown().forEach(member -> latestAt.merge(member.address(), member.generation(), later));
@@ -68,15 +63,6 @@ final class ClusterView {
   NetworkReplicas connect(LocalReplica local) {
     var peers = new ArrayList<>(active());
     Collections.shuffle(peers);
-    return new NetworkReplicas(
-        self.actor(),
-        local::perform,
-        peers,
-        peer -> new PeerSession(transport, Addresses.socket(peer.address()), this::start));
-  }
-
-  private SyncMessage.Start start() {
-    return new SyncMessage.Start(
-        self.actor(), self.cluster(), clock.now(), VerifyCodec.START_DIGEST);
+    return new NetworkReplicas(self.actor(), local::perform, peers, newSession);
   }
 }

@@ -10,6 +10,7 @@ import dev.verdigris.wire.WireFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,14 +27,18 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
   /// The CPU time that is assumed for sending a request and receiving its response.
   private static final long REQUEST_NANOS = 200_000;
 
+  /// An open session keeps its connection open, so the least recently used ones are closed at this limit.
+  static final int OPEN_SESSIONS_MAX = 64;
+
   private final ActorId self;
   private final Function<VerifyRequest, VerifyResponse> local;
   private final Map<ActorId, Identity> peers;
-  private final Function<Identity, PeerSession> newSession;
+  private final Function<Identity, ReplicaSession> newSession;
 
   /// Created on demand, because a background pass asks few members. [#askAll] adds concurrently.
-  private final Map<ActorId, PeerSession> sessions = new ConcurrentHashMap<>();
+  private final Map<ActorId, ReplicaSession> sessions = new ConcurrentHashMap<>();
 
+  private final LinkedHashSet<ActorId> recentlyAsked = new LinkedHashSet<>();
   private final AtomicLong workNanos = new AtomicLong();
 
   /// @param peers the active members, in the order of [#peers]
@@ -41,7 +46,7 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
       ActorId self,
       Function<VerifyRequest, VerifyResponse> local,
       List<Identity> peers,
-      Function<Identity, PeerSession> newSession) {
+      Function<Identity, ReplicaSession> newSession) {
     this.self = self;
     this.local = local;
     this.peers = LinkedHashMap.newLinkedHashMap(peers.size());
@@ -61,6 +66,20 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
 
   @Override
   public VerifyResponse ask(ActorId node, VerifyRequest request) throws InterruptedException {
+    markAsked(node);
+    return send(node, request);
+  }
+
+  private void markAsked(ActorId node) {
+    if (!node.equals(self)) {
+      recentlyAsked.addLast(node);
+    }
+    if (recentlyAsked.size() > OPEN_SESSIONS_MAX) {
+      session(recentlyAsked.removeFirst()).close();
+    }
+  }
+
+  private VerifyResponse send(ActorId node, VerifyRequest request) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -90,8 +109,9 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
       }
       return responses;
     }
+    nodes.forEach(this::markAsked);
     List<Callable<VerifyResponse>> requests =
-        nodes.stream().<Callable<VerifyResponse>>map(node -> () -> ask(node, request)).toList();
+        nodes.stream().<Callable<VerifyResponse>>map(node -> () -> send(node, request)).toList();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       return threads.invokeAll(requests).stream().map(NetworkReplicas::result).toList();
     }
@@ -117,13 +137,13 @@ final class NetworkReplicas implements ReplicaAccess, AutoCloseable {
     return session(peer).bytes();
   }
 
-  private PeerSession session(ActorId peer) {
+  private ReplicaSession session(ActorId peer) {
     return sessions.computeIfAbsent(
         peer, _ -> newSession.apply(Objects.requireNonNull(peers.get(peer))));
   }
 
   @Override
   public void close() {
-    sessions.values().forEach(PeerSession::close);
+    sessions.values().forEach(ReplicaSession::close);
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The requesting side of a verification session. It opens its stream for the first request, and
 /// again after a failure. One thread at a time may use it.
-final class PeerSession implements AutoCloseable {
+final class PeerSession implements ReplicaSession {
   static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
 
   /// How long either side waits for the next frame.
@@ -42,7 +42,8 @@ final class PeerSession implements AutoCloseable {
     this.start = start;
   }
 
-  VerifyResponse ask(VerifyRequest request) throws InterruptedException {
+  @Override
+  public VerifyResponse ask(VerifyRequest request) throws InterruptedException {
     byte[] frame;
     try {
       frame = VerifyCodec.encode(request);
@@ -56,8 +57,8 @@ final class PeerSession implements AutoCloseable {
     return wasOpen && stream == null ? send(frame) : response;
   }
 
-  /// Returns the size of all frames sent and received.
-  long bytes() {
+  @Override
+  public long bytes() {
     return bytes.get();
   }
 

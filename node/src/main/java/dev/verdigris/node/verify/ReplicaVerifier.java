@@ -13,6 +13,7 @@ import dev.verdigris.node.peers.ContentGuard;
 import dev.verdigris.node.settings.VerifySettings;
 import dev.verdigris.node.status.CatchUpStatus;
 import dev.verdigris.node.status.ProblemRegistry;
+import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.node.transport.LargeRowLimits;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.PersistedMember;
@@ -26,6 +27,7 @@ import dev.verdigris.verify.PeerStatus;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.Verification;
 import dev.verdigris.verify.VerifyOptions;
+import dev.verdigris.wire.VerifyCodec;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -36,7 +38,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Compares this node's tables with those of its peers, and repairs the rows that differ.
@@ -102,12 +106,14 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
     settings = next;
   }
 
-  /// Compares this node with all members now, at full speed, on the calling thread.
+  /// Compares this node with all live members now, at full speed, on the calling thread.
   ///
   /// @param table the local name of the only table to compare, or null for all
   /// @param repair whether to repair wrong rows, on this node and on its peers
+  /// @param progress called after each key range. An exception cancels the comparison
   /// @throws IllegalArgumentException if the table does not exist or is not replicated
-  public VerifyReport verify(@Nullable String table, boolean repair, VerifyReport.Progress progress)
+  public VerifyReport verify(
+      @Nullable String table, boolean repair, Consumer<VerifyReport.Progress> progress)
       throws InterruptedException {
     return new RequestedRun(cluster(), local, progress).run(table, repair);
   }
@@ -158,7 +164,16 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   private ClusterView cluster() throws InterruptedException {
     return node.inspect(
         machine ->
-            new ClusterView(machine.self(), machine.membersExceptRemoved(), transport, clock));
+            new ClusterView(
+                machine.self(), machine.membersExceptRemoved(), sessionsOf(machine.self())));
+  }
+
+  private Function<Identity, ReplicaSession> sessionsOf(Identity self) {
+    Supplier<SyncMessage.Start> start =
+        () ->
+            new SyncMessage.Start(
+                self.actor(), self.cluster(), clock.now(), VerifyCodec.START_DIGEST);
+    return peer -> new PeerSession(transport, Addresses.socket(peer.address()), start);
   }
 
   private void runInBackground() {

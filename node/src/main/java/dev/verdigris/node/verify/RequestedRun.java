@@ -15,10 +15,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Compares this node with all members at full speed, for an operator. Confined to one thread.
+/// Compares this node with all live members at full speed, for an operator. Confined to one thread.
 final class RequestedRun extends FindingRecorder {
   private record Row(ActorId node, TableRef table, PackedKey key) {}
 
@@ -26,16 +30,30 @@ final class RequestedRun extends FindingRecorder {
   /// comparison with every peer. Beyond that, the counts may be too high.
   private static final int TRACKED_MAX = 100_000;
 
+  /// All tables are compared with this many peers before the next ones are contacted. With the witnesses,
+  /// they stay within [NetworkReplicas#OPEN_SESSIONS_MAX].
+  private static final int GROUP_PEERS_MAX = 48;
+
   private final ClusterView cluster;
   private final LocalReplica local;
-  private final VerifyReport.Progress progress;
+  private final Consumer<VerifyReport.Progress> progress;
   private final Map<Row, Difference> found = new LinkedHashMap<>();
   private long repaired;
   private long unrepaired;
+  private final Map<ActorId, PeerStatus> statuses = new TreeMap<>();
+  private final SortedMap<String, String> unreadable = new TreeMap<>();
+  private final Set<TableRef> comparedTables = new TreeSet<>();
+  private long comparedRows;
+  private int peers;
+
+  /// The peers that have failed the [VersionBarrier]; null until it has run.
+  private @Nullable Map<ActorId, PeerStatus> unequal;
+
+  // The progress with the current group.
   private List<TableRef> tables = List.of();
   private long rows;
 
-  RequestedRun(ClusterView cluster, LocalReplica local, VerifyReport.Progress progress) {
+  RequestedRun(ClusterView cluster, LocalReplica local, Consumer<VerifyReport.Progress> progress) {
     super(local);
     this.cluster = cluster;
     this.local = local;
@@ -46,27 +64,17 @@ final class RequestedRun extends FindingRecorder {
     List<TableRef> selected = table == null ? null : List.of(find(table));
     try (NetworkReplicas replicas = cluster.connect(local)) {
       var options = VerifyOptions.of(repair ? VerifyOptions.Repair.ALL : VerifyOptions.Repair.NONE);
-      var verification = new Verification(replicas, replicas.peers(), options, this);
-      tables = selected != null ? selected : verification.listTables();
-      Map<ActorId, PeerStatus> unequal =
-          tables.isEmpty() ? Map.of() : VersionBarrier.await(replicas, tables.getFirst());
-      // A peer that is behind is compared anyway, so that its other rows can be repaired.
-      for (TableRef each : tables) {
-        verification.compare(each);
+      List<ActorId> all = replicas.peers();
+      peers = all.size();
+      for (int from = 0; from < peers; from += GROUP_PEERS_MAX) {
+        List<ActorId> group = all.subList(from, Math.min(peers, from + GROUP_PEERS_MAX));
+        compareGroup(new Verification(replicas, group, options, this), selected, replicas);
       }
-      var statuses = new TreeMap<>(verification.statuses());
-      statuses.replaceAll(
-          (peer, status) ->
-              status.state() == PeerStatus.State.COMPARED
-                  ? unequal.getOrDefault(peer, status)
-                  : status);
-      var unreadable = new TreeMap<String, String>();
-      verification.unreadableTables().forEach((ref, error) -> unreadable.put(nameOf(ref), error));
       return new VerifyReport(
           local.actor(),
-          tables.size(),
-          rows,
-          peerResults(statuses, replicas),
+          comparedTables.size(),
+          comparedRows,
+          peerResults(replicas),
           found.values().stream()
               .limit(VerifyReport.DIFFERENCES_MAX)
               .map(each -> RowReport.of(each, names()))
@@ -75,6 +83,24 @@ final class RequestedRun extends FindingRecorder {
           unrepaired,
           unreadable);
     }
+  }
+
+  private void compareGroup(
+      Verification verification, @Nullable List<TableRef> selected, NetworkReplicas replicas)
+      throws InterruptedException {
+    tables = selected != null ? selected : verification.listTables();
+    rows = 0;
+    if (unequal == null && !tables.isEmpty()) {
+      unequal = VersionBarrier.await(replicas, tables.getFirst());
+    }
+    // A peer that is behind is compared anyway, so that its other rows can be repaired.
+    for (TableRef each : tables) {
+      verification.compare(each);
+    }
+    comparedTables.addAll(tables);
+    comparedRows = Math.max(comparedRows, rows);
+    statuses.putAll(verification.statuses());
+    verification.unreadableTables().forEach((ref, error) -> unreadable.put(nameOf(ref), error));
   }
 
   private TableRef find(String table) {
@@ -95,13 +121,15 @@ final class RequestedRun extends FindingRecorder {
     return known == null ? table.name() : known.table();
   }
 
-  private List<VerifyReport.PeerResult> peerResults(
-      Map<ActorId, PeerStatus> statuses, NetworkReplicas replicas) {
+  private List<VerifyReport.PeerResult> peerResults(NetworkReplicas replicas) {
     var results = new ArrayList<VerifyReport.PeerResult>();
     for (MemberView member : cluster.members()) {
       Identity peer = member.identity();
       PeerStatus status = statuses.get(peer.actor());
       if (status != null) {
+        if (status.state() == PeerStatus.State.COMPARED && unequal != null) {
+          status = unequal.getOrDefault(peer.actor(), status);
+        }
         results.add(
             new VerifyReport.PeerResult(
                 peer.actor(), peer.address(), status, replicas.bytesExchangedWith(peer.actor())));
@@ -110,7 +138,7 @@ final class RequestedRun extends FindingRecorder {
             new VerifyReport.PeerResult(
                 peer.actor(),
                 peer.address(),
-                new PeerStatus(PeerStatus.State.UNREACHABLE, "the member is down"),
+                new PeerStatus(PeerStatus.State.DOWN, "the member is down"),
                 0));
       }
     }
@@ -141,6 +169,8 @@ final class RequestedRun extends FindingRecorder {
   public void onRangeCompared(TableRef table, long inRange) throws InterruptedException {
     super.onRangeCompared(table, inRange);
     rows += inRange;
-    progress.update(nameOf(table), tables.indexOf(table), tables.size(), rows);
+    progress.accept(
+        new VerifyReport.Progress(
+            nameOf(table), tables.indexOf(table), tables.size(), rows, statuses.size(), peers));
   }
 }

@@ -33,13 +33,24 @@ public record VerifyReport(
     unreadable = Collections.unmodifiableSortedMap(new TreeMap<>(unreadable));
   }
 
+  /// Returns whether all tables were compared with every live member, and there was one.
+  public boolean isComplete() {
+    List<PeerStatus.State> live =
+        peers.stream()
+            .map(peer -> peer.status().state())
+            .filter(state -> state != PeerStatus.State.DOWN)
+            .toList();
+    return unreadable.isEmpty()
+        && !live.isEmpty()
+        && live.stream().allMatch(PeerStatus.State.COMPARED::equals);
+  }
+
   /// @param bytes the size of the messages in both directions
   public record PeerResult(ActorId actor, NodeAddress address, PeerStatus status, long bytes) {}
 
-  /// Receives the progress after each key range. An exception cancels the comparison.
-  @FunctionalInterface
-  public interface Progress {
-    /// @param rows the number of rows compared so far, in all tables
-    void update(String table, int tablesDone, int tables, long rows);
-  }
+  /// How far a comparison is. The tables and rows start again with each group of peers.
+  ///
+  /// @param rows the number of rows compared so far, in all tables
+  public record Progress(
+      String table, int tablesDone, int tables, long rows, int peersDone, int peers) {}
 }

@@ -85,10 +85,10 @@ final class VerifyComponent implements Component<VerifySettings> {
           verifier.verify(
               request.table(),
               request.repair(),
-              (table, tablesDone, tables, rows) -> {
+              progress -> {
                 if (System.nanoTime() - sentAt[0] >= PROGRESS_INTERVAL_NANOS) {
                   sentAt[0] = System.nanoTime();
-                  send(replies, VerifyJson.progress(table, tablesDone, tables, rows));
+                  send(replies, VerifyJson.progress(progress));
                 }
               });
       replies.json(VerifyJson.report(report, context.nodeNames(), schemaMismatch()));

@@ -3,7 +3,6 @@ package dev.verdigris.agent.verify;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.node.verify.RowReport;
 import dev.verdigris.node.verify.VerifyReport;
-import dev.verdigris.verify.PeerStatus;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -13,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 final class VerifyJson {
   private VerifyJson() {}
 
-  static Map<String, Object> progress(String table, int tablesDone, int tables, long rows) {
+  static Map<String, Object> progress(VerifyReport.Progress progress) {
     var json = new LinkedHashMap<String, Object>();
-    json.put("table", table);
-    json.put("tables_done", (long) tablesDone);
-    json.put("tables", (long) tables);
-    json.put("rows", rows);
+    json.put("table", progress.table());
+    json.put("tables_done", (long) progress.tablesDone());
+    json.put("tables", (long) progress.tables());
+    json.put("rows", progress.rows());
+    json.put("peers_done", (long) progress.peersDone());
+    json.put("peers", (long) progress.peers());
     return Map.of("progress", json);
   }
 
@@ -45,10 +46,7 @@ final class VerifyJson {
     if (report.unrepaired() > 0) {
       return "different";
     }
-    if (report.peers().isEmpty()
-        || !report.unreadable().isEmpty()
-        || report.peers().stream()
-            .anyMatch(peer -> peer.status().state() != PeerStatus.State.COMPARED)) {
+    if (!report.isComplete()) {
       return "incomplete";
     }
     return report.repaired() > 0 ? "repaired" : "equal";
