@@ -13,10 +13,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +56,10 @@ public final class RecordRelay {
   /// Further requests get no response, and are repeated.
   private static final int RESPONSES_MAX = 4;
 
+  /// An announcement goes to this many peers at once, and to as many with each poll. The transport would
+  /// drop most of the messages of a node that dialed a large cluster at once.
+  private static final int ANNOUNCED_PEERS_MAX = 64;
+
   /// What the relay needs of its node.
   public interface Host {
     InetSocketAddress address();
@@ -69,12 +77,16 @@ public final class RecordRelay {
 
   private record Followed(Map<String, String> received, Runnable listener) {}
 
+  /// Announced records, and the peers that have yet to be sent the latest of them.
+  private record Announcement(Map<String, String> records, SequencedSet<InetSocketAddress> peers) {}
+
   private interface Fields {
     void write(DataOutputStream out) throws IOException;
   }
 
   private final Host host;
   private final Map<String, Followed> spaces = new ConcurrentHashMap<>();
+  private final Map<String, Announcement> announcements = new HashMap<>(); // guarded by itself
   private final Semaphore responses = new Semaphore(RESPONSES_MAX);
   private volatile long lastNeededNanos = System.nanoTime();
 
@@ -97,12 +109,36 @@ public final class RecordRelay {
 
   /// Sends records that this node cannot store to all running members, best effort.
   public void announce(String space, Map<String, String> records) {
-    byte[] frame = encodeRecords(space, records);
-    host.peers().forEach(peer -> host.send(peer, frame));
+    var peers = new ArrayList<>(host.peers());
+    Collections.shuffle(peers);
+    synchronized (announcements) {
+      Announcement pending =
+          announcements.computeIfAbsent(
+              space, _ -> new Announcement(new HashMap<>(), new LinkedHashSet<>()));
+      pending.records().putAll(records);
+      pending.peers().addAll(peers);
+    }
+    continueAnnouncements();
+  }
+
+  private void continueAnnouncements() {
+    var due = new ArrayList<Map.Entry<InetSocketAddress, byte[]>>();
+    synchronized (announcements) {
+      announcements.forEach(
+          (space, pending) -> {
+            byte[] frame = encodeRecords(space, pending.records());
+            for (int i = Math.min(pending.peers().size(), ANNOUNCED_PEERS_MAX); i > 0; i--) {
+              due.add(Map.entry(pending.peers().removeFirst(), frame));
+            }
+          });
+      announcements.values().removeIf(pending -> pending.peers().isEmpty());
+    }
+    due.forEach(each -> host.send(each.getKey(), each.getValue()));
   }
 
   /// Call this every [#POLL_PERIOD].
   public void poll() {
+    continueAnnouncements();
     if (!host.isUnableToApply()) {
       if (System.nanoTime() - lastNeededNanos > RETENTION_NANOS) {
         spaces.values().forEach(each -> each.received().clear());

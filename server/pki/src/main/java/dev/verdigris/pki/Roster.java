@@ -99,12 +99,11 @@ final class Roster {
 
   /// Returns whether every running member has reported certificates under the root with this pin.
   boolean haveAllSwitchedTo(String root) {
-    return running.stream()
-        .allMatch(
-            member ->
-                nodes.stream()
-                    .anyMatch(
-                        each -> each.actor().equals(member.actor()) && each.root().equals(root)));
+    return nodes.stream()
+        .filter(each -> each.root().equals(root))
+        .map(Ledger.Entry::actor)
+        .collect(Collectors.toSet())
+        .containsAll(runningActors);
   }
 
   /// Returns the signers in random order, except that those that are up come first, and among them
