@@ -1,7 +1,10 @@
 package dev.verdigris.cli.doctor;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Checks a node's connections, membership, clock and replication lag.
 public final class PeerChecks {
@@ -23,7 +26,7 @@ public final class PeerChecks {
   public static List<Finding> examine(
       AdminResponse stats, List<AdminResponse> lags, List<AdminResponse> unreached) {
     var checks = new PeerChecks();
-    checks.checkConnections(stats, unreached);
+    checks.checkConnections(stats, liveMembersFirst(unreached, lags));
     checks.checkMembership(stats.at("membership"));
     checks.checkClocks(stats.at("clocks"));
     checks.checkOwnLag(stats.number("peers"), lags.getFirst());
@@ -37,22 +40,44 @@ public final class PeerChecks {
     return checks.findings;
   }
 
+  /// Hosts that are gone have been unreachable for the longest, and would hide the running ones.
+  private static List<AdminResponse> liveMembersFirst(
+      List<AdminResponse> unreached, List<AdminResponse> lags) {
+    Set<String> live =
+        lags.stream()
+            .filter(lag -> lag.has("addr"))
+            .map(lag -> lag.text("addr"))
+            .collect(Collectors.toSet());
+    return unreached.stream()
+        .sorted(Comparator.comparing(peer -> !live.contains(peer.text("addr"))))
+        .toList();
+  }
+
   private void checkConnections(AdminResponse stats, List<AdminResponse> unreached) {
-    for (AdminResponse peer : unreached.stream().limit(REPORTED_PEERS_MAX).toList()) {
-      if (peer.number("seconds") >= UNREACHED_SECONDS_MIN) {
-        findings.add(
-            Finding.fault(
-                peer.text("addr")
-                    + " has been unreachable for "
-                    + peer.number("seconds")
-                    + " s: "
-                    + peer.text("why"),
-                "check that the peer is running, that UDP and TCP are allowed to its port, and that"
-                    + " both nodes have certificates from the same CA; if the peer is gone for"
-                    + " good, wait until the cluster forgets it, or retire it now with `verdigris"
-                    + " node remove NAME`; `verdigris node list` shows its name; also remove it"
-                    + " from any gossip.bootstrap"));
-      }
+    List<AdminResponse> lasting =
+        unreached.stream().filter(peer -> peer.number("seconds") >= UNREACHED_SECONDS_MIN).toList();
+    for (AdminResponse peer : lasting.stream().limit(REPORTED_PEERS_MAX).toList()) {
+      findings.add(
+          Finding.fault(
+              peer.text("addr")
+                  + " has been unreachable for "
+                  + peer.number("seconds")
+                  + " s: "
+                  + peer.text("why"),
+              "check that the peer is running, that UDP and TCP are allowed to its port, and that"
+                  + " both nodes have certificates from the same CA; if the peer is gone for"
+                  + " good, wait until the cluster forgets it, or retire it now with `verdigris"
+                  + " node remove NAME`; `verdigris node list` shows its name; also remove it"
+                  + " from any gossip.bootstrap"));
+    }
+    if (lasting.size() > REPORTED_PEERS_MAX) {
+      findings.add(
+          Finding.notice(
+              Finding.count(
+                  lasting.size() - REPORTED_PEERS_MAX,
+                  "more peer is unreachable",
+                  "more peers are unreachable"),
+              "list the members with `verdigris cluster membership-states`"));
     }
     if (stats.number("peers") == 0
         && unreached.isEmpty()

@@ -1,27 +1,39 @@
 package dev.verdigris.cli.doctor;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// Finds the unreachable peers that are no fault, because an autoscaler replaces them without notice.
-///
-/// @param members the response to `{"Cluster":"MembershipStates"}`
-/// @param certified the response to `{"Pki":"ListNodes"}`; empty if the cluster does not manage its CA
-record ReplaceableHosts(List<AdminResponse> members, List<AdminResponse> certified) {
+final class ReplaceableHosts {
   private static final int ADDRESSES_SHOWN_MAX = 10;
+
+  private final Map<String, List<AdminResponse>> membersByAddress;
+  private final Map<String, List<AdminResponse>> holdersByAddress;
+  private final boolean managesCertificates;
+  private final boolean isIsolated;
+
+  /// @param members the response to `{"Cluster":"MembershipStates"}`
+  /// @param certified the response to `{"Pki":"ListNodes"}`; empty if the cluster does not manage its CA
+  ReplaceableHosts(List<AdminResponse> members, List<AdminResponse> certified) {
+    membersByAddress =
+        members.stream().collect(Collectors.groupingBy(each -> each.text("id", "addr")));
+    holdersByAddress =
+        certified.stream()
+            .filter(each -> !each.flag("revoked"))
+            .collect(Collectors.groupingBy(each -> each.text("addr")));
+    managesCertificates = !certified.isEmpty();
+    isIsolated = members.stream().allMatch(ReplaceableHosts::isDown);
+  }
 
   /// Returns whether a peer is an unattended host that is down. Once its certificate has expired and the
   /// cluster has forgotten it, only its address in `gossip.bootstrap` remains, which counts too.
   boolean contains(AdminResponse unreached) {
     String address = unreached.text("addr");
-    List<AdminResponse> membersThere =
-        members.stream().filter(each -> each.text("id", "addr").equals(address)).toList();
-    List<AdminResponse> holders =
-        certified.stream()
-            .filter(each -> each.text("addr").equals(address) && !each.flag("revoked"))
-            .toList();
-    if (certified.isEmpty()
-        || members.stream().allMatch(ReplaceableHosts::isDown)
+    List<AdminResponse> membersThere = membersByAddress.getOrDefault(address, List.of());
+    List<AdminResponse> holders = holdersByAddress.getOrDefault(address, List.of());
+    if (!managesCertificates
+        || isIsolated
         || !membersThere.stream().allMatch(ReplaceableHosts::isDown)) {
       return false;
     }

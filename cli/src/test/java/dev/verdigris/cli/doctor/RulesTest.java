@@ -156,6 +156,25 @@ class RulesTest {
     assertFound(peers(send("\"Stats\""), List.of(self), List.of(unreachable)), "no answer");
   }
 
+  @Test
+  void unreachableLiveMemberIsReportedBeforeAThousandFormerHosts() {
+    var lags = new ArrayList<>(List.of(new AdminResponse(send("{\"Cluster\":\"Lag\"}"))));
+    var unreached = new ArrayList<AdminResponse>();
+    for (int port = 1; port <= 1_000; port++) {
+      lags.add(new AdminResponse(Map.of("addr", "192.0.2.1:" + port, "seconds", 0.0)));
+      unreached.add(
+          new AdminResponse(Map.of("addr", "192.0.2.2:" + port, "why", "gone", "seconds", 600L)));
+    }
+    unreached.add(
+        new AdminResponse(Map.of("addr", "192.0.2.1:7", "why", "firewall", "seconds", 70L)));
+
+    assertThat(peers(stats(), lags, unreached))
+        .extracting(Finding::problem)
+        .hasSize(11)
+        .startsWith("192.0.2.1:7 has been unreachable for 70 s: firewall")
+        .endsWith("991 more peers are unreachable");
+  }
+
   private static List<Finding> data(Object stats, Object schema, List<AdminResponse> queries) {
     return DataChecks.examine(
         new AdminResponse(stats).at("store"), new AdminResponse(schema), queries);

@@ -588,10 +588,8 @@ public final class NodeStateMachine {
   /// Returns the nodes that this node tries to reach but cannot.
   public List<UnreachableTarget> unreachableTargets(Moment now) {
     // An address without a member counts only while it is a bootstrap peer.
-    var known = new TreeSet<NodeAddress>();
-    swim.members().forEach(member -> known.add(member.identity().address()));
-    return reachability.unreachableTargets(
-        at -> known.contains(at) && swim.isExpectedAt(at), retiredAddresses(), now);
+    var expected = new TreeSet<>(swim.expectedAddresses());
+    return reachability.unreachableTargets(expected::contains, retiredAddresses(), now);
   }
 
   /// Returns the clock skew between this node and its peers.

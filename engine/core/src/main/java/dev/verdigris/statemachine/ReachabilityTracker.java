@@ -7,6 +7,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ final class ReachabilityTracker {
   /// The interval at which a report is repeated.
   static final Duration REPEAT_INTERVAL = Duration.ofHours(6);
 
-  /// The most failures tracked. At the limit, the oldest is evicted.
+  /// The most failures tracked. At the limit, the one that has not recurred for the longest is evicted.
   static final int FAILURES_MAX = 1_024;
 
   /// The most connection attempts listed in an isolation report.
@@ -189,6 +190,7 @@ final class ReachabilityTracker {
             view.add(new UnreachableTarget(target, failure.reason, now.since(failure.since)));
           }
         });
+    view.sort(Comparator.comparing(UnreachableTarget::duration).reversed());
     return view;
   }
 
@@ -200,8 +202,8 @@ final class ReachabilityTracker {
         failures.pollFirstEntry();
       }
       failure = new Failure(address, now, reason);
-      failures.put(target, failure);
     }
+    failures.putLast(target, failure);
     failure.reason = reason;
     failure.latest = now;
     return failure;

@@ -306,6 +306,14 @@ public final class Swim {
     return atAddress.isEmpty() || atAddress.stream().anyMatch(Member::isExpected);
   }
 
+  /// Returns the addresses of the members that have not left gracefully.
+  public List<NodeAddress> expectedAddresses() {
+    return members.all().stream()
+        .filter(Member::isExpected)
+        .map(member -> member.identity().address())
+        .toList();
+  }
+
   /// Returns this node's latency zone; see [dev.verdigris.protocol.MemberUpdate#zone].
   public int zone() {
     return self.zone();

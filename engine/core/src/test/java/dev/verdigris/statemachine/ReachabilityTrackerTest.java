@@ -166,4 +166,20 @@ class ReachabilityTrackerTest {
         new NodeAddress(0, 0xffff_0b00_0000L + ReachabilityTracker.FAILURES_MAX, 1), "no response");
     assertThat(events).hasSize(1);
   }
+
+  @Test
+  void recurringFailureKeepsItsAgeAmongThousandsOfDownMembers() {
+    var crowded = new ReachabilityTracker();
+    byte[] host = {127, 0, 0, 1};
+    Moment at = Moment.START;
+    for (int i = 0; i < 9_000; i++) {
+      crowded.onConnectionFailed(
+          NodeAddress.of(host, i % 10 == 0 ? 1 : 1 + i), "no response", _ -> true, at, _ -> {});
+      at = at.plus(Duration.ofSeconds(1));
+    }
+
+    assertThat(crowded.unreachableTargets(_ -> true, Set.of(), at))
+        .hasSize(ReachabilityTracker.FAILURES_MAX)
+        .startsWith(new UnreachableTarget("127.0.0.1:1", "no response", Duration.ofSeconds(9_000)));
+  }
 }
