@@ -12,6 +12,9 @@ public interface ClusterView {
   /// Returns the live members.
   List<Peer> peers();
 
+  /// Returns the members that can collect acknowledgments for this node, and need no new connection.
+  List<Peer> ackRelays();
+
   /// Returns the identities of the live members.
   List<Identity> liveIdentities();
 

@@ -1,11 +1,11 @@
 package dev.verdigris.position;
 
 import dev.verdigris.fork.ForkDetector;
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Position;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.protocol.WaitGoal;
@@ -34,6 +34,7 @@ public final class PositionWaits {
 
   private final ClusterView cluster;
   private final Sender sender = new Sender();
+  private final AckRelay relay = new AckRelay(sender);
   private final RecoveryBarriers barriers;
   private final AppliedPositions applied;
 
@@ -71,7 +72,7 @@ public final class PositionWaits {
         var wait = new ReplicaWait(id, replicated);
         writes.put(id, wait);
         unconfirmed.add(wait.position(), wait);
-        wait.ask(cluster.peers(), cluster.isJoining(), sender);
+        wait.ask(cluster, sender);
         endIfSatisfied(wait, out);
       }
     }
@@ -123,14 +124,22 @@ public final class PositionWaits {
       }
       case ProgressBody.Ack(var positions) -> {
         for (Position position : positions) {
-          for (ReplicaWait wait : unconfirmed.at(position)) {
-            wait.confirm(from.actor());
-            endIfSatisfied(wait, out);
-          }
+          confirm(position, List.of(from.actor()), out);
+          relay.onAck(from.actor(), position);
         }
       }
+      case ProgressBody.IndirectAckRequest request ->
+          relay.onRequest(from.address(), request, cluster.peers());
+      case ProgressBody.ForwardedAcks(var position, var members) -> confirm(position, members, out);
       case ProgressBody.RecoveryRequest request -> barriers.onRequest(from, request);
       case ProgressBody.RecoveryReport report -> barriers.onReport(from, report);
+    }
+  }
+
+  private void confirm(Position position, List<ActorId> members, Consumer<? super Effect> out) {
+    for (ReplicaWait wait : unconfirmed.at(position)) {
+      members.forEach(wait::confirm);
+      endIfSatisfied(wait, out);
     }
   }
 
@@ -144,12 +153,10 @@ public final class PositionWaits {
       requested = new PendingPositions<>();
     }
     barriers.tick();
-    if (!writes.isEmpty()) {
-      List<Peer> peers = cluster.peers();
-      for (ReplicaWait wait : List.copyOf(writes.values())) {
-        wait.ask(peers, cluster.isJoining(), sender);
-        endIfSatisfied(wait, out);
-      }
+    relay.tick();
+    for (ReplicaWait wait : List.copyOf(writes.values())) {
+      wait.ask(cluster, sender);
+      endIfSatisfied(wait, out);
     }
     boolean wasStalled = isStalled;
     isStalled = true;
@@ -165,7 +172,7 @@ public final class PositionWaits {
     }
     isStalled &= awaitsApplied();
     sender.flush(cluster.self(), out);
-    if (!isTicking && (awaitsApplied() || !writes.isEmpty())) {
+    if (!isTicking && (awaitsApplied() || !writes.isEmpty() || relay.isBusy())) {
       isTicking = true;
       out.accept(new Effect.StartTimer(new TimerKey.WaitTick(), TICK));
     }

@@ -28,6 +28,10 @@ final class RecoveryBarriers {
     private final long contested;
     private final Set<ActorId> reported = new TreeSet<>();
     private final SortedMap<ActorId, Long> needed = new TreeMap<>();
+
+    /// The members that have had their turn in the current round of requests.
+    private final Set<ActorId> asked = new TreeSet<>();
+
     private boolean isWanted;
     private boolean hasPassed;
 
@@ -75,23 +79,38 @@ final class RecoveryBarriers {
   }
 
   private void advance(ActorId forked, Barrier barrier) {
+    List<Identity> awaited =
+        cluster.liveIdentities().stream()
+            .filter(member -> !barrier.reported.contains(member.actor()))
+            .toList();
+    askNext(awaited, forked, barrier);
     // The writer may have the only copy, and is down for a moment while it becomes a new actor.
     boolean isComplete =
-        !cluster.isJoining() && !cluster.isIsolated() && !cluster.mayReturn(forked);
-    for (Identity member : cluster.liveIdentities()) {
-      if (!barrier.reported.contains(member.actor())) {
-        isComplete = false;
-        sender.send(
-            member.address(),
-            new ProgressBody.RecoveryRequest(
-                forked, barrier.contested, List.copyOf(forks.epochs(forked))));
-      }
-    }
+        awaited.isEmpty()
+            && !cluster.isJoining()
+            && !cluster.isIsolated()
+            && !cluster.mayReturn(forked);
     barrier
         .needed
         .entrySet()
         .removeIf(need -> completeUpTo(versions.get(need.getKey())) >= need.getValue());
     barrier.hasPassed = isComplete && barrier.needed.isEmpty();
+  }
+
+  private void askNext(List<Identity> awaited, ActorId forked, Barrier barrier) {
+    if (awaited.stream().allMatch(member -> barrier.asked.contains(member.actor()))) {
+      barrier.asked.clear();
+    }
+    var request =
+        new ProgressBody.RecoveryRequest(
+            forked, barrier.contested, List.copyOf(forks.epochs(forked)));
+    int left = ReplicaWait.NEW_PEERS_PER_TICK_MAX;
+    for (Identity member : awaited) {
+      if (left > 0 && barrier.asked.add(member.actor())) {
+        left--;
+        sender.send(member.address(), request);
+      }
+    }
   }
 
   /// The epochs of the request must have been merged already.

@@ -1,23 +1,35 @@
 package dev.verdigris.position;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Position;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.ProgressBody;
 import dev.verdigris.protocol.WaitGoal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One client's wait until peers have stored a position. It asks the nearest peers first, and twice
-/// as many after each tick.
+/// One client's wait until peers have stored a position. It asks the nearest peers first, and more
+/// after each tick. If that would open many connections, it asks them through [relays][AckRelay].
 final class ReplicaWait {
   /// How many more peers than needed are asked at first, so that a slow one does not delay the client.
   private static final int SPARE_PEERS = 2;
+
+  /// The most members that a tick adds to those being asked, which is below the transport's dial rate.
+  static final int NEW_PEERS_PER_TICK_MAX = 16;
+
+  /// Up to this many peers are asked directly in one tick, which is faster and depends on no relay.
+  private static final int DIRECT_PEERS_MAX = 48;
 
   /// A request is repeated after this many ticks, because it or its acknowledgment may be lost.
   static final int REPEAT_TICKS = 5;
@@ -48,8 +60,9 @@ final class ReplicaWait {
   }
 
   /// Sends the requests that are due. Call it at the start and on each tick.
-  void ask(List<Peer> peers, boolean isJoining, Sender sender) {
-    if (needsAll() && !isJoining) {
+  void ask(ClusterView cluster, Sender sender) {
+    List<Peer> peers = cluster.peers();
+    if (needsAll() && !cluster.isJoining()) {
       var live = new TreeSet<>(peers.stream().map(Peer::actor).toList());
       if (outstanding == null) {
         outstanding = live;
@@ -61,12 +74,38 @@ final class ReplicaWait {
     if (ticks++ % REPEAT_TICKS == 0) {
       asked.retainAll(confirmed);
     }
-    for (Peer peer : peers.stream().sorted(NEAREST_FIRST).limit(fanout).toList()) {
-      if (asked.add(peer.actor())) {
-        sender.requestAck(peer.address(), goal.position());
+    List<Peer> due =
+        peers.stream()
+            .sorted(NEAREST_FIRST)
+            .limit(fanout)
+            .filter(peer -> !asked.contains(peer.actor()))
+            .toList();
+    due.forEach(peer -> asked.add(peer.actor()));
+    List<Peer> relays = due.size() > DIRECT_PEERS_MAX ? cluster.ackRelays() : List.of();
+    if (relays.isEmpty()) {
+      due.forEach(peer -> sender.requestAck(peer.address(), position()));
+    } else {
+      askThrough(relays, due, sender);
+    }
+    fanout += Math.min(fanout, NEW_PEERS_PER_TICK_MAX);
+  }
+
+  /// Every wait begins with the same relay for a peer, which reuses their connections. A repeated
+  /// request gets another, because the relay may have failed or be unable to reach that peer.
+  private void askThrough(List<Peer> relays, List<Peer> peers, Sender sender) {
+    var shares = new TreeMap<NodeAddress, List<ActorId>>();
+    for (Peer peer : peers) {
+      long hash = mix(mix(peer.actor().high(), peer.actor().low()), ticks / REPEAT_TICKS);
+      Peer relay = relays.get(Math.floorMod(hash, relays.size()));
+      if (relay.actor().equals(peer.actor())) {
+        sender.requestAck(peer.address(), position());
+      } else {
+        shares.computeIfAbsent(relay.address(), _ -> new ArrayList<>()).add(peer.actor());
       }
     }
-    fanout = Math.min(2 * fanout, Integer.MAX_VALUE);
+    shares.forEach(
+        (relay, members) ->
+            sender.send(relay, new ProgressBody.IndirectAckRequest(position(), members)));
   }
 
   void confirm(ActorId peer) {

@@ -13,6 +13,9 @@ public sealed interface ProgressBody {
   /// The most positions in one message.
   int POSITIONS_MAX = 4_096;
 
+  /// The most members in one message, which is more than a member list holds.
+  int MEMBERS_MAX = 16_384;
+
   /// Requests an [Ack] for each position as soon as the recipient has stored it.
   record AckRequest(List<Position> positions) implements ProgressBody {
     public AckRequest {
@@ -24,6 +27,20 @@ public sealed interface ProgressBody {
   record Ack(List<Position> positions) implements ProgressBody {
     public Ack {
       positions = List.copyOf(positions);
+    }
+  }
+
+  /// Asks the recipient to send an [AckRequest] to each of the members, and to forward their responses.
+  record IndirectAckRequest(Position position, List<ActorId> members) implements ProgressBody {
+    public IndirectAckRequest {
+      members = List.copyOf(members);
+    }
+  }
+
+  /// These members have acknowledged the position to the sender.
+  record ForwardedAcks(Position position, List<ActorId> members) implements ProgressBody {
+    public ForwardedAcks {
+      members = List.copyOf(members);
     }
   }
 

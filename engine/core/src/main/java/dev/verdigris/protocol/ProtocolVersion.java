@@ -9,7 +9,10 @@ public final class ProtocolVersion {
   /// The node follows [RelayInstruction.Share].
   public static final int SHARES = 1;
 
-  public static final int CURRENT = SHARES;
+  /// The node serves a [ProgressBody.IndirectAckRequest].
+  public static final int INDIRECT_ACKS = 2;
+
+  public static final int CURRENT = INDIRECT_ACKS;
 
   /// The version travels in one byte.
   public static final int MAX = 255;

@@ -5,6 +5,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.position.ClusterView;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.removal.RemovalTracker;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
@@ -22,6 +23,13 @@ record MembershipView(Swim swim, RemovalTracker removals, CatchUpTracker catchUp
   @Override
   public List<Peer> peers() {
     return swim.peers();
+  }
+
+  @Override
+  public List<Peer> ackRelays() {
+    return swim.doNeighborsSupport(ProtocolVersion.INDIRECT_ACKS)
+        ? swim.neighbors().stream().filter(neighbor -> !neighbor.suspected()).toList()
+        : List.of();
   }
 
   @Override

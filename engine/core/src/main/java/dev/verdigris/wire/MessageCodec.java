@@ -60,6 +60,8 @@ public final class MessageCodec {
       }
       case WireFormat.ACK_REQUEST,
           WireFormat.ACK,
+          WireFormat.INDIRECT_ACK_REQUEST,
+          WireFormat.FORWARDED_ACKS,
           WireFormat.RECOVERY_REQUEST,
           WireFormat.RECOVERY_REPORT -> {
         checkFrameSize(frame, WireFormat.PUSH_BYTES_MAX);

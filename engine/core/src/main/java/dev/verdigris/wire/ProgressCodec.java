@@ -24,6 +24,8 @@ final class ProgressCodec {
         switch (message.body()) {
           case ProgressBody.AckRequest _ -> WireFormat.ACK_REQUEST;
           case ProgressBody.Ack _ -> WireFormat.ACK;
+          case ProgressBody.IndirectAckRequest _ -> WireFormat.INDIRECT_ACK_REQUEST;
+          case ProgressBody.ForwardedAcks _ -> WireFormat.FORWARDED_ACKS;
           case ProgressBody.RecoveryRequest _ -> WireFormat.RECOVERY_REQUEST;
           case ProgressBody.RecoveryReport _ -> WireFormat.RECOVERY_REPORT;
         });
@@ -31,6 +33,14 @@ final class ProgressCodec {
     switch (message.body()) {
       case ProgressBody.AckRequest(var positions) -> writePositions(out, positions);
       case ProgressBody.Ack(var positions) -> writePositions(out, positions);
+      case ProgressBody.IndirectAckRequest(var position, var members) -> {
+        writePosition(out, position);
+        writeMembers(out, members);
+      }
+      case ProgressBody.ForwardedAcks(var position, var members) -> {
+        writePosition(out, position);
+        writeMembers(out, members);
+      }
       case ProgressBody.RecoveryRequest(var forked, var contested, var epochs) -> {
         SwimCodec.writeActor(out, forked);
         out.counter(contested, "contested versions");
@@ -52,11 +62,18 @@ final class ProgressCodec {
 
   private static void writePositions(WireWriter out, List<Position> positions) {
     out.count(positions.size(), ProgressBody.POSITIONS_MAX, "positions");
-    for (Position position : positions) {
-      SwimCodec.writeActor(out, position.actor());
-      out.counter(position.epoch(), "epoch ID");
-      out.counter(position.version(), "version");
-    }
+    positions.forEach(position -> writePosition(out, position));
+  }
+
+  private static void writePosition(WireWriter out, Position position) {
+    SwimCodec.writeActor(out, position.actor());
+    out.counter(position.epoch(), "epoch ID");
+    out.counter(position.version(), "version");
+  }
+
+  private static void writeMembers(WireWriter out, List<ActorId> members) {
+    out.count(members.size(), ProgressBody.MEMBERS_MAX, "members");
+    members.forEach(member -> SwimCodec.writeActor(out, member));
   }
 
   static Message.Progress read(int kind, WireReader in) throws MalformedMessageException {
@@ -66,6 +83,10 @@ final class ProgressCodec {
         switch (kind) {
           case WireFormat.ACK_REQUEST -> new ProgressBody.AckRequest(readPositions(in));
           case WireFormat.ACK -> new ProgressBody.Ack(readPositions(in));
+          case WireFormat.INDIRECT_ACK_REQUEST ->
+              new ProgressBody.IndirectAckRequest(readPosition(in), readMembers(in));
+          case WireFormat.FORWARDED_ACKS ->
+              new ProgressBody.ForwardedAcks(readPosition(in), readMembers(in));
           case WireFormat.RECOVERY_REQUEST ->
               new ProgressBody.RecoveryRequest(
                   SwimCodec.readActor(in),
@@ -81,15 +102,28 @@ final class ProgressCodec {
     int count = in.count(ProgressBody.POSITIONS_MAX, POSITION_BYTES_MIN, "positions");
     var positions = new ArrayList<Position>(count);
     for (int i = 0; i < count; i++) {
-      ActorId actor = SwimCodec.readActor(in);
-      long epoch = in.counter("epoch ID");
-      long version = in.counter("version");
-      if (version == 0) {
-        throw new MalformedMessageException("position with version", version);
-      }
-      positions.add(new Position(actor, epoch, version));
+      positions.add(readPosition(in));
     }
     return positions;
+  }
+
+  private static Position readPosition(WireReader in) throws MalformedMessageException {
+    ActorId actor = SwimCodec.readActor(in);
+    long epoch = in.counter("epoch ID");
+    long version = in.counter("version");
+    if (version == 0) {
+      throw new MalformedMessageException("position with version", version);
+    }
+    return new Position(actor, epoch, version);
+  }
+
+  private static List<ActorId> readMembers(WireReader in) throws MalformedMessageException {
+    int count = in.count(ProgressBody.MEMBERS_MAX, ActorId.BYTES, "members");
+    var members = new ArrayList<ActorId>(count);
+    for (int i = 0; i < count; i++) {
+      members.add(SwimCodec.readActor(in));
+    }
+    return members;
   }
 
   private static SortedMap<ActorId, Long> readVersions(WireReader in)

@@ -119,6 +119,8 @@ public final class WireFormat {
   static final int ACK = 51;
   static final int RECOVERY_REQUEST = 52;
   static final int RECOVERY_REPORT = 53;
+  static final int INDIRECT_ACK_REQUEST = 54;
+  static final int FORWARDED_ACKS = 55;
 
   // The driver uses the kinds 70 and 71 for the records that it relays past the database.
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Drives the waits of one node. Every message passes through the codec.
@@ -153,6 +154,40 @@ class PositionWaitsTest {
     assertThat(effects).isEmpty();
   }
 
+  @Test
+  void contestedPositionAsksAThousandMembersAFewAtATime() {
+    IntStream.rangeClosed(3, 1_000).forEach(i -> members.add(identity(i)));
+    learn(new Epoch(WRITER, EPOCH, 1, 1));
+    learn(new Epoch(WRITER, EPOCH + 1, 1, 1));
+    waits.begin(1, new WaitGoal.Applied(List.of(new Position(WRITER, EPOCH + 1, 1))), effects::add);
+
+    tick();
+    assertThat(sent()).hasSize(16);
+
+    IntStream.range(0, 1_000 / 16).forEach(_ -> tick());
+    assertThat(effects)
+        .filteredOn(Effect.Send.class::isInstance)
+        .hasSize(1_000)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void relayForwardsTheAcksThatArriveAndForgetsASilentMember() {
+    members.add(identity(3));
+    var position = new Position(WRITER, EPOCH, 1);
+    ActorId prompt = identity(2).actor();
+    receive(1, new ProgressBody.IndirectAckRequest(position, List.of(prompt, identity(3).actor())));
+    effects.clear();
+
+    receive(2, new ProgressBody.Ack(List.of(position)));
+    IntStream.range(0, 20).forEach(_ -> tick());
+    assertThat(sent()).containsExactly(new ProgressBody.ForwardedAcks(position, List.of(prompt)));
+
+    effects.clear();
+    tick();
+    assertThat(effects).isEmpty();
+  }
+
   private static Identity identity(int index) {
     return new Identity(
         new ActorId(1, index),
@@ -219,6 +254,11 @@ class PositionWaitsTest {
       return members.stream()
           .map(member -> new Peer(member.actor(), member.address(), null))
           .toList();
+    }
+
+    @Override
+    public List<Peer> ackRelays() {
+      return peers().subList(0, 24);
     }
 
     @Override
