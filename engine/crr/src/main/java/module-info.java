@@ -12,6 +12,8 @@ module dev.verdigris.crr {
       dev.verdigris.importer,
       dev.verdigris.schema,
       dev.verdigris.store;
+  exports dev.verdigris.crr.actions to
+      dev.verdigris.store;
   exports dev.verdigris.crr.capture to
       dev.verdigris.schema,
       dev.verdigris.store;

@@ -105,7 +105,7 @@ final class AbsenceRun {
                 new RegionLatency(random.nextInt(2, 8), seeded.stream("places")),
                 ProtocolConfig.DEFAULT.withRetention(Duration.ofDays(7)),
                 ServiceTimes.MEASURED,
-                (_, actor) -> new FaultyStore(actor, ClientDdl.NO_INITIAL_TABLES, false),
+                (_, actor) -> new FaultyStore(actor, ClientDdl.NO_INITIAL_TABLES),
                 oracle,
                 bugs),
             seeded);

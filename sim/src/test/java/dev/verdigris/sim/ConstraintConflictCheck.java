@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// Checks `UNIQUE`, `CHECK` and foreign key constraints after convergence: all nodes must have the same rows
 /// and the same conflicts, and no row may be lost.
 final class ConstraintConflictCheck {
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private static final String CONFLICTS =
       "SELECT kind, table_name, \"key\", columns, value, "
@@ -55,18 +54,14 @@ final class ConstraintConflictCheck {
             .toList();
   }
 
-  /// Checks that all nodes list the same conflicts, then runs for at most `max` until all orphaned
-  /// rows are resolved.
-  static void await(SimCluster cluster, int nodes, Duration max) {
-    new ConstraintConflictCheck(cluster, nodes)
-        .assertSameOnAllNodes("verdigris_conflicts", CONFLICTS);
-    for (Duration left = max;
-        !left.isNegative()
-            && !new ConstraintConflictCheck(cluster, 1)
-                .rows(0, "verdigris_conflicts", ORPHANS)
-                .isEmpty();
-        left = left.minus(POLL_INTERVAL)) {
-      cluster.run(POLL_INTERVAL);
+  /// Checks that all nodes list the same conflicts, and then applies the pending actions as an
+  /// operator would. A node that has restarted as a new actor, for example, has left its own pending.
+  static void applyPendingActions(SimCluster cluster, int nodes) {
+    var check = new ConstraintConflictCheck(cluster, nodes);
+    check.assertSameOnAllNodes("verdigris_conflicts", CONFLICTS);
+    if (!check.rows(0, "verdigris_conflicts", ORPHANS).isEmpty()) {
+      cluster.applyPendingActions(0);
+      cluster.run(Duration.ofSeconds(1));
       cluster.awaitConvergence();
     }
   }

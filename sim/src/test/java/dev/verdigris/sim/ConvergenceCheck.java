@@ -67,7 +67,7 @@ final class ConvergenceCheck {
     check();
   }
 
-  /// Lets a periodic job end that has just begun, such as the scan for orphaned rows.
+  /// Lets a periodic job end that has just begun.
   private void finishPeriodicWrites() {
     long endNanos = world.schedule.elapsedNanos() + POLL.toNanos();
     while (world.schedule.elapsedNanos() < endNanos

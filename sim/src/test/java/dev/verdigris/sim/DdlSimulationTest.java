@@ -3,7 +3,6 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +29,6 @@ class DdlSimulationTest {
           + " UNION ALL SELECT tbl_name, name, sql, 0, 0, 0, 0 FROM sqlite_schema"
           + " WHERE type = 'index' AND name LIKE 'by%' ORDER BY 1, 2";
 
-  /// The time allowed for nodes to resolve orphaned rows written by other nodes.
-  private static final Duration ORPHAN_RESOLUTION_TIMEOUT = Duration.ofMinutes(2);
-
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.table-seeds", SEEDS));
   }
@@ -46,7 +42,7 @@ class DdlSimulationTest {
   static void run(long seed, BugInjection bug) {
     try (var cluster = new SimCluster(SimConfig.swarm(NODES, seed).withClientDdl(), seed, bug)) {
       cluster.runWorkload(); // also compares the rows
-      ConstraintConflictCheck.await(cluster, NODES, ORPHAN_RESOLUTION_TIMEOUT);
+      ConstraintConflictCheck.applyPendingActions(cluster, NODES);
       List<List<@Nullable String>> first = cluster.query(0, SCHEMA);
       for (int node = 1; node < NODES; node++) {
         assertThat(cluster.query(node, SCHEMA)).isEqualTo(first);

@@ -17,7 +17,6 @@ import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.database.Replica;
 import dev.verdigris.time.HybridClock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -46,8 +45,6 @@ final class FaultyStore extends SqliteStore {
   /// The only column that simulations add with a random default.
   static final String RANDOM_COLUMN = "token";
 
-  private final boolean resolvesOrphansEagerly;
-
   /// The image that survives a power failure.
   private ReplicaConfig.Location synced = new ReplicaConfig.Location.Memory();
 
@@ -59,14 +56,11 @@ final class FaultyStore extends SqliteStore {
   private boolean hasRejected;
   private boolean schemaChanged;
 
-  /// @param resolvesOrphansEagerly whether to resolve orphaned rows after every batch, which races
-  ///     with other nodes resolving the same rows
-  FaultyStore(ActorId actor, ClientDdl clientDdl, boolean resolvesOrphansEagerly) {
+  FaultyStore(ActorId actor, ClientDdl clientDdl) {
     super(
         actor,
         clientDdl,
         clientDdl == ClientDdl.PRECREATED_TABLES ? WITH_PRECREATED_TABLES : WITHOUT_ROWS);
-    this.resolvesOrphansEagerly = resolvesOrphansEagerly;
   }
 
   static FaultyStore of(SimHost host) {
@@ -160,12 +154,7 @@ final class FaultyStore extends SqliteStore {
     LazyAssert.check(
         schemaCommit == null || writesOnlyRandomDefaults(schemaCommit),
         () -> "applying the replicated schema unexpectedly wrote rows");
-    SortedMap<ActorId, ActorVersions> updated = record(result);
-    Commit eager = resolvesOrphansEagerly ? replica().resolveOrphans(Duration.ZERO) : null;
-    if (eager != null) {
-      addOrphanCommit(eager);
-    }
-    return updated;
+    return record(result);
   }
 
   private boolean writesOnlyRandomDefaults(Commit commit) {
@@ -223,12 +212,8 @@ final class FaultyStore extends SqliteStore {
     LazyAssert.check(result.commit() == null, () -> "applying a schema unexpectedly wrote rows");
   }
 
-  @Nullable Commit resolveOrphans(Duration gracePeriod) {
-    Commit commit = replica().resolveOrphans(gracePeriod);
-    if (commit != null) {
-      syncDisk();
-    }
-    return commit;
+  void applyPendingActions() {
+    replica().applyPendingActions().forEach(this::addOrphanCommit);
   }
 
   /// Returns all rows that a client can see.

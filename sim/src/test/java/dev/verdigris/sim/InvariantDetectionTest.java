@@ -104,7 +104,7 @@ class InvariantDetectionTest {
 
   @Test
   void detectsTombstoneThatIsRemovedBeyondTheHorizon() {
-    try (var store = new FaultyStore(UNKNOWN, ClientDdl.NO_INITIAL_TABLES, false)) {
+    try (var store = new FaultyStore(UNKNOWN, ClientDdl.NO_INITIAL_TABLES)) {
       store.open(new HybridClock(() -> 1_800_000_000_000_000_000L));
       store.transact(List.of(Workload.Sql.of("INSERT INTO service (id) VALUES (1)")));
       store.transact(List.of(Workload.Sql.of("DELETE FROM service")));

@@ -68,7 +68,7 @@ class JoinWritesSimulationTest {
                 new RegionLatency(FOUNDERS + random.nextInt(1, 4), seeded.stream("places")),
                 ProtocolConfig.DEFAULT.withRetention(retention),
                 ServiceTimes.MEASURED,
-                (_, actor) -> new FaultyStore(actor, ClientDdl.NO_INITIAL_TABLES, false),
+                (_, actor) -> new FaultyStore(actor, ClientDdl.NO_INITIAL_TABLES),
                 new SimObserver() {},
                 bugs),
             seeded);

@@ -26,10 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster implements AutoCloseable {
   private static final Duration START_SPREAD = Duration.ofSeconds(1);
 
-  /// The interval between scans for orphaned rows. Each node also waits a different multiple of it
-  /// before resolving orphans written by other nodes.
-  private static final Duration ORPHAN_SCAN_INTERVAL = Duration.ofSeconds(5);
-
   /// How long nodes stay partitioned while their clients run DDL.
   private static final Duration PARTITION_DURATION = Duration.ofMillis(500);
 
@@ -79,11 +75,7 @@ public final class SimCluster implements AutoCloseable {
                     latencyModel,
                     nodes,
                     COARSE,
-                    (host, actor) ->
-                        new FaultyStore(
-                            actor,
-                            config.clientDdl(),
-                            config.usesClientDdl() && host == config.nodes() - 1),
+                    (_, actor) -> new FaultyStore(actor, config.clientDdl()),
                     observer,
                     bugInjection),
             seededRandom);
@@ -105,20 +97,6 @@ public final class SimCluster implements AutoCloseable {
           schedule.after(
               SeededRandom.between(Duration.ZERO, START_SPREAD, delays), () -> start(host)));
     }
-    if (config.usesClientDdl()) {
-      schedule.after(ORPHAN_SCAN_INTERVAL, this::resolveOrphans);
-    }
-  }
-
-  private void resolveOrphans() {
-    for (SimHost host : world.hosts) {
-      SimProcess process = host.process();
-      if (process != null) {
-        Duration gracePeriod = ORPHAN_SCAN_INTERVAL.multipliedBy(1 + host.index);
-        process.transact(0, () -> FaultyStore.of(host).resolveOrphans(gracePeriod));
-      }
-    }
-    schedule.after(ORPHAN_SCAN_INTERVAL, this::resolveOrphans);
   }
 
   // A complete run.
@@ -259,6 +237,12 @@ public final class SimCluster implements AutoCloseable {
   void loadSchemaFiles(int host, String... tables) {
     Objects.requireNonNull(world.hosts.get(host).process())
         .transact(0, () -> FaultyStore.of(world.hosts.get(host)).loadSchemaFiles(List.of(tables)));
+  }
+
+  /// Runs `verdigris db apply-actions` on a running node.
+  void applyPendingActions(int host) {
+    Objects.requireNonNull(world.hosts.get(host).process())
+        .repair(FaultyStore.of(world.hosts.get(host))::applyPendingActions);
   }
 
   /// Restarts a node with a database that `sql` has changed without the replication engine. Its rows

@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
     description = "Inspect and maintain a node's database.",
     subcommands = {
       DbAcceptNewCaCommand.class,
+      DbApplyActionsCommand.class,
       DbBlameCommand.class,
       DbCheckCommand.class,
       DbLockCommand.class,

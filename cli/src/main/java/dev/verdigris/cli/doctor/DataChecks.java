@@ -42,7 +42,9 @@ public final class DataChecks {
                     + " value, deleted a referenced row or violated a CHECK constraint",
                 "list them with `verdigris db conflicts`; for a duplicate value, change or delete"
                     + " one of the rows; for a missing row, insert it or update the rows that"
-                    + " reference it; otherwise update the listed columns"))
+                    + " reference it; otherwise update the listed columns. `verdigris db"
+                    + " apply-actions --dry-run` counts the rows that wait for an ON DELETE or ON"
+                    + " CONFLICT action"))
         : List.of();
   }
 

@@ -86,7 +86,7 @@ public final class KeyComparison {
         return new Step.Failed("another node has taken the peer's address");
       }
       lengths = collected.lengths();
-      tables.addAll(local.begin(lengths, task.missing()));
+      tables.addAll(local.begin(lengths, collected.lamportTime(), task.missing()));
       tables.removeIf(table -> lengths.of(table.name()) == 1);
     } else if (request instanceof VerifyRequest.FindAbsent asked
         && response instanceof VerifyResponse.Absent absent) {

@@ -3,6 +3,7 @@ package dev.verdigris.deletion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.verify.InitialLengths;
@@ -19,8 +20,10 @@ public interface LocalRows {
   /// Adopts the peer's initial causal lengths. Local inserts use them once the `missing` versions have
   /// arrived.
   ///
+  /// @param lamportTime see [VerifyResponse.Collected]
   /// @return all tables that have clocks
-  List<TableRef> begin(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing);
+  List<TableRef> begin(
+      InitialLengths lengths, Timestamp lamportTime, SortedMap<ActorId, RangeSet> missing);
 
   /// Reads the next live rows of a table whose causal length is below a limit.
   ///
@@ -36,7 +39,10 @@ public interface LocalRows {
 
   /// Adopts a peer's marks without comparing any key.
   default void adopt(Effect.AdoptHorizon task) {
-    begin(InitialLengths.ofAllTables(task.initialCausalLength()), Collections.emptySortedMap());
+    begin(
+        InitialLengths.ofAllTables(task.initialCausalLength()),
+        Timestamp.ZERO,
+        Collections.emptySortedMap());
     finish(task.horizon());
   }
 

@@ -14,8 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// @param floor writes up to this time may have been replaced although no entry covers them; zero
 ///     if the entries are complete
 /// @param entries the latest replaced write of each other actor
-public record CausalContext(Timestamp floor, List<Entry> entries) {
-  /// Beyond this many actors, the oldest entries give way to the floor.
+/// @param lamportTime the transaction's [Lamport time][#lamportTimeOf] if that is later than its
+///     timestamp, and otherwise zero
+/// @param ignoresForeignKeys whether the transaction ran with foreign keys off
+public record CausalContext(
+    Timestamp floor, List<Entry> entries, Timestamp lamportTime, boolean ignoresForeignKeys) {
+  /// Beyond this many actors, the oldest entries give way to the floor. A context that
+  /// [is annotated][#isAnnotated] has one entry less.
   public static final int ENTRIES_MAX = 16;
 
   public static final CausalContext EMPTY = new CausalContext(Timestamp.ZERO, List.of());
@@ -27,10 +32,46 @@ public record CausalContext(Timestamp floor, List<Entry> entries) {
 
   public CausalContext {
     entries = List.copyOf(entries);
-    if (entries.size() > ENTRIES_MAX) {
+    if (entries.size() + (isAnnotated(lamportTime, ignoresForeignKeys) ? 1 : 0) > ENTRIES_MAX) {
       throw new IllegalArgumentException(
           "a causal context has too many entries: " + entries.size());
     }
+  }
+
+  /// Creates a context that is not annotated.
+  public CausalContext(Timestamp floor, List<Entry> entries) {
+    this(floor, entries, Timestamp.ZERO, false);
+  }
+
+  /// Returns the Lamport time of a transaction: its timestamp, raised if necessary so that it is
+  /// later than the Lamport time of every transaction that its node had applied. Unlike a timestamp,
+  /// it respects causality however wrong the clocks are.
+  public static Timestamp lamportTimeOf(Timestamp timestamp, @Nullable CausalContext context) {
+    return context != null && context.lamportTime.isAfter(timestamp)
+        ? context.lamportTime
+        : timestamp;
+  }
+
+  /// Returns whether `lamportTime` or `ignoresForeignKeys` is set.
+  public boolean isAnnotated() {
+    return isAnnotated(lamportTime, ignoresForeignKeys);
+  }
+
+  private static boolean isAnnotated(Timestamp lamportTime, boolean ignoresForeignKeys) {
+    return ignoresForeignKeys || !lamportTime.equals(Timestamp.ZERO);
+  }
+
+  /// Returns a copy with these values. If it has no room for them, the last entry raises the floor.
+  public CausalContext annotated(Timestamp newLamportTime, boolean withoutForeignKeys) {
+    if (entries.size() < ENTRIES_MAX) {
+      return new CausalContext(floor, entries, newLamportTime, withoutForeignKeys);
+    }
+    Timestamp evicted = entries.getLast().time();
+    return new CausalContext(
+        evicted.isAfter(floor) ? evicted : floor,
+        entries.subList(0, ENTRIES_MAX - 1),
+        newLamportTime,
+        withoutForeignKeys);
   }
 
   /// Shortens an actor ID. A collision affects only which of their writes are listed as discarded.

@@ -60,7 +60,11 @@ public sealed interface Changeset {
 
     @Override
     public long estimatedBytes() {
-      long bytes = FIXED_BYTES + (context == null ? 0 : 16L * context.entries().size());
+      long bytes =
+          FIXED_BYTES
+              + (context == null
+                  ? 0
+                  : 16L * (context.entries().size() + (context.isAnnotated() ? 1 : 0)));
       for (Change change : changes) {
         bytes += change.estimatedBytes();
       }

@@ -3,6 +3,7 @@ package dev.verdigris.verify;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
+import dev.verdigris.model.Timestamp;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -80,7 +81,9 @@ public sealed interface VerifyResponse {
   /// The tables from which a replica may have collected tombstones.
   ///
   /// @param replica its actor
-  record Collected(ActorId replica, InitialLengths lengths) implements VerifyResponse {}
+  /// @param lamportTime no collected deletion has a later one; zero if it is unknown
+  record Collected(ActorId replica, InitialLengths lengths, Timestamp lamportTime)
+      implements VerifyResponse {}
 
   /// @param rows the requested rows for which the replica has no clock, one with a lower causal length,
   ///     or a tombstone that its horizon covers

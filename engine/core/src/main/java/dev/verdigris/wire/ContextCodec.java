@@ -3,13 +3,20 @@ package dev.verdigris.wire;
 import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Timestamp;
-import java.util.List;
+import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes a [CausalContext], as the last field of a changeset or for the version log.
 /// An unknown context takes no bytes.
+///
+/// The annotations are encoded as an entry with version 0, which covers no write. Releases that do
+/// not know them therefore still store and forward them.
 public final class ContextCodec {
   private static final int ENTRY_BYTES_MAX = 24;
+
+  // The tags of the entry with the annotations.
+  private static final int FOREIGN_KEYS_ON = -1;
+  private static final int FOREIGN_KEYS_OFF = -2;
 
   private ContextCodec() {}
 
@@ -35,7 +42,8 @@ public final class ContextCodec {
       return;
     }
     boolean hasFloor = !context.floor().equals(Timestamp.ZERO);
-    out.u8(context.entries().size() << 1 | (hasFloor ? 1 : 0));
+    int entries = context.entries().size() + (context.isAnnotated() ? 1 : 0);
+    out.u8(entries << 1 | (hasFloor ? 1 : 0));
     if (hasFloor) {
       out.fixed64(context.floor().ntp64());
     }
@@ -44,6 +52,11 @@ public final class ContextCodec {
       out.counter(entry.version(), "replaced version");
       out.fixed64(entry.time().ntp64());
     }
+    if (context.isAnnotated()) {
+      out.signed(context.ignoresForeignKeys() ? FOREIGN_KEYS_OFF : FOREIGN_KEYS_ON);
+      out.counter(0, "replaced version");
+      out.fixed64(context.lamportTime().ntp64());
+    }
   }
 
   static @Nullable CausalContext read(WireReader in) throws MalformedMessageException {
@@ -51,22 +64,30 @@ public final class ContextCodec {
       return null;
     }
     int head = in.u8("context");
+    if (head == 0) {
+      return CausalContext.EMPTY;
+    }
     if (head >>> 1 > CausalContext.ENTRIES_MAX) {
       return null; // a later release may use these values
     }
     Timestamp floor = (head & 1) == 0 ? Timestamp.ZERO : new Timestamp(in.fixed64("context floor"));
-    var entries = new CausalContext.Entry[head >>> 1];
-    for (int i = 0; i < entries.length; i++) {
-      long actor = in.signed("actor tag");
-      if (actor != (int) actor) {
-        throw new MalformedMessageException("actor tag", actor);
+    var entries = new ArrayList<CausalContext.Entry>(head >>> 1);
+    Timestamp lamportTime = Timestamp.ZERO;
+    boolean ignoresForeignKeys = false;
+    for (int left = head >>> 1; left > 0; left--) {
+      long tag = in.signed("actor tag");
+      if (tag != (int) tag) {
+        throw new MalformedMessageException("actor tag", tag);
       }
-      entries[i] =
-          new CausalContext.Entry(
-              (int) actor,
-              in.counter("replaced version"),
-              new Timestamp(in.fixed64("replaced time")));
+      long version = in.counter("replaced version");
+      var time = new Timestamp(in.fixed64("replaced time"));
+      if (version > 0) {
+        entries.add(new CausalContext.Entry((int) tag, version, time));
+      } else {
+        lamportTime = time.isAfter(lamportTime) ? time : lamportTime;
+        ignoresForeignKeys |= tag == FOREIGN_KEYS_OFF;
+      }
     }
-    return head == 0 ? CausalContext.EMPTY : new CausalContext(floor, List.of(entries));
+    return new CausalContext(floor, entries, lamportTime, ignoresForeignKeys);
   }
 }

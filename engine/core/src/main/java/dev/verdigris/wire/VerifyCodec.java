@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.verify.KeyRange;
 import dev.verdigris.verify.LiveKey;
 import dev.verdigris.verify.MergedVersions;
@@ -149,10 +150,13 @@ public final class VerifyCodec {
         results.forEach(result -> out.u8(RESULTS.indexOf(result)));
       }
       case VerifyResponse.Accepted() -> out.u8(RECHECK);
-      case VerifyResponse.Collected(var replica, var lengths) -> {
+      case VerifyResponse.Collected(var replica, var lengths, var lamportTime) -> {
         out.u8(COLLECTED);
         SwimCodec.writeActor(out, replica);
         KeyComparisonCodec.writeLengths(out, lengths);
+        if (!lamportTime.equals(Timestamp.ZERO)) {
+          out.fixed64(lamportTime.ntp64());
+        }
       }
       case VerifyResponse.Absent(var rows, var versions, var epochs) -> {
         out.u8(ABSENT);
@@ -281,7 +285,12 @@ public final class VerifyCodec {
       }
       case RECHECK -> new VerifyResponse.Accepted();
       case COLLECTED ->
-          new VerifyResponse.Collected(SwimCodec.readActor(in), KeyComparisonCodec.readLengths(in));
+          new VerifyResponse.Collected(
+              SwimCodec.readActor(in),
+              KeyComparisonCodec.readLengths(in),
+              in.remaining() >= Long.BYTES
+                  ? new Timestamp(in.fixed64("Lamport time"))
+                  : Timestamp.ZERO);
       case ABSENT ->
           new VerifyResponse.Absent(
               KeyComparisonCodec.readRows(in), readVersions(in), EpochCodec.readWithActors(in));

@@ -234,7 +234,8 @@ final class RandomMessages {
     for (int i = random.nextInt(CausalContext.ENTRIES_MAX + 1); i > 0; i -= 1 + random.nextInt(3)) {
       entries.add(new CausalContext.Entry(random.nextInt(), counter(1), timestamp()));
     }
-    return new CausalContext(random.nextBoolean() ? Timestamp.ZERO : timestamp(), entries);
+    var context = new CausalContext(random.nextBoolean() ? Timestamp.ZERO : timestamp(), entries);
+    return random.nextInt(4) > 0 ? context : context.annotated(timestamp(), random.nextBoolean());
   }
 
   /// Generates mostly well-ordered rows, and occasionally sequences that no real writer produces.

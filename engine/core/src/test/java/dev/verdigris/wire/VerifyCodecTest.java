@@ -94,7 +94,8 @@ class VerifyCodecTest {
             "rows-with-dropped-column",
             new VerifyResponse.Rows(versions, 1, List.of(), List.of("b"), 0),
             "collected",
-            new VerifyResponse.Collected(STAMP.site(), InitialLengths.NONE.with("t", 5)),
+            new VerifyResponse.Collected(
+                STAMP.site(), InitialLengths.NONE.with("t", 5), Timestamp.ZERO),
             "absent",
             new VerifyResponse.Absent(
                 List.of(new LiveKey(KEY, 3)), versions, List.of(new Epoch(STAMP.site(), 8, 1, 9))),
@@ -155,6 +156,15 @@ class VerifyCodecTest {
     var rows = new VerifyResponse.Rows(MergedVersions.NONE, 1, List.of(), List.of(""), 0);
     assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(rows)))
         .isEqualTo(new Decoded.Known<>(rows, 0));
+  }
+
+  @Test
+  void lamportTimeOfCollectedDeletionsIsDecoded() throws MalformedMessageException {
+    var collected =
+        new VerifyResponse.Collected(STAMP.site(), InitialLengths.NONE, new Timestamp(-2));
+
+    assertThat(VerifyCodec.decodeResponse(VerifyCodec.encode(collected)))
+        .isEqualTo(new Decoded.Known<>(collected, 0));
   }
 
   @Test

@@ -1,13 +1,14 @@
 package dev.verdigris.crr;
 
+import dev.verdigris.crr.actions.ActionPlanner;
 import dev.verdigris.crr.capture.Capture;
 import dev.verdigris.crr.capture.LastWriteWins;
 import dev.verdigris.crr.capture.ReplacedWrites;
 import dev.verdigris.crr.conflicts.CheckViolations;
-import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.ExpressionFailures;
 import dev.verdigris.crr.conflicts.MergedConstraint;
+import dev.verdigris.crr.conflicts.PendingAction;
 import dev.verdigris.crr.conflicts.RowPlacement;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.discards.DiscardLog;
@@ -33,7 +34,6 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
-import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.RaiseGuards;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -51,12 +51,14 @@ import dev.verdigris.crr.verify.RowRepairs;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.EpochTable;
 import dev.verdigris.crr.versions.FreshChanges;
+import dev.verdigris.crr.versions.LamportClock;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.crr.versions.VersionVectorTables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
@@ -73,7 +75,6 @@ import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.versionvector.VersionVector;
 import dev.verdigris.versionvector.VersionVectorDelta;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -82,7 +83,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles the replication engine on one write connection.
@@ -110,6 +110,7 @@ public final class Engine implements AutoCloseable {
   private final LastWriteWins lastWriteWins;
   private final KeyGenerator keys;
   private final VersionLog log;
+  private final LamportClock lamportClock = new LamportClock();
   private final FreshChanges freshChanges;
   private final VersionVectorTables versionVectorTables;
   private final Merger merger;
@@ -128,8 +129,12 @@ public final class Engine implements AutoCloseable {
   private final ExpressionFailures expressionFailures;
   private final CheckViolations checkViolations;
   private final List<MergedConstraint> constraints;
+  private final ActionPlanner actions;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private @Nullable LocalEpoch localEpoch;
+
+  /// The context of the last local version.
+  private @Nullable CausalContext recordedContext;
 
   /// A client savepoint.
   ///
@@ -166,6 +171,7 @@ public final class Engine implements AutoCloseable {
             sites,
             merger,
             log,
+            lamportClock,
             discardLog,
             new UnknownSchemaRegistry(sql, tables, objects),
             expressionFailures);
@@ -177,6 +183,7 @@ public final class Engine implements AutoCloseable {
     missedDeletions = new MissedDeletionLog(sql, sites, discardLog);
     orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
     constraints = List.of(uniqueness, expressionFailures, orphans, checkViolations);
+    actions = new ActionPlanner(sql, log, conflicts, orphans, uniqueness);
   }
 
   /// Opens the engine and initializes the database if necessary, within the current transaction.
@@ -205,6 +212,7 @@ public final class Engine implements AutoCloseable {
     engine.epochs.create();
     BookkeepingViews.update(connection);
     engine.log.addContextColumn();
+    engine.lamportClock.resume(engine.sql);
     engine.discardLog.create();
     HorizonUpgrade.run(engine.sql, engine.sites);
     engine.tables.refresh();
@@ -289,44 +297,15 @@ public final class Engine implements AutoCloseable {
     return new TableRows(sql, sites, table);
   }
 
-  /// Returns the conflict resolutions that the schema prescribes for locally written rows found
-  /// since the last call.
-  public List<Orphans.PendingAction> takeLocalResolutions() {
-    return withDeletions(orphans.takeLocalActions(), uniqueness.takeLocalLosers());
-  }
-
-  /// Returns the resolutions for all rows whose writer has not resolved them within `timeout`; see
-  /// [Orphans#overdueActions].
-  public List<Orphans.PendingAction> overdueResolutions(Duration timeout) {
-    return withDeletions(orphans.overdueActions(timeout), uniqueness.losersToDelete());
-  }
-
-  /// Returns whether [#overdueResolutions] may find anything. Thread-safe.
-  public boolean mayHaveOverdueResolutions() {
-    return orphans.mayHaveOrphans() || uniqueness.mayHaveLosers();
-  }
-
-  private List<Orphans.PendingAction> withDeletions(
-      List<Orphans.PendingAction> resolutions, List<RowKey> losers) {
-    if (losers.isEmpty()) {
-      return resolutions;
-    }
-    return Stream.concat(
-            resolutions.stream(),
-            losers.stream()
-                .map(
-                    row ->
-                        new Orphans.PendingAction(
-                            new MergeSql(Objects.requireNonNull(tables.find(row.table())))
-                                .deleteRow(false),
-                            row.key(),
-                            conflicts.of(Conflict.Kind.UNIQUE, row).getFirst().other())))
-        .toList();
+  public ActionPlanner actions() {
+    return actions;
   }
 
   /// Runs a resolution in a local transaction, and records the writes that it discards. Foreign key
   /// actions can reach any number of rows, so a trial run finds them while they can still be read.
-  public void resolve(Orphans.PendingAction action, Runnable statement) {
+  ///
+  /// @param version the version of that transaction
+  public void resolve(PendingAction action, DbVersion version, Runnable statement) {
     savepoint(TRIAL);
     TouchedRows touched = capture.touched();
     int first = touched.count();
@@ -344,7 +323,8 @@ public final class Engine implements AutoCloseable {
         release(TRIAL);
       }
     }
-    schemaDiscards.recordResolution(action.winner(), affected, references::isForeignKey, statement);
+    schemaDiscards.recordResolution(
+        action.winner(), version, affected, references::isForeignKey, statement);
   }
 
   /// Returns the generator of primary keys for clients' rows.
@@ -532,7 +512,9 @@ public final class Engine implements AutoCloseable {
     capture.writeClocks();
     TouchedRows touched = capture.touched();
     lastWriteWins.stamp(touched, version.value(), timestamp);
-    log.write(version.value(), timestamp, replaced.context(), touched, capture.overwriting());
+    boolean ignoresForeignKeys = !sql.enforcesForeignKeys() && !references.isEmpty();
+    recordedContext = lamportClock.stamp(timestamp, replaced.context(), ignoresForeignKeys);
+    log.write(version.value(), timestamp, recordedContext, touched, capture.overwriting());
     keys.store();
     return new Seq(touched.count() - 1L);
   }
@@ -541,7 +523,7 @@ public final class Engine implements AutoCloseable {
   ///
   /// @return null if there are more than a few rows, more than one chunk, or no remaining changes
   public Changeset.@Nullable Full readFresh(DbVersion version, Timestamp timestamp) {
-    return freshChanges.read(actor(), version, timestamp, replaced.context(), capture.touched());
+    return freshChanges.read(actor(), version, timestamp, recordedContext, capture.touched());
   }
 
   /// Maintains the constraints after [#record], if the schema may have any. If this
@@ -559,6 +541,7 @@ public final class Engine implements AutoCloseable {
       }
     }
     changed.addAll(conflicts.takeTouched());
+    conflicts.takeCandidates(); // actions follow only merges
     return changed;
   }
 
@@ -683,7 +666,7 @@ public final class Engine implements AutoCloseable {
   /// Discards the state that belonged to a transaction that was rolled back.
   public void onRollback() {
     conflicts.takeTouched();
-    orphans.onRollback();
+    conflicts.takeCandidates();
     sql.takeSkippedTriggers();
     uniqueness.onRollback();
     log.onRollback();
@@ -751,6 +734,14 @@ public final class Engine implements AutoCloseable {
     tables.invalidate();
     refresh();
     sql.connection().clearStatementCache(); // compiled with the old triggers
+  }
+
+  /// Stores a Lamport time that no collected deletion exceeds, so that later writes follow those too.
+  ///
+  /// @param ofPeer the same mark of a peer whose horizon this node adopts, or zero
+  public void markLamportTime(Timestamp ofPeer) {
+    lamportClock.observe(ofPeer);
+    new GcMarks(sql).raiseLamportTime(lamportClock.latest());
   }
 
   /// See [Reaper#remove].

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///     changes
 /// @param hasParked whether any version is parked, from this batch or an earlier one
 /// @param schema the result of applying the cluster schema, or null if the batch did not change it
-/// @param orphanCommit the local version that ran the `ON DELETE` action for locally written rows
-///     whose parent the batch deleted, or null if there is none
+/// @param orphanCommit the local version that ran the constraint actions which the batch has justified,
+///     or null if there is none
 /// @param skippedTriggers the tables whose triggers failed and were skipped for a row, each with an
 ///     error message
 public record RemoteResult(
@@ -77,7 +77,7 @@ public record RemoteResult(
         skippedTriggers);
   }
 
-  /// Returns this result with the commit that resolved orphaned rows, if there is one.
+  /// Returns this result with the commit that ran constraint actions, if there is one.
   public RemoteResult and(@Nullable Commit commit) {
     return commit == null
         ? this

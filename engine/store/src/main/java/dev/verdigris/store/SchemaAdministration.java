@@ -10,6 +10,7 @@ import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Changes and inspects the schema of the replicated tables.
 ///
@@ -46,6 +47,16 @@ public interface SchemaAdministration {
   List<ListedConflict> conflicts(int limit);
 
   long conflictCount();
+
+  /// Runs the `ON DELETE` or `ON CONFLICT` action of every listed conflict that has one, in replicated
+  /// transactions.
+  ///
+  /// @param table the only table whose conflicts count, or null for all
+  /// @param awaitMissingWrites runs between reading some conflicts and acting on them. A node that
+  ///     lacks writes lists valid rows, so this must wait for those writes, or throw
+  /// @throws IllegalArgumentException if there is no such replicated table
+  List<ActionCount> applyPendingActions(
+      @Nullable String table, boolean isDryRun, Runnable awaitMissingWrites);
 
   /// Returns the newest writes that concurrent changes have discarded, with long values truncated.
   List<DiscardedWrite> discardedWrites(int limit, int valueLengthMax);

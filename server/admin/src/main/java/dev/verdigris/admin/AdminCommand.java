@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// of the others is a record here that both writes and reads its JSON form.
 public sealed interface AdminCommand extends AdminRequest
     permits BasicCommand,
+        ApplyActions,
         BlameRow,
         RecoverRows,
         AdminCommand.Reload,
@@ -30,6 +31,7 @@ public sealed interface AdminCommand extends AdminRequest
   static @Nullable AdminCommand fromJson(Object json) {
     return Stream.<@Nullable AdminCommand>of(
             BasicCommand.fromJson(json),
+            ApplyActions.parse(json),
             BlameRow.parse(json),
             RecoverRows.parse(json),
             Reload.parse(json),

@@ -2,6 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler;
+import dev.verdigris.admin.ApplyActions;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.BlameRow;
 import dev.verdigris.admin.RecoverRows;
@@ -26,6 +27,7 @@ final class Operations implements AdminHandler<AdminCommand> {
   private final StatsOperations stats;
   private final LogOperations log;
   private final RowOperations rows;
+  private final ApplyActionsOperation actions;
   private final VersionOperations versions;
   private final LifecycleOperations lifecycle;
 
@@ -41,6 +43,7 @@ final class Operations implements AdminHandler<AdminCommand> {
     this.stats = new StatsOperations(node, store, components);
     this.log = new LogOperations(() -> reloader.config().log().filter());
     this.rows = new RowOperations(store, reloader.config().db().path(), components::nodeNames);
+    this.actions = new ApplyActionsOperation(node);
     this.versions = new VersionOperations(node, store);
     this.lifecycle = new LifecycleOperations(components, Instant.now(), stopRequest);
   }
@@ -60,6 +63,7 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.STATS -> replies.json(stats.all());
       case BasicCommand.DIGEST -> replies.json(stats.digest().toJson());
       case BasicCommand.CONFLICTS -> ConflictReport.reply(store, replies);
+      case ApplyActions request -> actions.run(request, replies);
       case BlameRow request -> rows.blame(request, replies);
       case RecoverRows request -> rows.recover(request, replies);
       case BasicCommand.CONFIG ->

@@ -14,8 +14,10 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ public final class Conflicts {
   private final EngineSql sql;
   private final Tables tables;
   private final List<RowKey> touched = new ArrayList<>();
+  private Set<Conflict> candidates = new LinkedHashSet<>();
 
   public Conflicts(EngineSql sql, Tables tables) {
     this.sql = sql;
@@ -242,21 +245,36 @@ public final class Conflicts {
   /// Returns the next page of conflicts in a stable order.
   ///
   /// @param after the last conflict of the previous page, or null to start
-  /// @param until the latest `since` to include, in milliseconds since the Unix epoch
-  public List<Conflict> next(Kind kind, @Nullable Conflict after, long until, int max) {
-    Statement rows =
-        sql.get(
-            select(
-                    "(table_name, pk, columns) > (?2, ?3, ?4) AND "
-                        + "since <= strftime('%Y-%m-%d %H:%M:%f', ?5, 'unixepoch')")
-                + " LIMIT ?6");
+  public List<Conflict> next(Kind kind, @Nullable Conflict after, int max) {
+    if (!tables.haveConflicts()) {
+      return List.of();
+    }
+    Statement rows = sql.get(select("(table_name, pk, columns) > (?2, ?3, ?4)") + " LIMIT ?5");
     rows.bindText(1, kind.text())
         .bindText(2, after == null ? "" : after.row().table())
         .bindBlob(3, after == null ? new byte[0] : after.row().key().bytes())
         .bindText(4, after == null ? "" : after.columns())
-        .bindDouble(5, until / 1_000.0)
-        .bindLong(6, max);
+        .bindLong(5, max);
     return read(kind, rows);
+  }
+
+  public boolean isListed(Conflict conflict) {
+    return of(conflict.kind(), conflict.row()).contains(conflict);
+  }
+
+  /// Notes a conflict that the current transaction has affected, and whose constraint has an action.
+  public void addCandidate(Conflict conflict) {
+    candidates.add(conflict);
+  }
+
+  /// Returns the candidates since the last call. Some may no longer be listed.
+  public Set<Conflict> takeCandidates() {
+    if (candidates.isEmpty()) {
+      return Set.of();
+    }
+    Set<Conflict> taken = candidates;
+    candidates = new LinkedHashSet<>();
+    return taken;
   }
 
   private static String select(String condition) {

@@ -2,7 +2,9 @@ package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.conflicts.UniqueRows.Claim;
+import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
+import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
@@ -40,16 +42,12 @@ import org.jspecify.annotations.Nullable;
 /// Hidden rows take no part here. If an expression fails on a value that a row must show, the
 /// conflict is left [undecided][#isUndecided] for [HiddenContenders].
 public final class Uniqueness implements MergedConstraint {
-  /// The maximum number of losing rows that one transaction deletes.
-  private static final int DELETIONS_MAX = 1_000;
-
   private final EngineSql sql;
   private final Tables tables;
   private final Sites sites;
   private final Conflicts conflicts;
   private final Map<String, UniqueRows> rowsByTable = new HashMap<>();
   private final List<RowKey> changed = new ArrayList<>();
-  private final List<RowKey> localLosers = new ArrayList<>();
 
   /// The IDs of the tables in which a losing row may not have its first placeholder, so that a
   /// change to any row may free a better one. Null until it is first needed.
@@ -57,8 +55,6 @@ public final class Uniqueness implements MergedConstraint {
 
   /// The tables that were removed from [#crowded], which a rollback may undo.
   private final Set<Integer> formerlyCrowded = new HashSet<>();
-
-  private volatile boolean mayHaveLosers = true; // unknown at startup
 
   public Uniqueness(EngineSql sql, Tables tables, Sites sites, Conflicts conflicts) {
     this.sql = sql;
@@ -432,7 +428,7 @@ public final class Uniqueness implements MergedConstraint {
     boolean isPlaceholder = rows.hasPlaceholder(unique, owner.row());
     if (!isPlaceholder && !claim.winsOver(owner, unique)) {
       put(conflict.row(), conflict.columns(), other, claim);
-      scheduleDeletion(conflict.row(), unique, claim);
+      addCandidate(unique, conflict.row(), other);
       return;
     }
     if (!rows.setPlaceholder(unique, owner, isPlaceholder ? nextAttempt(rows, unique, owner) : 0)) {
@@ -444,10 +440,11 @@ public final class Uniqueness implements MergedConstraint {
       for (Conflict waiting : conflicts.conflictingWith(Kind.UNIQUE, other)) {
         if (waiting.columns().equals(conflict.columns())) {
           conflicts.redirect(waiting, conflict.row());
+          addCandidate(unique, waiting.row(), conflict.row());
         }
       }
       put(other, conflict.columns(), conflict.row(), owner);
-      scheduleDeletion(other, unique, owner);
+      addCandidate(unique, other, conflict.row());
     }
     restoreValue(rows, unique, claim, conflict);
   }
@@ -462,65 +459,38 @@ public final class Uniqueness implements MergedConstraint {
     return 1;
   }
 
-  /// Schedules a losing row for deletion if the schema requires it.
-  private void scheduleDeletion(RowKey row, UniqueKey unique, Claim claim) {
+  private void addCandidate(UniqueKey unique, RowKey loser, RowKey winner) {
     if (unique.resolution() != Resolution.LIST) {
-      mayHaveLosers = true;
-      if (claim.writer().equals(sites.actor(Sites.OWN))) {
-        localLosers.add(row);
-      }
+      conflicts.addCandidate(
+          new Conflict(Kind.UNIQUE, loser, Conflicts.columns(unique.columns()), winner));
     }
   }
 
-  /// Returns the locally written losing rows to delete that were found since the last call.
-  public List<RowKey> takeLocalLosers() {
-    if (localLosers.isEmpty()) {
-      return List.of();
+  /// Returns the deletion of a listed row, or null if its constraint has no `ON CONFLICT` action.
+  public @Nullable PendingAction actionFor(Conflict conflict) {
+    UniqueRows rows = rows(conflict.row().table());
+    UniqueKey unique = rows == null ? null : rows.uniques().get(conflict.columns());
+    if (unique == null
+        || unique.resolution() == Resolution.LIST
+        || conflict.other().equals(conflict.row())) {
+      return null;
     }
-    List<RowKey> found = localLosers.stream().filter(this::mustDelete).distinct().toList();
-    localLosers.clear();
-    return found;
-  }
-
-  /// Returns all losing rows to delete, up to a limit.
-  public List<RowKey> losersToDelete() {
-    List<RowKey> found =
-        !mayHaveLosers || conflicts.isEmpty()
-            ? List.of()
-            : conflicts.all(Kind.UNIQUE).stream()
-                .map(Conflict::row)
-                .distinct()
-                .filter(this::mustDelete)
-                .limit(DELETIONS_MAX)
-                .toList();
-    mayHaveLosers = !found.isEmpty();
-    return found;
-  }
-
-  /// Returns whether [#losersToDelete] may find anything. Thread-safe.
-  public boolean mayHaveLosers() {
-    return mayHaveLosers;
+    ReplicatedTable table = Objects.requireNonNull(tables.find(conflict.row().table()));
+    return new PendingAction(
+        conflict,
+        unique.resolution() == Resolution.FIRST ? "ON CONFLICT IGNORE" : "ON CONFLICT REPLACE",
+        new MergeSql(table).deleteRow(false),
+        conflict.other(),
+        ClockRow.writesOf(sql, table, conflict.row().key(), unique.columns()),
+        ClockRow.writesOf(sql, table, conflict.other().key(), unique.columns()));
   }
 
   /// Discards the findings of a transaction that was rolled back.
   public void onRollback() {
-    localLosers.clear();
+
     if (crowded != null) {
       crowded.addAll(formerlyCrowded);
     }
-  }
-
-  private boolean mustDelete(RowKey row) {
-    UniqueRows rows = rows(row.table());
-    return rows != null
-        && conflicts.of(Kind.UNIQUE, row).stream()
-            .anyMatch(
-                conflict -> {
-                  UniqueKey unique = rows.uniques().get(conflict.columns());
-                  return unique != null
-                      && unique.resolution() != Resolution.LIST
-                      && !conflict.other().equals(row);
-                });
   }
 
   private void restoreValue(UniqueRows rows, UniqueKey unique, Claim claim, Conflict conflict) {

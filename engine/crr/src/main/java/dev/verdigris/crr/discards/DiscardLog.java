@@ -137,7 +137,11 @@ public final class DiscardLog {
   }
 
   private long nowMillis() {
-    return Objects.requireNonNull(clock).wallTime().unixMillis();
+    return wallTime().unixMillis();
+  }
+
+  Timestamp wallTime() {
+    return Objects.requireNonNull(clock).wallTime();
   }
 
   /// Makes the current transaction apply the limits, even if it adds nothing.

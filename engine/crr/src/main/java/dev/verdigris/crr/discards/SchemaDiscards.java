@@ -12,6 +12,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.DiscardedWrite.Cause;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.crr.versions.VersionLog;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
@@ -60,16 +61,22 @@ public final class SchemaDiscards {
   /// that it changes.
   ///
   /// @param winner the deleted parent, or the row that keeps a unique value
+  /// @param version the local version that runs it, which is recorded as the winner if that is null
   /// @param affected all rows that the resolution will modify
   /// @param isForeignKey tests a table and a column
   public void recordResolution(
-      RowKey winner,
+      @Nullable RowKey winner,
+      DbVersion version,
       Collection<RowKey> affected,
       BiPredicate<String, String> isForeignKey,
       Runnable resolution) {
-    Row winning = read(winner);
+    Row winning = winner == null ? null : read(winner);
     Cause cause = winning != null && winning.clock().isAlive() ? Cause.UNIQUE : Cause.CASCADE;
-    DiscardDetector detector = detectorFor(winner);
+    DiscardDetector detector =
+        winner != null
+            ? detectorFor(winner)
+            : new DiscardDetector(
+                sql, sites, log, Sites.OWN, version.value(), log.wallTime(), null);
     List<Row> rows =
         affected.stream()
             .flatMap(key -> Stream.ofNullable(read(key)))

@@ -2,6 +2,7 @@ package dev.verdigris.crr.merge;
 
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.crr.tables.SiteVersion;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.model.PackedKey;
@@ -24,12 +25,11 @@ public final class MergedRows {
 
   private static final int ROW_OVERHEAD_BYTES = 64;
 
-  private record LoggedVersion(long site, long version) {}
-
   private final VersionLog log;
   private final Tables tables;
   private final List<RowKey> buffered = new ArrayList<>();
-  private final List<LoggedVersion> logged = new ArrayList<>();
+  private final List<SiteVersion> logged = new ArrayList<>();
+  private final List<SiteVersion> versions = new ArrayList<>();
   private final Set<String> tableNames = new HashSet<>();
   private long bufferedBytes;
   private long count;
@@ -56,12 +56,13 @@ public final class MergedRows {
 
   /// Accepts the current version, which has been merged and written to the log.
   void keepVersion(long site, long version) {
+    versions.add(new SiteVersion(site, version));
     count += versionCount;
     if (fitsInMemory()) {
       bufferedBytes += versionBytes;
       bufferedBefore = buffered.size();
     } else {
-      logged.add(new LoggedVersion(site, version));
+      logged.add(versions.getLast());
     }
     dropVersion();
   }
@@ -89,6 +90,11 @@ public final class MergedRows {
     count += rows.size();
   }
 
+  /// Returns the versions that were merged.
+  public List<SiteVersion> versions() {
+    return versions;
+  }
+
   public long count() {
     return count;
   }
@@ -103,7 +109,7 @@ public final class MergedRows {
   /// statement is open while the visitor runs.
   public void forEachPage(Consumer<List<RowKey>> visitor) {
     visitor.accept(buffered);
-    for (LoggedVersion version : logged) {
+    for (SiteVersion version : logged) {
       Seq from = Seq.ZERO;
       while (from != null) {
         var page = new Page();

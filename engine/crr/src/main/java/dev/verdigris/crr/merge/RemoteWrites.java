@@ -11,8 +11,10 @@ import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.crr.versions.ChunkBuffer;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.CompleteVersion;
+import dev.verdigris.crr.versions.LamportClock;
 import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.CausalContext;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -37,6 +39,7 @@ public final class RemoteWrites {
   private final Sites sites;
   private final Merger merger;
   private final VersionLog log;
+  private final LamportClock lamportClock;
   private final DiscardLog discardLog;
   private final ChunkBuffer buffer;
   private final UnknownSchemaRegistry unknownSchema;
@@ -48,6 +51,7 @@ public final class RemoteWrites {
       Sites sites,
       Merger merger,
       VersionLog log,
+      LamportClock lamportClock,
       DiscardLog discardLog,
       UnknownSchemaRegistry unknownSchema,
       ExpressionFailures expressionFailures) {
@@ -57,6 +61,7 @@ public final class RemoteWrites {
     this.sites = sites;
     this.merger = merger;
     this.log = log;
+    this.lamportClock = lamportClock;
     this.discardLog = discardLog;
     this.buffer = new ChunkBuffer(sql);
     this.unknownSchema = unknownSchema;
@@ -209,6 +214,7 @@ public final class RemoteWrites {
   }
 
   private void write(long site, CompleteVersion version, MergedRows touched) {
+    lamportClock.observe(CausalContext.lamportTimeOf(version.timestamp(), version.context()));
     VersionLog.RemoteVersion entries = log.beginRemote(site, version);
     var discards =
         new DiscardDetector(

@@ -4,12 +4,13 @@ import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.MergedConstraint;
+import dev.verdigris.crr.conflicts.PendingAction;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.RowKey;
-import dev.verdigris.crr.tables.Sites;
+import dev.verdigris.crr.tables.SiteVersion;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.types.SqlValues;
@@ -17,10 +18,8 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,27 +27,23 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks rows whose foreign key parent is missing. SQLite prevents clients from writing such rows,
-/// so they arise only from merges, in two ways:
+/// Tracks rows whose foreign key parent is missing. Unless a client turns foreign keys off, such rows
+/// arise only from merges, in three ways:
 ///
 /// 1. A node deletes the parent before it knows of the child.
 /// 2. The child arrives before its parent.
+/// 3. The parent's deletion arrives before the write that moved or deleted the child.
 ///
 /// A row is listed as a conflict exactly while it is an orphan, so the list depends only on the
-/// data and is the same on converged nodes. In the first case the schema may specify a
-/// [Reference.Action]. It runs as an ordinary replicated transaction: immediately on the node that
-/// wrote the foreign key or, if that node is offline, later on [any other][#overdueActions]. The
-/// action is idempotent, so it does not matter which node runs it or how often.
-///
-/// A tombstone does not record a [declared key][ParentKey#isDeclared]. The action for the child of
-/// such a key therefore runs only on the node that wrote it, when that node merges the deletion.
+/// data and is the same on converged nodes. Only the first case calls for the [Reference.Action],
+/// and the package `actions` tells it from the others.
 public final class Orphans implements MergedConstraint {
   /// The number of keys of a local transaction that are held in memory while searching for their
   /// children.
   private static final int BATCH_ROWS = 50_000;
 
-  /// The number of listed orphans examined per call of [#overdueActions].
-  private static final int PAGE_SIZE = 1_000;
+  /// The number of released declared keys that are remembered. An orphan of an older one stays listed.
+  private static final int FORMER_PARENTS_MAX = 10_000;
 
   private final EngineSql sql;
   private final Tables tables;
@@ -56,16 +51,15 @@ public final class Orphans implements MergedConstraint {
   private final Conflicts conflicts;
   private final Uniqueness uniqueness;
   private @Nullable HybridClock clock;
-  private final List<Conflict> found = new ArrayList<>();
+
   private final ReleasedKeys releasedKeys;
 
-  /// For the entries of `found` that lost a declared key, the hidden key of the row that had it.
-  private final Map<Conflict, PackedKey> formerParents = new HashMap<>();
-
-  private @Nullable Conflict cursor;
+  /// The hidden key of the row that last had each [declared key][ParentKey#isDeclared], which a
+  /// tombstone does not record. Oldest first.
+  private final LinkedHashMap<RowKey, PackedKey> formerParents = new LinkedHashMap<>();
 
   /// False only if there are certainly no orphans.
-  private volatile boolean mayHaveOrphans = true;
+  private boolean mayHaveOrphans = true;
 
   public Orphans(
       EngineSql sql,
@@ -80,13 +74,6 @@ public final class Orphans implements MergedConstraint {
     this.uniqueness = uniqueness;
     this.releasedKeys = new ReleasedKeys(sql, references);
   }
-
-  /// An action that the schema prescribes for a conflicting row.
-  ///
-  /// @param statement the SQL that performs it, with the key as parameters. For an orphan, it does
-  ///     nothing if the parent exists by then
-  /// @param winner the deleted parent, or the row that keeps a unique value
-  public record PendingAction(String statement, PackedKey key, RowKey winner) {}
 
   /// Sets the clock that timestamps new conflicts.
   public void begin(HybridClock hybridClock) {
@@ -115,6 +102,10 @@ public final class Orphans implements MergedConstraint {
       List<RowKey> rows = touched.asRowKeys(tables);
       for (int from = 0; from < rows.size(); from += BATCH_ROWS) {
         check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
+      }
+    } else {
+      for (Reference reference : references.toDeclaredKeys()) {
+        releasedKeys.forEachPage(reference, released -> rememberParents(reference, released));
       }
     }
     releasedKeys.clear();
@@ -151,10 +142,18 @@ public final class Orphans implements MergedConstraint {
 
   /// @param released the hidden key of the row that has given up each declared key
   private void checkChildren(Reference reference, Map<PackedKey, PackedKey> released) {
-    int first = found.size();
+    rememberParents(reference, released);
     children(reference, List.copyOf(released.keySet())).forEach(child -> check(reference, child));
-    for (Conflict orphan : found.subList(first, found.size())) {
-      formerParents.compute(orphan, (_, _) -> released.get(orphan.other().key()));
+  }
+
+  private void rememberParents(Reference reference, Map<PackedKey, PackedKey> released) {
+    if (reference.onDelete() != Reference.Action.KEEP) {
+      released.forEach(
+          (declared, hidden) ->
+              formerParents.putLast(new RowKey(reference.parent().name(), declared), hidden));
+      while (formerParents.size() > FORMER_PARENTS_MAX) {
+        formerParents.pollFirstEntry();
+      }
     }
   }
 
@@ -230,12 +229,9 @@ public final class Orphans implements MergedConstraint {
       mayHaveOrphans = true;
       conflicts.put(current, missing, Objects.requireNonNull(clock).wallTime());
     }
-    found.add(current);
-  }
-
-  /// Returns whether [#overdueActions] may find anything. Thread-safe.
-  public boolean mayHaveOrphans() {
-    return mayHaveOrphans;
+    if (reference.onDelete() != Reference.Action.KEEP) {
+      conflicts.addCandidate(current);
+    }
   }
 
   /// Rechecks the rows after a schema change.
@@ -274,82 +270,36 @@ public final class Orphans implements MergedConstraint {
     orphans.forEach((child, missing) -> updateConflict(reference, child, missing));
   }
 
-  /// Returns the actions to run immediately: those for orphans found since the last call whose
-  /// foreign key this node wrote.
-  public List<PendingAction> takeLocalActions() {
-    if (found.isEmpty()) {
-      return List.of();
+  /// Returns the `ON DELETE` action for a listed orphan, or null if its foreign key has none, or its
+  /// parent is merely hidden or has another declared key.
+  public @Nullable PendingAction actionFor(Conflict orphan) {
+    Reference reference = reference(orphan);
+    if (reference == null || reference.onDelete() == Reference.Action.KEEP) {
+      return null;
     }
-    List<Conflict> latest = List.copyOf(found);
-    found.clear();
-    List<PendingAction> actions = actionsFor(latest, true);
-    formerParents.clear();
-    return actions;
-  }
-
-  /// Returns the actions for orphans that have been listed for at least `timeout`. Each call
-  /// continues where the previous one stopped.
-  public List<PendingAction> overdueActions(Duration timeout) {
-    mayHaveOrphans = !references.isEmpty() && isAnyListed();
-    if (!mayHaveOrphans) {
-      return List.of();
+    String clause = "ON DELETE " + reference.onDelete().keywords();
+    String statement = references.actionSql(reference);
+    // A merge may have added absent columns since the foreign key was read.
+    ReplicatedTable childTable = tables.byId(reference.child().id());
+    ReplicatedTable parentTable = tables.byId(reference.parent().id());
+    List<SiteVersion> childWrites =
+        ClockRow.writesOf(sql, childTable, orphan.row().key(), reference.columns());
+    PackedKey key =
+        reference.parentKey().isDeclared()
+            ? formerParents.get(orphan.other())
+            : orphan.other().key();
+    ClockRow parent = key == null ? null : ClockRow.find(sql, parentTable, key);
+    if (key == null || parent == null) {
+      return new PendingAction(orphan, clause, statement, null, childWrites, null);
     }
-    long until = Objects.requireNonNull(clock).wallTime().unixMillis() - timeout.toMillis();
-    List<Conflict> next = conflicts.next(Kind.REFERENCE, cursor, until, PAGE_SIZE);
-    cursor = next.size() < PAGE_SIZE ? null : next.getLast();
-    return actionsFor(next, false);
-  }
-
-  /// Discards the findings of a transaction that was rolled back.
-  public void onRollback() {
-    found.clear();
-    formerParents.clear();
-    mayHaveOrphans = true;
-  }
-
-  private List<PendingAction> actionsFor(List<Conflict> orphans, boolean localOnly) {
-    var actions = new ArrayList<PendingAction>();
-    for (Conflict orphan : orphans) {
-      Reference reference = reference(orphan);
-      if (reference != null
-          && reference.onDelete() != Reference.Action.KEEP
-          && isParentDeleted(reference, orphan)
-          && (!localOnly || isWrittenLocally(reference, orphan.row().key()))) {
-        actions.add(
-            new PendingAction(
-                reference.actionSql(
-                    references.defaults(reference.child().name(), reference.columns())),
-                orphan.row().key(),
-                new RowKey(
-                    reference.parent().name(),
-                    Objects.requireNonNull(parentKey(reference, orphan)))));
-      }
-    }
-    return actions;
-  }
-
-  /// Returns whether the parent has a tombstone. Otherwise it may not have arrived yet.
-  private boolean isParentDeleted(Reference reference, Conflict orphan) {
-    PackedKey key = parentKey(reference, orphan);
-    ClockRow clockRow = key == null ? null : ClockRow.find(sql, reference.parent(), key);
-    return clockRow != null && !clockRow.isAlive();
-  }
-
-  private @Nullable PackedKey parentKey(Reference reference, Conflict orphan) {
-    return reference.parentKey().isDeclared() ? formerParents.get(orphan) : orphan.other().key();
-  }
-
-  private boolean isWrittenLocally(Reference reference, PackedKey key) {
-    ClockRow row = ClockRow.find(sql, reference.child(), key);
-    return row != null
-        && reference.columns().stream()
-            .anyMatch(
-                name -> {
-                  int column = reference.child().columns().indexOf(name);
-                  return (column >= 0 && row.cells().isPresent(column)
-                          ? row.cells().site(column)
-                          : row.site())
-                      == Sites.OWN;
-                });
+    return parent.isAlive()
+        ? null
+        : new PendingAction(
+            orphan,
+            clause,
+            statement,
+            new RowKey(reference.parent().name(), key),
+            childWrites,
+            List.of(new SiteVersion(parent.site(), parent.version())));
   }
 }

@@ -63,6 +63,15 @@ record Reference(
     SET_NULL,
     SET_DEFAULT;
 
+    String keywords() {
+      return switch (this) {
+        case KEEP -> "NO ACTION";
+        case DELETE -> "CASCADE";
+        case SET_NULL -> "SET NULL";
+        case SET_DEFAULT -> "SET DEFAULT";
+      };
+    }
+
     /// Parses an action as reported by `pragma foreign_key_list`.
     static Action of(String action) {
       return switch (action) {

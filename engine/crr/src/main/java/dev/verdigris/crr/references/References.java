@@ -9,6 +9,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.types.SqlValues;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ public final class References {
 
   private final EngineSql sql;
   private final Tables tables;
+  private final IdentityHashMap<Reference, String> actionStatements = new IdentityHashMap<>();
   private @Nullable Cache cache;
 
   /// The cached foreign keys.
@@ -49,6 +51,7 @@ public final class References {
   /// Clears the cache after a schema change.
   public void invalidate() {
     cache = null;
+    actionStatements.clear();
   }
 
   /// Returns whether there are no foreign keys between replicated tables.
@@ -93,6 +96,13 @@ public final class References {
     return cache().referrers().stream()
         .filter(referrer -> referrer.parent().name().equals(parent.name()))
         .toList();
+  }
+
+  /// See [Reference#actionSql].
+  String actionSql(Reference reference) {
+    return actionStatements.computeIfAbsent(
+        reference,
+        _ -> reference.actionSql(defaults(reference.child().name(), reference.columns())));
   }
 
   /// Returns the default values of the columns, as SQL.

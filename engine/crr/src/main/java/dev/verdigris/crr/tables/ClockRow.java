@@ -2,6 +2,8 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A decoded row of a clock table. The object is mutable and reused for successive rows.
@@ -38,6 +40,30 @@ public final class ClockRow {
     return clock.load(table, KeyBinder.bind(sql.get(new TableSql(table).selectClock()), key))
         ? clock
         : null;
+  }
+
+  /// Returns the transactions that wrote some columns of a row. Key columns count as written by
+  /// the insert.
+  ///
+  /// @return null if a cell has no clock. The row then shows a default that no client has written
+  public static @Nullable List<SiteVersion> writesOf(
+      EngineSql sql, ReplicatedTable table, PackedKey key, List<String> columns) {
+    ClockRow clock = find(sql, table, key);
+    if (clock == null) {
+      return null;
+    }
+    var writes = new ArrayList<SiteVersion>();
+    for (String name : columns) {
+      int column = table.columns().indexOf(name);
+      if (column < 0) {
+        writes.add(new SiteVersion(clock.site, clock.version));
+      } else if (clock.cells.isPresent(column)) {
+        writes.add(new SiteVersion(clock.cells.site(column), clock.cells.version(column)));
+      } else {
+        return null;
+      }
+    }
+    return writes;
   }
 
   public void read(ReplicatedTable table, Statement row, int first) {

@@ -1,6 +1,7 @@
 package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.sqlite.Rows;
 import dev.verdigris.verify.InitialLengths;
@@ -20,6 +21,8 @@ public final class GcMarks {
 
   /// Followed by an actor ID.
   private static final String HORIZON = "horizon:";
+
+  private static final String LAMPORT_TIME = "collected lamport time";
 
   private static final String COMPARING = "comparing keys";
 
@@ -101,6 +104,20 @@ public final class GcMarks {
   /// See [GcHorizon#versionOf].
   public long horizonOf(ActorId actor) {
     return sql.state(HORIZON + actor).firstOr(0L, row -> row.columnLong(0));
+  }
+
+  /// Returns a Lamport time that no collected deletion exceeds.
+  public Timestamp lamportTime() {
+    return sql.state(LAMPORT_TIME).firstOr(Timestamp.ZERO, row -> new Timestamp(row.columnLong(0)));
+  }
+
+  public void raiseLamportTime(Timestamp time) {
+    if (time.isAfter(lamportTime())) { // SQL would compare it as a signed number
+      sql.get("REPLACE INTO __vg_state VALUES (?1, ?2)")
+          .bindText(1, LAMPORT_TIME)
+          .bindLong(2, time.ntp64())
+          .run();
+    }
   }
 
   /// Returns whether a comparison of keys may have removed rows without having raised the horizon.

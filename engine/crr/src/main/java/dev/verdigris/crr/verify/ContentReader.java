@@ -66,7 +66,9 @@ public final class ContentReader {
               case VerifyRequest.Fetch fetch -> fetch(fetch);
               case VerifyRequest.ListCollected() ->
                   new VerifyResponse.Collected(
-                      sites.actor(Sites.OWN), new GcMarks(sql).knownLengths());
+                      sites.actor(Sites.OWN),
+                      new GcMarks(sql).knownLengths(),
+                      new GcMarks(sql).lamportTime());
               case VerifyRequest.FindAbsent find ->
                   new KeyReader(sql, tables, sites).findAbsent(find);
               case VerifyRequest.Repair _, VerifyRequest.Recheck _ ->

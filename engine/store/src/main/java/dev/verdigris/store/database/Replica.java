@@ -16,6 +16,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -37,6 +38,7 @@ import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.connection.Connections;
+import dev.verdigris.store.replica.PendingActionScan;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.verify.InitialLengths;
@@ -44,7 +46,7 @@ import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -142,13 +144,16 @@ public final class Replica implements AutoCloseable {
     return core.transactions().epochs();
   }
 
-  /// Runs the `ON DELETE` action for rows whose parent was deleted concurrently, if the node that
-  /// wrote them has not done so within `gracePeriod`. Call this periodically; each call continues
-  /// where the previous one stopped.
+  /// Runs the actions of all listed conflicts; see [dev.verdigris.store.SchemaAdministration#applyPendingActions].
   ///
-  /// @return null if nothing was written
-  public @Nullable Commit resolveOrphans(Duration gracePeriod) {
-    return core.orphans().resolveOverdue(gracePeriod);
+  /// @return the resulting local versions
+  public List<Commit> applyPendingActions() {
+    var commits = new ArrayList<Commit>();
+    PendingActionScan scan = core.actions().scanPending(null);
+    while (scan.readPage()) {
+      Optional.ofNullable(scan.applyPage(false)).ifPresent(commits::add);
+    }
+    return commits;
   }
 
   /// Like [#applySchema(List, Permission)], but allows only additive changes.
@@ -191,7 +196,7 @@ public final class Replica implements AutoCloseable {
   /// Performs a request other than [VerifyRequest.Recheck]. A repair that the database rejects is
   /// reported in the response.
   ///
-  /// @param onCommit receives the local versions that resolve constraint violations after a repair
+  /// @param onCommit receives the local versions that a repair of the schema causes
   public VerifyResponse verify(VerifyRequest request, Consumer<Commit> onCommit) {
     if (!(request instanceof VerifyRequest.Repair repair)) {
       return content.read(request);
@@ -199,7 +204,8 @@ public final class Replica implements AutoCloseable {
     return core.repairer()
         .repair(
             repair,
-            result -> Optional.ofNullable(result.orphanCommit()).ifPresent(onCommit),
+            result ->
+                Optional.ofNullable(result.schema()).map(SchemaResult::commit).ifPresent(onCommit),
             _ -> {});
   }
 
@@ -233,8 +239,9 @@ public final class Replica implements AutoCloseable {
   public LocalRows localRows(Consumer<RemoteResult> onCommitted) {
     return new LocalRows() {
       @Override
-      public List<TableRef> begin(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
-        return core.tombstones().beginComparison(lengths, missing);
+      public List<TableRef> begin(
+          InitialLengths lengths, Timestamp lamportTime, SortedMap<ActorId, RangeSet> missing) {
+        return core.tombstones().beginComparison(lengths, lamportTime, missing);
       }
 
       @Override

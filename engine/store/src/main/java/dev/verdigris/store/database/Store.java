@@ -26,6 +26,7 @@ import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ActionCount;
 import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.ClientReader;
 import dev.verdigris.store.ClientSql;
@@ -58,7 +59,6 @@ import dev.verdigris.store.maintenance.Checkpointer;
 import dev.verdigris.store.maintenance.LogPruningTask;
 import dev.verdigris.store.maintenance.MaintenanceThread;
 import dev.verdigris.store.maintenance.OnlineVacuum;
-import dev.verdigris.store.maintenance.OrphanResolver;
 import dev.verdigris.store.maintenance.TombstoneGcTask;
 import dev.verdigris.store.maintenance.WalPolicy;
 import dev.verdigris.store.reader.ReadService;
@@ -151,14 +151,8 @@ public final class Store
         new TombstoneGcTask(
             config.reaper(), file, writer, pruning::requestSweep, listener::horizonRaised);
     this.maintenance =
-        new MaintenanceThread(
-            file,
-            checkpointer,
-            pruning,
-            tombstoneGc,
-            new OrphanResolver(actor, replica.orphans()::mayHaveOrphans, writer, commits::publish),
-            writer,
-            disk);
+        new MaintenanceThread(file, checkpointer, pruning, tombstoneGc, writer, disk);
+
     transactions.includeChangesInCommits(listener::wantsChanges);
     replica.storage().disableAutoCheckpoints(maintenance::afterCommit, wal.restartBytes());
     this.writer.start();
@@ -481,6 +475,12 @@ public final class Store
   @Override
   public List<ListedConflict> conflicts(int limit) {
     return reads.readInternal(reader -> ConflictTable.read(reader.sql(), limit));
+  }
+
+  @Override
+  public List<ActionCount> applyPendingActions(
+      @Nullable String table, boolean isDryRun, Runnable awaitMissingWrites) {
+    return clusterWrites.applyPendingActions(table, isDryRun, awaitMissingWrites);
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.verdigris.deletion.LocalRows;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.reader.ReadService;
@@ -28,9 +29,11 @@ final class StoreRows implements LocalRows {
   }
 
   @Override
-  public List<TableRef> begin(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
+  public List<TableRef> begin(
+      InitialLengths lengths, Timestamp lamportTime, SortedMap<ActorId, RangeSet> missing) {
     return writer.callLocal(
-        Deadline.NONE, replica -> replica.tombstones().beginComparison(lengths, missing));
+        Deadline.NONE,
+        replica -> replica.tombstones().beginComparison(lengths, lamportTime, missing));
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// The background thread of a store. It runs checkpoints, prunes the version log, removes
-/// tombstones, resolves orphaned rows, and probes whether a failed disk accepts writes again.
+/// tombstones, and probes whether a failed disk accepts writes again.
 public final class MaintenanceThread implements AutoCloseable {
 
   /// The interval between two passes when nothing triggers one earlier.
@@ -37,7 +37,6 @@ public final class MaintenanceThread implements AutoCloseable {
   private final LogPruningTask pruning;
   private final TombstoneGcTask tombstoneGc;
   private final SweepScheduler sweeps;
-  private final OrphanResolver orphanResolver;
   private final Writer writer;
   private final DiskMonitor disk;
   private final Thread thread;
@@ -50,7 +49,6 @@ public final class MaintenanceThread implements AutoCloseable {
       Checkpointer checkpointer,
       LogPruningTask pruning,
       TombstoneGcTask tombstoneGc,
-      OrphanResolver orphanResolver,
       Writer writer,
       DiskMonitor disk) {
     this.file = file.toFile();
@@ -58,7 +56,6 @@ public final class MaintenanceThread implements AutoCloseable {
     this.pruning = pruning;
     this.tombstoneGc = tombstoneGc;
     this.sweeps = new SweepScheduler(List.of(pruning::step, tombstoneGc::step), System::nanoTime);
-    this.orphanResolver = orphanResolver;
     this.writer = writer;
     this.disk = disk;
     this.thread = Thread.ofPlatform().name("maintenance").unstarted(this::loop);
@@ -110,7 +107,6 @@ public final class MaintenanceThread implements AutoCloseable {
       if (disk.areCommitsFailing()) {
         return TICK_NANOS;
       }
-      orphanResolver.step();
       expireDiscardedWritesIfDue();
       return sweeps.step(TICK_NANOS);
     } catch (StoreException rejection) { // The writer is closing or its queue is full.

@@ -1,5 +1,5 @@
-/// Background work on a store: checkpoints, version log pruning, tombstone garbage collection,
-/// orphan resolution and vacuum. Start with [MaintenanceThread]. Classes are confined to the
+/// Background work on a store: checkpoints, version log pruning, tombstone garbage collection
+/// and vacuum. Start with [MaintenanceThread]. Classes are confined to the
 /// maintenance thread unless documented otherwise. They scan on their own connections and submit
 /// their changes to the writer.
 @NullMarked

@@ -4,8 +4,10 @@ import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.reap.PushFilter;
 import dev.verdigris.crr.tables.ProtectedTable;
+import dev.verdigris.crr.tables.SiteVersion;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.store.RemoteResult;
@@ -18,17 +20,20 @@ public final class ChangeMerger {
   private final TransactionManager transactions;
   private final Engine engine;
   private final SchemaManager schema;
-  private final OrphanActions orphans;
+  private final ConstraintActions actions;
 
   ChangeMerger(
-      TransactionManager transactions, Engine engine, SchemaManager schema, OrphanActions orphans) {
+      TransactionManager transactions,
+      Engine engine,
+      SchemaManager schema,
+      ConstraintActions actions) {
     this.transactions = transactions;
     this.engine = engine;
     this.schema = schema;
-    this.orphans = orphans;
+    this.actions = actions;
   }
 
-  /// Merges a batch, then applies the cluster schema changes and foreign key actions that result
+  /// Merges a batch, then applies the cluster schema changes and constraint actions that result
   /// from it. A version that cannot be merged is parked and does not block the others.
   public RemoteResult apply(List<Changeset> batch) {
     return apply(batch, List.of(), RangeSet.EMPTY);
@@ -42,11 +47,14 @@ public final class ChangeMerger {
       // The table is empty, so this creates no version.
       schema.createProtectedTable();
     }
-    return applyConsequences(merge(batch, epochs, pushed));
+    DbVersion localHead = transactions.localHead();
+    Merged merged = merge(batch, epochs, pushed);
+    return applySchemaChanges(merged.result())
+        .and(actions.runAfterMerge(merged.versions(), localHead));
   }
 
-  /// Applies the cluster schema changes and foreign key actions that follow from committed rows.
-  RemoteResult applyConsequences(RemoteResult committed) {
+  /// Applies the cluster schema changes that follow from committed rows.
+  RemoteResult applySchemaChanges(RemoteResult committed) {
     RemoteResult result = committed;
     if (ProtectedTable.isInShadowStorage(engine.tables())) { // after a repair
       result = result.and(schema.createProtectedTable());
@@ -54,7 +62,7 @@ public final class ChangeMerger {
     if (schema.isClusterSchemaChangedBy(result.touched().tables())) {
       result = result.and(schema.applyClusterSchema(false));
     }
-    return result.and(orphans.resolveLocallyWritten());
+    return result;
   }
 
   private static boolean hasProtectedRecords(List<Changeset> batch) {
@@ -70,7 +78,9 @@ public final class ChangeMerger {
     return false;
   }
 
-  private RemoteResult merge(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
+  private record Merged(RemoteResult result, List<SiteVersion> versions) {}
+
+  private Merged merge(List<Changeset> batch, List<Epoch> epochs, RangeSet pushed) {
     return transactions.runWithRetries(
         MergeRetryPolicy.optimistic(),
         retryPolicy -> {
@@ -86,7 +96,9 @@ public final class ChangeMerger {
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
           transactions.commit();
-          return RemoteResult.of(transactions.versionVector().publish(pending), merged, hasParked);
+          return new Merged(
+              RemoteResult.of(transactions.versionVector().publish(pending), merged, hasParked),
+              merged.touched().versions());
         });
   }
 

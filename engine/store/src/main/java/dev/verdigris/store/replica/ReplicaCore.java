@@ -24,7 +24,7 @@ public final class ReplicaCore implements AutoCloseable {
   private final TransactionManager transactions;
   private final LocalWrites localWrites;
   private final SchemaManager schema;
-  private final OrphanActions orphans;
+  private final ConstraintActions actions;
   private final ChangeMerger merger;
   private final TombstoneCollector tombstones;
   private final StorageControl storage;
@@ -36,8 +36,8 @@ public final class ReplicaCore implements AutoCloseable {
     this.transactions = new TransactionManager(connection, engine, authorizer, clock);
     this.localWrites = new LocalWrites(transactions, engine, authorizer);
     this.schema = new SchemaManager(transactions, engine, authorizer);
-    this.orphans = new OrphanActions(localWrites, engine, authorizer);
-    this.merger = new ChangeMerger(transactions, engine, schema, orphans);
+    this.actions = new ConstraintActions(transactions, localWrites, engine, authorizer);
+    this.merger = new ChangeMerger(transactions, engine, schema, actions);
     this.tombstones = new TombstoneCollector(transactions, engine);
     this.storage = new StorageControl(transactions, engine);
     engine.advanceClock(clock);
@@ -83,8 +83,8 @@ public final class ReplicaCore implements AutoCloseable {
     return schema;
   }
 
-  public OrphanActions orphans() {
-    return orphans;
+  public ConstraintActions actions() {
+    return actions;
   }
 
   public ChangeMerger merger() {

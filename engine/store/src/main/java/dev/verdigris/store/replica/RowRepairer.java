@@ -116,7 +116,7 @@ public final class RowRepairer {
               transactions.commit();
               return RemoteResult.of(Collections.emptySortedMap(), merged, hasParked);
             });
-    onCommitted.accept(merger.applyConsequences(committed));
+    onCommitted.accept(merger.applySchemaChanges(committed));
     return attempts.getLast();
   }
 }

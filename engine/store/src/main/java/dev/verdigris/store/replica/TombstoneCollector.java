@@ -5,6 +5,7 @@ import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.verify.InitialLengths;
@@ -41,6 +42,7 @@ public final class TombstoneCollector {
           () -> {
             engine.stopAwaitingVersions(); // They may have been lost with their only copy.
             engine.raiseInitialLengths(marks.lengths());
+            engine.markLamportTime(Timestamp.ZERO);
             new GcMarks(engine.sql()).raise(marks.horizon());
           });
     }
@@ -48,8 +50,12 @@ public final class TombstoneCollector {
 
   /// See [dev.verdigris.deletion.LocalRows#begin].
   public List<TableRef> beginComparison(
-      InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
-    transactions.inTransaction(() -> engine.adoptInitialLengths(lengths, missing));
+      InitialLengths lengths, Timestamp lamportTime, SortedMap<ActorId, RangeSet> missing) {
+    transactions.inTransaction(
+        () -> {
+          engine.adoptInitialLengths(lengths, missing);
+          engine.markLamportTime(lamportTime);
+        });
     return engine.tables().all().stream()
         .map(table -> new TableRef(table.identity(), table.keys().size()))
         .toList();

@@ -80,6 +80,11 @@ public final class TransactionManager {
     return versionVector;
   }
 
+  /// Returns the last committed local version.
+  DbVersion localHead() {
+    return versionVector.get(actor).head();
+  }
+
   /// Returns a counter that increases after each commit that changes a table, index, view or
   /// trigger. Thread-safe.
   public long schemaGeneration() {

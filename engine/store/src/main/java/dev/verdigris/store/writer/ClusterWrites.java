@@ -8,10 +8,12 @@ import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaChange;
 import dev.verdigris.schema.SchemaText;
+import dev.verdigris.store.ActionCount;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.StoreException;
+import dev.verdigris.store.replica.PendingActionScan;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
@@ -107,6 +109,23 @@ public final class ClusterWrites {
           reportClusterSchemaChange(result);
           return result;
         });
+  }
+
+  /// See [dev.verdigris.store.SchemaAdministration#applyPendingActions].
+  public List<ActionCount> applyPendingActions(
+      @Nullable String table, boolean isDryRun, Runnable awaitMissingWrites) {
+    PendingActionScan scan =
+        writer.callLocal(Deadline.NONE, replica -> replica.actions().scanPending(table));
+    while (writer.callLocal(Deadline.NONE, _ -> scan.readPage())) {
+      awaitMissingWrites.run();
+      writer.callLocal(
+          Deadline.NONE,
+          _ -> {
+            commits.publish(scan.applyPage(isDryRun));
+            return true;
+          });
+    }
+    return scan.counts();
   }
 
   /// Writes the repairs that the comparison with peers has decided on.

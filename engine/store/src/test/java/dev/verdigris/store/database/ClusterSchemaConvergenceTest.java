@@ -13,7 +13,6 @@ import dev.verdigris.schema.Ddl;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -220,7 +219,7 @@ class ClusterSchemaConvergenceTest {
         var order = new ArrayList<>(replicas);
         Collections.shuffle(order, random);
         order.forEach(from -> Peers.sendMissing(from, to));
-        to.resolveOrphans(Duration.ZERO);
+        to.applyPendingActions();
       }
     }
     Replica first = replicas.getFirst();

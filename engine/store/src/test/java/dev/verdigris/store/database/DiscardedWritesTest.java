@@ -73,7 +73,7 @@ class DiscardedWritesTest {
           UPDATE t SET v = 'a' | UPDATE t SET id = 2 | delete,t,1,v,a,null
           INSERT INTO t VALUES (2, NULL, 22) | INSERT INTO t (id, v) VALUES (2, 'b') | overwrite,t,2,port,22,80
           INSERT INTO tag VALUES ('x') | INSERT INTO tag VALUES ('x'); DELETE FROM tag | delete,tag,x,null,null,null
-          INSERT INTO child VALUES (5, 1); INSERT INTO grandchild VALUES (6, 5) | DELETE FROM t | cascade,child,5,t,1,null cascade,grandchild,6,child,5,null
+          INSERT INTO child VALUES (5, 1); INSERT INTO grandchild VALUES (6, 5) | DELETE FROM t | delete,child,5,t,1,null overwrite,grandchild,6,child,5,null
           INSERT INTO login VALUES (1, 'ida') | DROP TABLE login | drop,login,1,name,ida,null
           INSERT INTO tag VALUES ('x') | DROP TABLE tag | drop,tag,x,null,null,null
           UPDATE login SET name = 'ida' | DROP TABLE login | delete,login,9,name,ida,null
@@ -123,10 +123,20 @@ class DiscardedWritesTest {
   }
 
   @Test
+  void authorListsTheRowsOfItsOwnCascade() {
+    runEach(b, "DELETE FROM t");
+    runEach(a, "INSERT INTO child VALUES (5, 1); INSERT INTO grandchild VALUES (6, 5)");
+    cluster.sync();
+
+    assertThat(text(a, LISTED))
+        .isEqualTo("cascade,child,5,t,1,null cascade,grandchild,6,child,5,null");
+  }
+
+  @Test
   void authorListsARowThatAnotherNodeCascaded() {
     deliver(cluster.run(a, "INSERT INTO child VALUES (5, 1)"), c);
     deliver(cluster.run(b, "DELETE FROM t"), c);
-    assertThat(c.resolveOrphans(Duration.ofSeconds(-1))).isNotNull();
+    assertThat(c.applyPendingActions()).hasSize(1);
     var changes = new ArrayList<Changeset>();
     c.readVersion(new DbVersion(2), changes::add);
     a.apply(changes);

@@ -14,7 +14,6 @@ import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -122,7 +121,7 @@ class ForeignKeyConvergenceTest {
     Replica replica = replicas.get(which);
     switch (random.nextInt(12)) {
       case 0, 1, 2 -> exchange(any(replicas, random), replica, random);
-      case 3 -> replica.resolveOrphans(Duration.ZERO);
+      case 3 -> replica.applyPendingActions();
       case 4 -> {
         int choice = random.nextInt(6);
         if (choice == 1) {
@@ -256,7 +255,7 @@ class ForeignKeyConvergenceTest {
       stable = true;
       for (Replica replica : replicas) {
         replicas.forEach(from -> Peers.sendMissing(from, replica));
-        stable &= replica.resolveOrphans(Duration.ZERO) == null;
+        stable &= replica.applyPendingActions().isEmpty();
       }
       for (Replica replica : replicas) {
         stable &= replica.versionVector().equals(first.versionVector());

@@ -14,7 +14,6 @@ import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +32,9 @@ class ForeignKeyTest {
 
   private Replica open(long id, String... schema) {
     Replica replica =
-        Replica.open(ReplicaConfig.memory(new ActorId(0, id)), new HybridClock(nanos::get));
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(0, id)),
+            new HybridClock(() -> nanos.addAndGet(1_000)));
     replica.applySchema(List.of(schema));
     opened.add(replica);
     return replica;
@@ -90,7 +91,7 @@ class ForeignKeyTest {
           ON DELETE SET NULL    | 7,null,a
           ON DELETE SET DEFAULT | 7,2,a
           """)
-  void nodeThatWroteTheOrphanRunsOnDeleteAction(String onDelete, String expected) {
+  void laterWriterRunsOnDeleteAction(String onDelete, String expected) {
     List<Replica> replicas = partitionedReplicas(onDelete);
     Replica one = replicas.getFirst();
     Replica two = replicas.getLast();
@@ -133,19 +134,6 @@ class ForeignKeyTest {
     assertThat(text(two, "SELECT id FROM c")).isEqualTo("8");
   }
 
-  @Test
-  void otherNodesRunOnDeleteActionAfterGracePeriod() {
-    List<Replica> replicas = partitionedReplicas("ON DELETE CASCADE");
-    Replica one = replicas.getFirst();
-    Peers.sendMissing(replicas.getLast(), one);
-    Duration gracePeriod = Duration.ofMinutes(1);
-    assertThat(one.resolveOrphans(gracePeriod)).isNull();
-    nanos.addAndGet(gracePeriod.toNanos());
-    assertThat(one.resolveOrphans(gracePeriod)).isNotNull();
-    assertThat(text(one, "SELECT * FROM c")).isEmpty();
-    assertThat(conflicts(one)).isEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource({"''", "ON DELETE RESTRICT", "DEFERRABLE INITIALLY DEFERRED"})
   void orphanWithoutActionIsListedUntilClientFixesIt(String onDelete) {
@@ -154,9 +142,9 @@ class ForeignKeyTest {
     Replica two = replicas.getLast();
     Peers.sendMissing(two, one);
     Peers.sendMissing(one, two);
-    nanos.addAndGet(Duration.ofDays(1).toNanos());
+
     for (Replica replica : replicas) {
-      assertThat(replica.resolveOrphans(Duration.ZERO)).isNull();
+      assertThat(replica.applyPendingActions()).isEmpty();
       assertThat(text(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
       assertThat(conflicts(replica)).isEqualTo("reference,c,7,p,1,p,1");
     }
@@ -192,8 +180,7 @@ class ForeignKeyTest {
     write(two, "INSERT INTO c VALUES (7, 1)");
     three.apply(Peers.writtenBy(two));
     assertThat(conflicts(three)).isEqualTo("reference,c,7,p,1,p,1");
-    nanos.addAndGet(Duration.ofDays(1).toNanos());
-    assertThat(three.resolveOrphans(Duration.ZERO)).isNull();
+
     three.apply(Peers.writtenBy(one));
     assertThat(conflicts(three)).isEmpty();
     assertThat(text(three, "SELECT * FROM c")).isEqualTo("7,1");
@@ -291,7 +278,9 @@ class ForeignKeyTest {
     Files.write(backup, one.image());
     SnapshotFile.resetForNewCluster(backup, () -> false);
     Replica restarted =
-        Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(nanos::get));
+        Replica.open(
+            ReplicaConfig.file(backup, new ActorId(7, 7)),
+            new HybridClock(() -> nanos.addAndGet(1_000)));
     opened.add(restarted);
     assertThat(conflicts(restarted)).isEqualTo("reference,c,7,p,1,p,1");
   }

@@ -14,7 +14,6 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.time.HybridClock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -68,7 +67,7 @@ class UniqueConvergenceTest {
       }
       for (int round = 0; round < 8; round++) {
         replicas.forEach(to -> replicas.forEach(from -> syncMissing(from, to)));
-        replicas.forEach(replica -> replica.resolveOrphans(Duration.ZERO));
+        replicas.forEach(Replica::applyPendingActions);
       }
       replicas.forEach(to -> replicas.forEach(from -> syncMissing(from, to)));
       replicas.forEach(replica -> check(replica, seed));

@@ -18,7 +18,6 @@ import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -348,10 +347,10 @@ class UniqueTest {
   @Test
   void nothingIsResolvedWithoutUniqueConstraints() {
     run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)");
-    assertThat(a.resolveOrphans(Duration.ZERO)).isNull();
+    assertThat(a.applyPendingActions()).isEmpty();
   }
 
-  /// The node that wrote the losing row deletes it in an ordinary local transaction.
+  /// The node that made the later write deletes the losing row in an ordinary local transaction.
   @Test
   void onConflictClauseDeletesLosingRow() {
     run(

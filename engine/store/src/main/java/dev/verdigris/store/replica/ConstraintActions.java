@@ -1,8 +1,10 @@
 package dev.verdigris.store.replica;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.references.Orphans;
+import dev.verdigris.crr.conflicts.PendingAction;
 import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.crr.tables.SiteVersion;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -11,57 +13,54 @@ import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.TransactionRolledBackException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the `ON DELETE` action for orphans: rows whose parent was deleted by a node that had not
-/// yet received them.
-public final class OrphanActions {
+/// Runs the `ON DELETE` actions of orphans, and the `ON CONFLICT` actions of rows that have lost a
+/// unique value, in ordinary local transactions.
+public final class ConstraintActions {
   /// The savepoint around the action on one row.
   private static final String ROW_SAVEPOINT = "settled";
 
+  private final TransactionManager transactions;
   private final LocalWrites localWrites;
   private final Engine engine;
   private final ClientSqlAuthorizer authorizer;
   private final Connection connection;
 
-  OrphanActions(LocalWrites localWrites, Engine engine, ClientSqlAuthorizer authorizer) {
+  ConstraintActions(
+      TransactionManager transactions,
+      LocalWrites localWrites,
+      Engine engine,
+      ClientSqlAuthorizer authorizer) {
+    this.transactions = transactions;
     this.authorizer = authorizer;
     this.localWrites = localWrites;
     this.engine = engine;
     this.connection = engine.sql().connection();
   }
 
-  /// Returns whether [#resolveOverdue] may find work. Thread-safe.
-  public boolean mayHaveOrphans() {
-    return engine.mayHaveOverdueResolutions();
+  /// Runs the actions for which a merge has brought evidence of concurrent writes.
+  ///
+  /// @param localHead the last local version before the merge
+  /// @return null if nothing was written
+  @Nullable Commit runAfterMerge(List<SiteVersion> merged, DbVersion localHead) {
+    return run(engine.actions().afterMerge(merged, localHead));
   }
 
-  /// Resolves the rows that this node wrote and that the last merge orphaned.
-  ///
-  /// @return null if nothing was written
-  @Nullable Commit resolveLocallyWritten() {
-    return resolve(engine.takeLocalResolutions(), false);
-  }
-
-  /// Resolves the orphans that the node which wrote them has not resolved within `gracePeriod`.
-  /// Call this periodically; each call continues where the previous one stopped.
-  ///
-  /// @return null if nothing was written
-  public @Nullable Commit resolveOverdue(Duration gracePeriod) {
-    engine.reloadIfInvalidated();
-    return resolve(engine.overdueResolutions(gracePeriod), true);
+  /// See [PendingActionScan#PendingActionScan].
+  public PendingActionScan scanPending(@Nullable String table) {
+    return new PendingActionScan(engine, this, table);
   }
 
   /// Runs the actions as an ordinary local transaction. A row whose action violates a constraint,
-  /// for example because other rows reference it, remains listed as an orphan.
-  private @Nullable Commit resolve(List<Orphans.PendingAction> orphans, boolean isOverdue) {
-    if (orphans.isEmpty()) {
+  /// for example because other rows reference it, remains listed.
+  @Nullable Commit run(List<PendingAction> actions) {
+    if (actions.isEmpty()) {
       return null;
     }
     try {
-      return resolveInTransaction(orphans, isOverdue, false);
+      return runInTransaction(actions, false);
     } catch (
         TransactionRolledBackException _) { // A user-defined trigger rolled back the transaction.
       return null;
@@ -76,16 +75,16 @@ public final class OrphanActions {
   /// @param checkEachRow whether to check foreign keys after each row, within a savepoint. SQLite
   ///     undoes a statement that violates an immediate constraint, but a deferred violation has to
   ///     be traced to its row.
-  private @Nullable Commit resolveInTransaction(
-      List<Orphans.PendingAction> orphans, boolean isOverdue, boolean checkEachRow) {
+  private @Nullable Commit runInTransaction(List<PendingAction> actions, boolean checkEachRow) {
     try {
       return localWrites
           .transact(
               session -> {
-                if (isOverdue) { // The rows' writer must also list them when it returns.
+                if (!actions.stream().allMatch(PendingAction::isOnLocalWrite)) {
+                  // The rows' writer must also list them as discarded.
                   engine.replacedWrites().claimNothing();
                 }
-                orphans.forEach(row -> runAction(session, row, checkEachRow));
+                actions.forEach(row -> runAction(session, row, checkEachRow));
                 connection.checkDeferredForeignKeys();
                 return true;
               })
@@ -94,18 +93,21 @@ public final class OrphanActions {
       if (checkEachRow || !e.isConstraint()) {
         throw e;
       }
-      return resolveInTransaction(orphans, isOverdue, true);
+      return runInTransaction(actions, true);
     }
   }
 
-  private void runAction(LocalSession session, Orphans.PendingAction row, boolean checkRow) {
+  private void runAction(LocalSession session, PendingAction row, boolean checkRow) {
     if (checkRow) {
       session.savepoint(ROW_SAVEPOINT);
     }
     try (Statement action = session.prepare(row.statement())) {
       setClient(false);
       try {
-        engine.resolve(row, () -> runAsClient(KeyBinder.bind(action, row.key())));
+        engine.resolve(
+            row,
+            transactions.localHead().next(),
+            () -> runAsClient(KeyBinder.bind(action, row.conflict().row().key())));
       } finally {
         setClient(true);
       }

@@ -1,0 +1,53 @@
+package dev.verdigris.admin;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the pending `ON DELETE` and `ON CONFLICT` actions of the listed conflicts. The node replies
+/// with a list of [Count]s.
+///
+/// @param table the only table whose conflicts count, or null for all
+public record ApplyActions(@Nullable String table, boolean isDryRun) implements AdminCommand {
+  private static final String NAME = "ApplyActions";
+
+  @Override
+  public Object toJson() {
+    var arguments = new LinkedHashMap<String, @Nullable Object>();
+    arguments.put("table", table);
+    arguments.put("dry_run", isDryRun);
+    return Map.of(NAME, arguments);
+  }
+
+  static @Nullable ApplyActions parse(Object json) {
+    Object table = JsonFields.at(json, NAME, "table");
+    return JsonFields.at(json, NAME, "dry_run") instanceof Boolean isDryRun
+            && (table == null || table instanceof String)
+        ? new ApplyActions((String) table, isDryRun)
+        : null;
+  }
+
+  /// The rows of one constraint that were waiting for its action, and how many of them it has changed.
+  public record Count(String table, String columns, String action, long pending, long applied) {
+    public Map<String, Object> toJson() {
+      var json = new LinkedHashMap<String, Object>();
+      json.put("table", table);
+      json.put("columns", columns);
+      json.put("action", action);
+      json.put("pending", pending);
+      json.put("applied", applied);
+      return json;
+    }
+
+    public static Count fromJson(@Nullable Object json) {
+      if (JsonFields.at(json, "table") instanceof String table
+          && JsonFields.at(json, "columns") instanceof String columns
+          && JsonFields.at(json, "action") instanceof String action
+          && JsonFields.at(json, "pending") instanceof Long pending
+          && JsonFields.at(json, "applied") instanceof Long applied) {
+        return new Count(table, columns, action, pending, applied);
+      }
+      throw new IllegalArgumentException("unexpected reply from the node: " + json);
+    }
+  }
+}

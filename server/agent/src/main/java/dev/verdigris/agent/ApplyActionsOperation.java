@@ -1,0 +1,91 @@
+package dev.verdigris.agent;
+
+import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.admin.ApplyActions;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.status.NodeProblem;
+import dev.verdigris.node.status.ProblemCode;
+import dev.verdigris.sync.LagView;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+
+/// Runs the pending constraint actions for an operator, unless this node knows that it lacks writes
+/// which could make the listed rows valid.
+final class ApplyActionsOperation {
+  private static final Duration LAG_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /// The problems, besides the critical ones, with which the tables may lack writes.
+  private static final Set<ProblemCode> INCOMPLETE_VIEW =
+      Set.of(
+          ProblemCode.NOT_CAUGHT_UP,
+          ProblemCode.ISOLATED,
+          ProblemCode.PARKED_VERSIONS,
+          ProblemCode.SCHEMA_MISMATCH);
+
+  private final NodeContext node;
+
+  ApplyActionsOperation(NodeContext node) {
+    this.node = node;
+  }
+
+  void run(ApplyActions request, Replies replies) throws IOException {
+    requireCompleteView();
+    replies.json(
+        node
+            .store()
+            .applyPendingActions(request.table(), request.isDryRun(), this::awaitMissingWrites)
+            .stream()
+            .map(
+                count ->
+                    new ApplyActions.Count(
+                            count.table(),
+                            count.columns(),
+                            count.action(),
+                            count.pending(),
+                            count.applied())
+                        .toJson())
+            .toList());
+  }
+
+  /// Waits for the versions that are known to be missing now. Later ones may still be missing afterwards.
+  private void awaitMissingWrites() {
+    long startNanos = System.nanoTime();
+    try {
+      while (true) {
+        Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+        LagView lag = node.lag();
+        requireCompleteView();
+        if (lag.versions() == 0 || lag.age().plus(POLL_INTERVAL).compareTo(waited) < 0) {
+          return;
+        }
+        if (waited.compareTo(LAG_TIMEOUT) > 0) {
+          throw rejection("it lacks " + lag.versions() + " transactions of other nodes");
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting for missing transactions", e);
+    }
+  }
+
+  private void requireCompleteView() {
+    if (!node.catchUp().isCaughtUp()) {
+      throw rejection("it has not caught up with its peers");
+    }
+    for (NodeProblem problem : node.problems().list()) {
+      if (problem.code().isCritical() || INCOMPLETE_VIEW.contains(problem.code())) {
+        throw rejection("it has the problem " + problem.code().code());
+      }
+    }
+  }
+
+  private static IllegalStateException rejection(String reason) {
+    return new IllegalStateException(
+        "this node may list valid rows as conflicts, because "
+            + reason
+            + "; run the command later, or on a healthy node");
+  }
+}
