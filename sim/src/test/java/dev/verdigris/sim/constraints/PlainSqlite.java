@@ -1,0 +1,67 @@
+package dev.verdigris.sim.constraints;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One ordinary SQLite database. It is the oracle, so it uses sqlite-jdbc and no code of Verdigris.
+final class PlainSqlite implements AutoCloseable {
+  static final String FOREIGN_KEYS_OFF = "PRAGMA foreign_keys = OFF";
+
+  private static final int SQLITE_CONSTRAINT = 19;
+
+  private final Connection connection;
+
+  PlainSqlite() throws SQLException {
+    connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+    execute("PRAGMA recursive_triggers = ON");
+  }
+
+  /// Runs one transaction, which may start with [#FOREIGN_KEYS_OFF].
+  ///
+  /// @return false if it violated a constraint and was rolled back
+  boolean transact(List<String> statements) throws SQLException {
+    execute(statements.contains(FOREIGN_KEYS_OFF) ? FOREIGN_KEYS_OFF : "PRAGMA foreign_keys = ON");
+    execute("BEGIN");
+    try {
+      for (String statement : statements) {
+        execute(statement);
+      }
+      execute("COMMIT");
+      return true;
+    } catch (SQLException e) {
+      if (e.getErrorCode() != SQLITE_CONSTRAINT) {
+        throw e;
+      }
+      execute("ROLLBACK");
+      return false;
+    }
+  }
+
+  /// Returns the first column of a query.
+  List<String> texts(String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      var texts = new ArrayList<String>();
+      while (rows.next()) {
+        texts.add(rows.getString(1));
+      }
+      return texts;
+    }
+  }
+
+  private void execute(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  @Override
+  public void close() throws SQLException {
+    connection.close();
+  }
+}
