@@ -50,6 +50,7 @@ final class Cluster {
   private final Api api;
   private final SSLSocketFactory sockets;
   private final VerdigrisClient client;
+  private final LagTrend lag = new LagTrend(System.nanoTime());
 
   Cluster(Api api) throws IOException {
     this.api = api;
@@ -69,17 +70,19 @@ final class Cluster {
   Health probe() throws IOException {
     byte[] body = request("/v1/health?failure_status=200", null);
     Object health = JsonFields.at(JsonTrees.parseFirst(body), "response");
+    double seconds = JsonFields.at(health, "behind_seconds") instanceof Double s ? s : 0;
+    boolean isBehind = lag.update(seconds, System.nanoTime());
     String exportProblem = "";
     for (var problem : JsonFields.objects(JsonFields.at(health, "problems"))) {
       String code = JsonFields.text(problem, "code");
       if (code.equals("not_caught_up")) {
         throw new IOException("the node at " + api + " has not caught up");
+      } else if (code.equals("stale")) { // Sync has paused, so the node does not know its lag.
+        isBehind = true;
       } else if (code.matches("bridge_failing|disk_failing|writer_stalled")) {
         exportProblem = "the node at " + api + " reports: " + problem.get("message");
       }
     }
-    boolean isBehind =
-        JsonFields.at(health, "behind_seconds") instanceof Double s && s > 0 && s < 30;
     return new Health(JsonFields.number(health, "members") + 1, isBehind, exportProblem);
   }
 

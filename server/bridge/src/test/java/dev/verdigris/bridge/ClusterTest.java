@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.bridge.BridgeConfig.Api;
+import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +43,17 @@ class ClusterTest {
       assertThat(paths).containsExactly(GatewayMonitor.HEARTBEAT_PATH, "/v1/health");
     } finally {
       server.stop(0);
+    }
+  }
+
+  @Test
+  void staleNodeIsBehindAlthoughItKnowsOfNoMissingVersion(@TempDir Path directory)
+      throws Exception {
+    try (var node = new TestNode(directory)) {
+      node.context.catchUp().awaitReady();
+      assertThat(node.cluster().probe().isBehind()).isFalse();
+      node.context.problems().raise(ProblemCode.STALE, "comparing keys");
+      assertThat(node.cluster().probe().isBehind()).isTrue();
     }
   }
 }
