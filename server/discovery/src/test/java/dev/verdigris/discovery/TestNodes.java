@@ -78,6 +78,7 @@ final class TestNodes implements AutoCloseable {
     final List<Path> servicePaths = new ArrayList<>();
     final List<Path> schemaPaths = new ArrayList<>();
     String name;
+    Map<String, String> meta = Map.of();
     boolean isEnabled = true;
     @Nullable String address;
     @Nullable Path caFile;
@@ -103,7 +104,7 @@ final class TestNodes implements AutoCloseable {
     DiscoveryConfig config() {
       return new DiscoveryConfig(
           isEnabled,
-          new DiscoveryConfig.Host(name, address, "dc1", Map.of()),
+          new DiscoveryConfig.Host(name, address, "dc1", meta),
           List.of(),
           List.copyOf(servicePaths),
           caFile,

@@ -120,12 +120,15 @@ public final class CatalogLoader implements AutoCloseable {
     wakeForMembers = worker.coalescing(() -> guarded(this::poll));
   }
 
-  public void start() {
+  /// @param isRestoring whether the node takes its registrations from the rows, which it should not do
+  ///     from those of a backup
+  public void start(boolean isRestoring) {
     worker.run(
         () -> {
           reader = new CatalogReader(node.store().openReader());
           storedDownNodes = reader.read(CatalogRows::downNodes);
-          hadStoredCatalog = hasOwnRow(); // Later, the row may be the first of a partial sync.
+          // Later, the row may be the first of a partial sync.
+          hadStoredCatalog = !isRestoring && hasOwnRow();
         });
     node.followMembership(
         (_, _) -> {},

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -168,8 +169,10 @@ public final class LocalRegistry implements AutoCloseable {
   ///
   /// @param eachSecond runs on the registry's queue, and must not block
   public void startPublishing(Runnable eachSecond) {
+    var isRestoring = new AtomicBoolean();
     worker.run(
         () -> {
+          isRestoring.set(parts().registrations().needsRestore());
           String name = catalog.localNode().name();
           parts()
               .registrations()
@@ -177,7 +180,7 @@ public final class LocalRegistry implements AutoCloseable {
         });
     health.announcePresence(false);
     monitor.startRepeating();
-    loader.start();
+    loader.start(isRestoring.get());
     worker.repeat(MAINTENANCE_INTERVAL, this::maintain);
     worker.repeat(MAINTENANCE_INTERVAL, eachSecond);
   }

@@ -54,6 +54,11 @@ final class Publisher {
   private final Set<CatalogKey> outdated;
   private final String name;
   private final long startedAtMillis;
+
+  /// The rows that this node has had a registration for while its restore is unfinished. It deletes
+  /// only these, because the others may be registrations that are later than its backup.
+  private final Set<CatalogKey> knownKeys = new HashSet<>();
+
   private boolean comparesAll = true;
   private boolean hasPublished;
   private @Nullable Long conflictSinceNanos;
@@ -98,10 +103,17 @@ final class Publisher {
     return conflictSinceNanos != null;
   }
 
+  /// Returns whether all the rows from which this node restores its registrations have arrived.
+  boolean canFinishRestore() {
+    return registrations.needsRestore() && node.isCaughtUp();
+  }
+
   /// Finds the rows that differ; none if another node owns the name. The caller must [#write] the
   /// plan before it makes the next, or else call [#invalidateAll].
   Plan plan() {
-    Plan plan = reader.read(this::plan);
+    boolean finishesRestore = canFinishRestore(); // before the snapshot, which then has those rows
+    comparesAll |= finishesRestore;
+    Plan plan = reader.read(rows -> plan(rows, finishesRestore));
     outdated.clear();
     if (!hasConflict()) {
       comparesAll = false;
@@ -124,7 +136,7 @@ final class Publisher {
                 });
   }
 
-  private Plan plan(CatalogRows rows) {
+  private Plan plan(CatalogRows rows, boolean finishesRestore) {
     var plan = new Plan(new ArrayList<>(), new HashSet<>(), new HashSet<>());
     NodeRow stored = rows.node(name);
     NodeView namesake = stored == null ? catalog.node(name) : null; // lookups ignore case
@@ -137,7 +149,7 @@ final class Publisher {
       plan.add(CatalogKey.ofNode(name), target -> target.put(wanted));
     }
     if (comparesAll) {
-      planAll(rows, stored, plan);
+      planAll(rows, stored, finishesRestore, plan);
     }
     for (CatalogKey key : List.copyOf(outdated)) {
       if (key.kind() == CatalogKey.Kind.SERVICE) {
@@ -153,13 +165,24 @@ final class Publisher {
     return plan;
   }
 
-  private void planAll(CatalogRows rows, @Nullable NodeRow stored, Plan plan) {
+  private void planAll(
+      CatalogRows rows, @Nullable NodeRow stored, boolean finishesRestore, Plan plan) {
     List<ServiceRow> services = rows.services(name);
     List<CheckRow> checks = rows.checks(name);
     if (stored != null && !stored.node().address().equals(catalog.localNode().address())) {
       registrations.markComplete(); // the rows are those of another host
-    } else if (registrations.needsRestore()) {
-      registrations.restore(services, checks);
+    } else if (registrations.needsRestore() && (finishesRestore || !hasPublished)) {
+      registrations.restore(
+          services.stream()
+              .filter(row -> !knownKeys.contains(CatalogKey.ofService(name, row.service().id())))
+              .toList(),
+          checks.stream()
+              .filter(row -> !knownKeys.contains(CatalogKey.ofCheck(name, row.check().id())))
+              .toList());
+      if (finishesRestore) {
+        registrations.markComplete();
+        knownKeys.clear();
+      }
     }
     services.forEach(row -> outdated.add(CatalogKey.ofService(name, row.service().id())));
     checks.forEach(row -> outdated.add(CatalogKey.ofCheck(name, row.check().id())));
@@ -176,6 +199,10 @@ final class Publisher {
   private void planService(CatalogRows rows, CatalogKey key, Plan plan) {
     String id = key.id();
     ServiceRow stored = rows.service(name, id);
+    if (awaitsRestore(
+        key, registrations.service(id) != null, stored == null ? null : stored.origin())) {
+      return;
+    }
     Long requestedAt = rows.deregistration(name, id);
     if (requestedAt != null) {
       obey(
@@ -235,13 +262,30 @@ final class Publisher {
 
   private void planCheck(CatalogRows rows, CatalogKey key, Plan plan) {
     CheckRow wanted = registrations.checkRow(key.id());
-    if (!Objects.equals(wanted, rows.check(name, key.id()))) {
+    CheckRow stored = rows.check(name, key.id());
+    if (!awaitsRestore(key, wanted != null, stored == null ? null : stored.origin())
+        && !Objects.equals(wanted, stored)) {
       plan.add(
           key,
           wanted == null
               ? target -> target.deleteCheck(name, key.id())
               : target -> target.put(name, wanted));
     }
+  }
+
+  /// Updates [#knownKeys], and returns whether a row must stay until the restore finishes.
+  ///
+  /// @param stored the origin of the row; null if there is none
+  private boolean awaitsRestore(CatalogKey key, boolean isRegistered, @Nullable Origin stored) {
+    if (!registrations.needsRestore()) {
+      return false;
+    }
+    if (isRegistered) {
+      knownKeys.add(key);
+    } else if (stored == null) {
+      knownKeys.remove(key);
+    }
+    return stored == Origin.API && !knownKeys.contains(key);
   }
 
   /// Returns whether a row names an owner that cannot have written it, so that it was edited with SQL.

@@ -352,7 +352,6 @@ final class Registrations implements AutoCloseable {
     }
     resumeFrom(checkRows);
     commit(change, 0);
-    markComplete();
     if (!change.services.isEmpty() || !change.checks.isEmpty()) {
       LOG.log(
           Level.INFO,

@@ -73,7 +73,7 @@ final class RowWriter {
   }
 
   boolean needsRetry() {
-    return failure != null || publisher.hasConflict();
+    return failure != null || publisher.hasConflict() || (isLoaded && publisher.canFinishRestore());
   }
 
   /// Compares every row, because the catalog has been loaded.

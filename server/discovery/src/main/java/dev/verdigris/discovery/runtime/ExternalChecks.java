@@ -8,6 +8,7 @@ import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.ExternalDefinition;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.discovery.loader.MembershipView;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.NodeLiveness;
@@ -62,6 +63,11 @@ final class ExternalChecks implements AutoCloseable {
   // Confined to the worker.
   private final Map<Key, Running> running = new HashMap<>();
   private final Map<Key, ProbeResult> invalid = new HashMap<>();
+
+  /// When this node first saw each check fail, in nanoseconds. The time in the row is not enough to
+  /// remove an instance, because this node may have missed a recovery.
+  private final Map<Key, Long> failingSince = new HashMap<>();
+
   private Map<Key, Check> assigned = Map.of();
   private long index;
 
@@ -100,6 +106,9 @@ final class ExternalChecks implements AutoCloseable {
       assigned = assignedChecks();
       startAndStop(probes);
     }
+    if (mayBePartitioned()) {
+      failingSince.clear();
+    }
     results.putAll(invalid);
     for (Key key : List.copyOf(results.keySet())) {
       ProbeResult result = results.remove(key);
@@ -109,7 +118,7 @@ final class ExternalChecks implements AutoCloseable {
         if (result != null && check != null) {
           Duration deregisterAfter =
               probe == null ? Duration.ZERO : probe.definition().deregisterAfter();
-          store(key.node(), check, deregisterAfter, result);
+          store(key, check, deregisterAfter, result);
         }
       } catch (RegistryException rejection) {
         // The next result differs from the catalog again, and repeats the write.
@@ -120,6 +129,13 @@ final class ExternalChecks implements AutoCloseable {
         return;
       }
     }
+  }
+
+  /// Such a node takes over all checks, and its own network may be why they fail. No owner would
+  /// register a removed external instance again.
+  private boolean mayBePartitioned() {
+    MembershipView members = rows.membership();
+    return members.isIsolated() || (members.active().isEmpty() && !members.downSince().isEmpty());
   }
 
   /// Returns this node's share of the checks.
@@ -158,6 +174,7 @@ final class ExternalChecks implements AutoCloseable {
         Objects.requireNonNull(running.remove(key)).stop().run();
       }
     }
+    failingSince.keySet().retainAll(assigned.keySet());
     invalid.clear();
     assigned.forEach(
         (key, check) -> {
@@ -181,17 +198,21 @@ final class ExternalChecks implements AutoCloseable {
     }
   }
 
-  private void store(String node, Check check, Duration deregisterAfter, ProbeResult result)
+  private void store(Key key, Check check, Duration deregisterAfter, ProbeResult result)
       throws RegistryException {
+    if (result.status() != Status.CRITICAL) {
+      failingSince.remove(key);
+    }
+    long now = System.nanoTime();
+    Long since = result.status() == Status.CRITICAL ? failingSince.putIfAbsent(key, now) : null;
     if (result.status() != check.status() || check.output().isEmpty()) {
       // Any writer can define the target, so its reply is not disclosed.
-      rows.updateExternalCheck(node, check, result.status(), result.summary());
-    } else if (result.status() == Status.CRITICAL
-        && !deregisterAfter.isZero()
-        && !check.serviceId().isEmpty()) {
+      rows.updateExternalCheck(key.node(), check, result.status(), result.summary());
+    } else if (since != null && !deregisterAfter.isZero() && !check.serviceId().isEmpty()) {
       Duration limit = Collections.max(List.of(deregisterAfter, settings.deregisterAfterMin()));
-      if (System.currentTimeMillis() - check.changedAtMillis() >= limit.toMillis()) {
-        rows.deregister(node, check.serviceId());
+      if (Duration.ofNanos(now - since).compareTo(limit) >= 0
+          && System.currentTimeMillis() - check.changedAtMillis() >= limit.toMillis()) {
+        rows.deregister(key.node(), check.serviceId());
       }
     }
   }

@@ -1,0 +1,150 @@
+package dev.verdigris.discovery;
+
+import static dev.verdigris.discovery.TestNodes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.verdigris.discovery.TestNodes.TestNode;
+import dev.verdigris.discovery.model.Check;
+import dev.verdigris.discovery.model.Node;
+import dev.verdigris.discovery.model.Service;
+import dev.verdigris.discovery.model.Status;
+import dev.verdigris.store.database.SnapshotFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that a restored or isolated node removes no registration because of what it has not received.
+@Tag("long")
+@Timeout(120)
+class PartialViewTest {
+  private static final Map<String, String> RUNNER = Map.of("run_external_checks", "true");
+
+  /// Longer than a node waits before it serves a stored catalog, and than two external results take.
+  private static final Duration OBSERVATION = Duration.ofSeconds(4);
+
+  @TempDir private Path directory;
+  private TestNodes nodes;
+  private TestNode a;
+  private TestNode b;
+
+  /// Reserves a port that refuses connections.
+  private final Socket refusing = new Socket();
+
+  @BeforeEach
+  void startNodes() throws Exception {
+    refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    nodes = new TestNodes(directory);
+    a = nodes.add("a").start();
+    b = nodes.add("b").start();
+  }
+
+  @AfterEach
+  void stopNodes() throws IOException {
+    nodes.close();
+    refusing.close();
+  }
+
+  @Test
+  void restoredNodeWaitsForItsCurrentRegistrations() throws Exception {
+    b.register("{'name':'web','id':'old'}");
+    backUp();
+    b.registry().deregister("b", "old");
+    b.register("{'name':'web','id':'new'}");
+    restoreWhileCutOff("new");
+
+    await().during(OBSERVATION).until(() -> !b.catalog().isReady());
+    a.port.isCutOff = false;
+
+    b.expect("web", "b/new=passing");
+  }
+
+  @Test
+  void restoredNodeThatHasStoppedWaitingKeepsLaterRegistrations() throws Exception {
+    b.register("{'name':'web','id':'old'}");
+    backUp();
+    b.register("{'name':'web','id':'new','check':{'ttl':'1h'}}");
+    b.catchUpTimeout = Duration.ZERO;
+    restoreWhileCutOff("new", "old");
+    eventually(() -> assertThat(b.catalog().isReady()).isTrue());
+    b.registry().deregister("b", "old");
+
+    a.port.isCutOff = false;
+
+    await()
+        .atMost(Duration.ofSeconds(40))
+        .ignoreExceptions()
+        .untilAsserted(() -> b.registry().updateTtl("service:new", Status.PASSING, ""));
+    a.expect("web", "b/new=passing");
+  }
+
+  @Test
+  void externalInstanceIsRemovedOnlyOnceItsRunnerHasPeers() throws Exception {
+    registerFailingExternal("1ms");
+    b.stop();
+    a.port.isCutOff = true;
+    b.meta = RUNNER;
+    b.start();
+
+    assertExternalInstanceStays();
+    a.port.isCutOff = false;
+
+    a.expect("db");
+  }
+
+  @Test
+  void externalInstanceIsNotRemovedBecauseOfAnOldStatusAlone() throws Exception {
+    registerFailingExternal("1h");
+    b.execute("UPDATE discovery_checks SET changed_at = 1");
+    b.meta = RUNNER;
+    b.reload();
+
+    assertExternalInstanceStays();
+  }
+
+  private void backUp() {
+    SnapshotFile.copy(b.data.resolve("state.db"), directory.resolve("backup.db"), () -> false);
+    SnapshotFile.removeActorId(directory.resolve("backup.db"), () -> false);
+  }
+
+  /// @param replicated the instances that the peer must have first
+  private void restoreWhileCutOff(String... replicated) throws Exception {
+    eventually(
+        () ->
+            assertThat(a.query("SELECT id FROM discovery_services"))
+                .containsExactlyInAnyOrder(replicated));
+    b.stop();
+    b.loseDisk();
+    Files.copy(directory.resolve("backup.db"), Files.createDirectories(b.data).resolve("state.db"));
+    a.port.isCutOff = true;
+    b.launch();
+  }
+
+  private void registerFailingExternal(String deregisterAfter) throws Exception {
+    String definition =
+        "{'TCP':'127.0.0.1:%s','Interval':'1s','DeregisterCriticalServiceAfter':'%s'}"
+            .formatted(refusing.getLocalPort(), deregisterAfter)
+            .replace('\'', '"');
+    var check = new Check("up", "up", "db", "", Status.CRITICAL, "refused", "", 0, definition);
+    b.registry()
+        .registerExternal(
+            Node.of("managed", "127.0.0.1"), false, Service.of("db", "db", "", 0), List.of(check));
+    a.expect("db", "managed/db=critical");
+  }
+
+  private void assertExternalInstanceStays() {
+    await().during(OBSERVATION).untilAsserted(() -> assertThat(b.instances("db")).hasSize(1));
+  }
+}
