@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 /// Publishes whether one actor has caught up with its peers. Thread-safe.
 ///
 /// A node is *caught up* once it has applied everything that its peers had when it met them. It is
-/// *ready* once it is caught up or has waited in vain for a peer until the catch-up timeout. Code
-/// that acts on the absence of rows should wait until the node is ready. Neither state is lost
-/// again during the actor's lifetime.
+/// *ready* once it is caught up or has waited in vain for a peer until the catch-up timeout. Neither
+/// state is lost again during the actor's lifetime. Readiness is not enough to act on the absence of
+/// rows; see `docs/design/automatic-changes.md`.
 public final class CatchUpStatus {
   private final Milestone ready = new Milestone();
   private final Milestone caughtUp = new Milestone();
@@ -52,6 +52,12 @@ public final class CatchUpStatus {
   /// The database may have fallen behind since, so also wait until the node [is ready][#isReady].
   public boolean hasEverCaughtUp() {
     return hasEverCaughtUp;
+  }
+
+  /// Returns whether the node has caught up, or has stopped waiting with a database that once had. Its
+  /// data may then be old, but is not that of an unfinished join.
+  public boolean hasCompleteData() {
+    return isCaughtUp() || (isReady() && hasEverCaughtUp);
   }
 
   /// Makes [#hasEverCaughtUp] true. Only the node's runtime calls this.

@@ -277,6 +277,52 @@ class HealthProblemsTest {
 
   @Test
   @Tag("long")
+  void newNodesThatReachOnlyEachOtherChangeNeitherFilesNorConsul() throws Exception {
+    var isPublishing = new CompletableFuture<Boolean>();
+    var consul = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    consul.createContext(
+        "/v1/catalog/nodes",
+        exchange -> {
+          isPublishing.complete(true);
+          exchange.close();
+        });
+    consul.start();
+    Path source = Files.writeString(directory.resolve("text.rhai"), "rendered");
+    Path target = Files.writeString(directory.resolve("text.txt"), "good");
+    String settings =
+        DISCOVERY.formatted("b")
+            + """
+            consul = { node = 'b', migration = 'publish', client.address = '127.0.0.1:%s' }
+            templates = [{ source = '%s', target = '%s' }]
+            """
+                .formatted(consul.getAddress().getPort(), source, target);
+    try (var silentPeer = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        Agent other = start("a", bootstrap(silentPeer.getLocalPort()));
+        Agent node = start("b", bootstrap(other.gossipAddress().getPort()) + settings)) {
+      node.node().catchUp().awaitReady();
+      write(node, "INSERT INTO discovery_nodes (name, actor) VALUES ('b', 'earlier')");
+
+      await()
+          .during(Duration.ofSeconds(3))
+          .untilAsserted(
+              () ->
+                  assertThat(Map.entry(Files.readString(target), isPublishing.isDone()))
+                      .isEqualTo(Map.entry("good", false)));
+      assertThatThrownBy(() -> new ApiRows(api(node)).query(Statement.of("SELECT 1")))
+          .hasMessageContaining("not_caught_up");
+
+      configure("a", "");
+      other.reload();
+      other.node().moveToCluster(0); // resolves the bootstrap peers without the usual pause
+      eventually()
+          .until(() -> Files.readString(target).equals("rendered") && isPublishing.isDone());
+    } finally {
+      consul.stop(0);
+    }
+  }
+
+  @Test
+  @Tag("long")
   void templatesLeaveTheirFilesAloneUntilTheNodeHasCaughtUp() throws Exception {
     Path source =
         Files.writeString(

@@ -43,7 +43,8 @@ public record HealthStatus(
       return List.of();
     }
 
-    /// Returns whether the node has caught up or stopped waiting for peers. Must not block.
+    /// Returns whether the node has caught up, or has stopped waiting with a database that once had.
+    /// Must not block.
     default boolean isReady() {
       return true;
     }

@@ -54,8 +54,9 @@ final class MigrationTask implements AutoCloseable {
             node,
             "publish the moved hosts in Consul",
             () -> {
-              if (!node.problems()
-                  .has(ProblemCode.ISOLATED)) { // it would report all others as failed
+              // Such a node would report the other hosts as failed, or deregister their instances.
+              if (!node.problems().has(ProblemCode.ISOLATED)
+                  && !node.problems().has(ProblemCode.STALE)) {
                 publisher.publish();
               }
               return false;
@@ -90,7 +91,7 @@ final class MigrationTask implements AutoCloseable {
   private void run() {
     try {
       node.catchUp().awaitReady();
-      while (!isClosed && !attempt()) {
+      while (!isClosed && !(node.catchUp().isCaughtUp() && attempt())) {
         Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException _) {

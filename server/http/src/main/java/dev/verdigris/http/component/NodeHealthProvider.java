@@ -38,7 +38,7 @@ record NodeHealthProvider(ComponentContext context) implements HealthStatus.Sour
 
   @Override
   public boolean isReady() {
-    return context.node().catchUp().isReady();
+    return context.node().catchUp().hasCompleteData();
   }
 
   @Override

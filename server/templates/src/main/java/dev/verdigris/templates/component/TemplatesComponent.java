@@ -65,6 +65,7 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
   public void start() {
     reload(initial);
     context.node().catchUp().whenReady(this::renderPending);
+    context.node().catchUp().whenCaughtUp(this::renderPending);
   }
 
   /// Replaces the running templates with the configured ones.
@@ -75,14 +76,12 @@ public final class TemplatesComponent implements Component<TemplatesConfig>, Tem
     states.keySet().retainAll(templates);
     templates.forEach(template -> states.putIfAbsent(template, State.NEW));
     pending = templates.isEmpty() ? null : config;
-    if (context.node().catchUp().isReady()) {
-      renderPending();
-    }
+    renderPending();
   }
 
   private synchronized void renderPending() {
     TemplatesConfig config = pending;
-    if (config == null) {
+    if (config == null || !context.node().catchUp().hasCompleteData()) {
       return;
     }
     pending = null;
