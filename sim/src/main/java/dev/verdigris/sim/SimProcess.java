@@ -13,6 +13,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
+import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
@@ -145,6 +146,10 @@ final class SimProcess {
 
   List<MemberView> members() {
     return node.members();
+  }
+
+  List<Peer> neighbors() {
+    return node.neighbors();
   }
 
   /// Returns whether a transaction or a batch is waiting for the writer.

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.model.Instance;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.registry.LocalRegistry;
 import dev.verdigris.discovery.registry.RegistrySettings;
+import dev.verdigris.healthprotocol.HealthLimits;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
@@ -39,6 +40,9 @@ final class DiscoveryAgent implements Environment, CatalogStore {
 
   /// Larger clusters skip the expensive invariants, whose cost grows with the square of the size.
   private static final int CHECKED_HOSTS_MAX = 20;
+
+  /// Between this size and that, they are checked after some of the steps.
+  private static final int ALWAYS_CHECKED_HOSTS_MAX = 10;
 
   private static final RegistrySettings SETTINGS =
       new RegistrySettings(
@@ -87,6 +91,7 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   private final Connection registrations = Connection.openMemory();
   private Consumer<HealthPacket> receiver = _ -> {};
   private boolean hasStoppedWaiting;
+  private int steps;
   private boolean areRegistrationsWritable = true;
 
   DiscoveryAgent(DiscoveryCluster cluster, DiscoveryHost host, Database database) {
@@ -283,7 +288,13 @@ final class DiscoveryAgent implements Environment, CatalogStore {
 
   @Override
   public boolean checksAllInvariants() {
-    return cluster.hosts.size() <= CHECKED_HOSTS_MAX;
+    int size = cluster.hosts.size();
+    return size <= ALWAYS_CHECKED_HOSTS_MAX || (size <= CHECKED_HOSTS_MAX && ++steps % size == 0);
+  }
+
+  @Override
+  public HealthLimits healthLimits() {
+    return cluster.thresholds.health;
   }
 
   @Override

@@ -13,7 +13,6 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.DiscoveryHost.Exit;
 import dev.verdigris.sim.network.UniformLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
-import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.wire.HealthCodec;
 import dev.verdigris.wire.MessageCodec;
 import dev.verdigris.wire.SyncCodec;
@@ -25,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -62,6 +60,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
       String text) {}
 
   final World world;
+  final DiscoveryThresholds thresholds;
   final Trace trace = new Trace();
   final List<DiscoveryHost> hosts = new ArrayList<>();
 
@@ -74,6 +73,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   /// The number of faults so far that the membership protocol can notice.
   int membershipFaults;
 
+  /// The value of [#membershipFaults] after a first fault that has hit a whole group; otherwise -1.
+  int faultsAfterWideFault = -1;
+
   /// The number of times that a cut has begun or ended.
   int cutChanges;
 
@@ -82,6 +84,9 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   /// Null unless connections are modelled and traffic is counted.
   @Nullable DiscoveryTraffic traffic;
 
+  /// If set, it carries the datagrams of the membership and health protocols.
+  @Nullable FaultNetwork faultNetwork;
+
   /// The longest time that an application takes to answer a check.
   Duration checkDurationMax = Duration.ofMillis(5);
 
@@ -89,14 +94,19 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   private final RandomGenerator random;
   private final Map<String, DiscoveryInstance> listeners = new HashMap<>();
 
-  /// The pairs of hosts between which TCP fails, once for each cut.
-  private final List<Set<DiscoveryHost>> tcpCuts = new ArrayList<>();
+  /// The number of cuts that make TCP fail, for each pair of hosts.
+  private final int[][] tcpCuts;
 
   /// Creates a cluster in which each host has a production database. No agent runs yet.
   DiscoveryCluster(int size, long seed) {
+    this(size, seed, DiscoveryThresholds.production());
+  }
+
+  DiscoveryCluster(int size, long seed, DiscoveryThresholds thresholds) {
     this(
         size,
         seed,
+        thresholds,
         (_, actor) -> new DiscoveryStore(actor),
         machine -> (DiscoveryStore) machine.store);
   }
@@ -106,12 +116,23 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
       long seed,
       WorldConfig.StoreFactory stores,
       Function<SimHost, DiscoveryAgent.Database> databases) {
+    this(size, seed, DiscoveryThresholds.production(), stores, databases);
+  }
+
+  private DiscoveryCluster(
+      int size,
+      long seed,
+      DiscoveryThresholds thresholds,
+      WorldConfig.StoreFactory stores,
+      Function<SimHost, DiscoveryAgent.Database> databases) {
+    this.thresholds = thresholds;
     this.databases = databases;
+    tcpCuts = new int[size][size];
     world =
         new World(
             new WorldConfig(
                 UniformLatency.lan(size),
-                ProtocolConfig.DEFAULT,
+                thresholds.protocol,
                 ServiceTimes.MEASURED,
                 stores,
                 this,
@@ -284,8 +305,8 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
           undo.add(() -> world.network.restore(other.index, one.index));
         }
         if (includesTcp) {
-          tcpCuts.add(Set.of(one, other));
-          undo.add(() -> tcpCuts.remove(Set.of(one, other)));
+          tcpCuts[one.index][other.index]++;
+          undo.add(() -> tcpCuts[one.index][other.index]--);
         }
       }
     }
@@ -315,11 +336,11 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   boolean isTcpCut(DiscoveryHost one, DiscoveryHost other) {
-    return one != other && !tcpCuts.isEmpty() && tcpCuts.contains(Set.of(one, other));
+    return tcpCuts[one.index][other.index] + tcpCuts[other.index][one.index] > 0;
   }
 
   boolean hasTcpCut(DiscoveryHost host) {
-    return !tcpCuts.isEmpty() && tcpCuts.stream().anyMatch(pair -> pair.contains(host));
+    return hosts.stream().anyMatch(other -> isTcpCut(host, other));
   }
 
   /// Returns whether packets can travel between a host and an instance's port.
@@ -338,7 +359,18 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   }
 
   void sendHealth(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
-    if (traffic == null) {
+    if (faultNetwork != null) {
+      DiscoveryHost to = hostAt(address);
+      faultNetwork.send(
+          from.index,
+          to.index,
+          packet.body().isResponse(),
+          () -> {
+            if (to.agent != null) {
+              to.agent.onPacket(packet);
+            }
+          });
+    } else if (traffic == null) {
       transmit(from, address, packet);
     } else {
       traffic.whenConnected(from, hostAt(address), () -> transmit(from, address, packet));
@@ -351,6 +383,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   private void transmit(DiscoveryHost from, NodeAddress address, HealthPacket packet) {
     datagrams++;
+    thresholds.onSent(from, packet, now());
     byte[] encoded = HealthCodec.encode(packet);
     if (encoded.length > WireFormat.DATAGRAM_BYTES_SAFE) {
       bugs.add(new AssertionError("a datagram has " + encoded.length + " bytes"));
@@ -381,6 +414,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
 
   @Override
   public void sent(SimHost from, int to, Message message) {
+    thresholds.onSent(message);
     if (traffic != null) {
       traffic.onMessage(hosts.get(from.index), hosts.get(to), MessageCodec.encode(message).length);
     }
@@ -398,6 +432,20 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   @Override
   public List<Effect> filterEffect(int host, Effect effect) {
     DiscoveryHost from = hosts.get(host);
+    if (faultNetwork != null
+        && effect instanceof Effect.Send(var address, Message.SwimPacket packet)) {
+      DiscoveryHost to = hostAt(address);
+      faultNetwork.send(
+          host,
+          to.index,
+          packet.body().isResponse(),
+          () -> {
+            if (to.agent != null) {
+              to.agent.process.receive(packet);
+            }
+          });
+      return List.of();
+    }
     if (traffic != null && effect instanceof Effect.OpenSync sync) {
       traffic.whenConnected(from, hostAt(sync.to()), () -> {});
     } else if (traffic != null && effect instanceof Effect.Send(var to, var message)) {

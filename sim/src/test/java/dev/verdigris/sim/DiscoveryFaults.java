@@ -26,8 +26,6 @@ final class DiscoveryFaults {
 
   static final String ANCHOR = "anchor";
 
-  private static final int INSTANCES_PER_HOST = 3;
-
   enum Fault {
     INSTANCE_FAILS,
     INSTANCE_FLAPS,
@@ -59,13 +57,15 @@ final class DiscoveryFaults {
   /// What the faults in progress have claimed, so that two do not undo each other.
   private final Set<String> claims = new HashSet<>();
 
+  private final int instancesPerHost;
   private DiscoveryHost victim;
   private int endpoints;
 
   /// Added to the duration of faults, in the runs that outlast the product's timers.
   private Duration extension = Duration.ZERO;
 
-  DiscoveryFaults(DiscoveryCluster cluster, DiscoveryClients clients) {
+  DiscoveryFaults(DiscoveryCluster cluster, DiscoveryClients clients, int instancesPerHost) {
+    this.instancesPerHost = instancesPerHost;
     this.cluster = cluster;
     this.clients = clients;
     random = cluster.world.seededRandom.stream("discovery faults");
@@ -82,7 +82,7 @@ final class DiscoveryFaults {
     for (DiscoveryHost host : cluster.hosts) {
       host.loss = loss;
       var own = new ArrayList<>(List.of(create(host, COMMON, ANCHOR, Kind.NO_CHECK)));
-      for (int i = 0; i < INSTANCES_PER_HOST; i++) {
+      for (int i = 0; i < instancesPerHost; i++) {
         own.add(
             create(
                 host,
@@ -134,6 +134,29 @@ final class DiscoveryFaults {
             inject(pick(enabled), victim);
           });
     }
+  }
+
+  /// Schedules a fault of a whole group of hosts: a partition, a broken link to another group, or a power
+  /// failure from which one host returns first.
+  void scheduleWideFault() {
+    cluster.after(between(0.5, 2), this::injectWideFault);
+  }
+
+  private void injectWideFault() {
+    boolean isFirst = cluster.membershipFaults == 0;
+    List<DiscoveryHost> group = groupWith(victim);
+    var others = new ArrayList<>(cluster.hosts);
+    others.removeAll(group);
+    Duration duration = between(20, 35);
+    if (random.nextInt(3) == 0) {
+      reboot(victim, between(5, 10));
+      group.forEach(each -> reboot(each, duration));
+    } else {
+      List<DiscoveryHost> far =
+          others.subList(0, random.nextBoolean() ? others.size() : Math.ceilDiv(others.size(), 2));
+      claim("partition 0", done -> end(duration, cluster.cut(group, far, true, true), done));
+    }
+    cluster.faultsAfterWideFault = isFirst ? cluster.membershipFaults : -1;
   }
 
   boolean hasEnded() {
@@ -428,7 +451,7 @@ final class DiscoveryFaults {
 
   /// Returns the latest instance with a random one of the host's IDs.
   private DiscoveryInstance pickInstance(DiscoveryHost host) {
-    String id = "app" + random.nextInt(INSTANCES_PER_HOST);
+    String id = "app" + random.nextInt(instancesPerHost);
     return cluster.instances.reversed().stream()
         .filter(each -> each.host == host && each.id.equals(id))
         .findFirst()

@@ -42,6 +42,12 @@ final class DiscoveryOracle {
   /// The time for a host to notice that it cannot reach an owner, if that is the first fault.
   private static final Duration SEVERED_ALONE = Duration.ofSeconds(15);
 
+  /// The time to act on a partition or on the loss of a group, if that is the only fault. A host that
+  /// starts during it has the second time.
+  private static final Duration WIDE_FAULT = Duration.ofSeconds(10);
+
+  private static final Duration OWN_START = Duration.ofSeconds(5);
+
   /// The time for a host to act on a failure under any combination of faults.
   private static final Duration WORST_CASE = Duration.ofSeconds(45);
 
@@ -307,6 +313,11 @@ final class DiscoveryOracle {
     PairFacts pair = timeline.of(asker, instance.host);
     if (lasts(asker, pair.severed, isFirstFault() ? SEVERED_ALONE : WORST_CASE)) {
       return "it cannot reach that host";
+    }
+    if (cluster.membershipFaults == cluster.faultsAfterWideFault
+        && timeline.of(asker).running.lasts(OWN_START)
+        && (timeline.of(instance.host).off.lasts(WIDE_FAULT) || pair.unheard.lasts(WIDE_FAULT))) {
+      return "that host is lost with its whole group";
     }
     if (instance.kind == Kind.HTTP_REMOTE
         && facts.closed.lasts(checkBound(instance))

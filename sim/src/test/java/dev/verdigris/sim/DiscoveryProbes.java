@@ -87,6 +87,7 @@ final class DiscoveryProbes implements Probes {
   public void testPort(
       String address, int port, boolean isOwnerOnLoopback, Consumer<Boolean> onResult) {
     connections++;
+    cluster.thresholds.onPortTest(host, cluster.now());
     if (sendSyn(address, port, false)) {
       boolean isOpen = stateAt(address, port, null) != State.DEAD;
       after(ROUND_TRIP, () -> onResult.accept(isOpen));

@@ -6,14 +6,17 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.tables.CatalogTables;
 import dev.verdigris.model.InvariantViolationError;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.store.ContentDigest;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// One seed of the discovery simulation: a cluster starts, suffers random faults under the eyes of
@@ -29,7 +32,13 @@ final class DiscoveryRun {
 
   /// @param traceHash covers all inputs of the nodes, all health packets and all changes of answers
   /// @param required see [DiscoveryOracle#required]
-  record Result(long traceHash, Duration virtualTime, long required, long forbidden, long free) {}
+  record Result(
+      long traceHash,
+      Duration virtualTime,
+      long required,
+      long forbidden,
+      long free,
+      Set<DiscoveryThresholds.Threshold> crossed) {}
 
   private DiscoveryRun() {}
 
@@ -37,14 +46,49 @@ final class DiscoveryRun {
   static Result run(long seed) {
     boolean isLong = seed % SEEDS_PER_LONG_RUN == 0;
     int size = isLong ? 3 : 3 + (int) (seed % 4);
-    var cluster = new DiscoveryCluster(size, seed);
+    return run(
+        new DiscoveryCluster(size, seed),
+        seed,
+        3,
+        (faults, random) ->
+            faults.schedule(
+                random.nextInt(3, 13),
+                FAULTS_BEGIN_WITHIN,
+                isLong ? Duration.ofMinutes(11) : Duration.ZERO));
+  }
+
+  /// Runs 12 to 20 hosts with thresholds that make them a large cluster. The first fault hits a whole group.
+  static Result runLarge(long seed) {
+    RandomGenerator sizes = new SeededRandom(seed).stream("thresholds");
+    int size = sizes.nextInt(4) == 0 ? sizes.nextInt(14, 21) : sizes.nextInt(12, 14);
+    var cluster = new DiscoveryCluster(size, seed, DiscoveryThresholds.shrunk(sizes));
+    return run(
+        cluster,
+        seed,
+        1,
+        (faults, random) -> {
+          faults.scheduleWideFault();
+          // The oracle is strictest while that fault is the only one.
+          Duration alone = Duration.ofSeconds(random.nextBoolean() ? 20 : 0);
+          cluster.after(
+              alone,
+              () ->
+                  faults.schedule(
+                      random.nextInt(2, 9), FAULTS_BEGIN_WITHIN.minus(alone), Duration.ZERO));
+        });
+  }
+
+  private static Result run(
+      DiscoveryCluster cluster,
+      long seed,
+      int instancesPerHost,
+      BiConsumer<DiscoveryFaults, RandomGenerator> plan) {
     try (cluster) {
       var clients = new DiscoveryClients(cluster);
-      var faults = new DiscoveryFaults(cluster, clients);
+      var faults = new DiscoveryFaults(cluster, clients, instancesPerHost);
       faults.populate();
       DiscoveryOracle oracle = settle(cluster, clients);
-      int count = cluster.world.seededRandom.stream("fault count").nextInt(3, 13);
-      faults.schedule(count, FAULTS_BEGIN_WITHIN, isLong ? Duration.ofMinutes(11) : Duration.ZERO);
+      plan.accept(faults, cluster.world.seededRandom.stream("fault count"));
       oracle.observe(FAULTS_BEGIN_WITHIN);
       while (!faults.hasEnded()) {
         if (cluster.now() > FAULTS_END_WITHIN.toNanos()) {
@@ -60,7 +104,8 @@ final class DiscoveryRun {
           cluster.world.schedule.elapsed(),
           oracle.required,
           oracle.forbidden,
-          oracle.free);
+          oracle.free,
+          cluster.thresholds.crossed);
     } catch (RuntimeException | AssertionError | InvariantViolationError failure) {
       throw new AssertionError(
           String.format(
@@ -68,7 +113,7 @@ final class DiscoveryRun {
               "seed %d, %d hosts, at %.1f s: %s%n  replay: build/simulate --seed %d"
                   + " DiscoverySimulationTest",
               seed,
-              size,
+              cluster.hosts.size(),
               cluster.now() / 1e9,
               failure instanceof AssertionError ? failure.getMessage() : failure,
               seed),

@@ -3,7 +3,11 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sim.DiscoveryRun.Result;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,9 +15,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs discovery under random faults; see [DiscoveryRun].
 ///
-/// `-Dverdigris.sim.health-seeds=N` runs N seeds.
+/// `-Dverdigris.sim.health-seeds=N` runs N seeds on small clusters, and
+/// `-Dverdigris.sim.large-health-seeds=N` on large ones.
 class DiscoverySimulationTest {
   private static final int SEEDS = 4;
+  private static final int LARGE_SEEDS = 8;
+
+  /// The thresholds that each seed of a large cluster has crossed.
+  private static final Map<Long, Set<DiscoveryThresholds.Threshold>> CROSSED =
+      new ConcurrentHashMap<>();
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.health-seeds", SEEDS));
@@ -25,6 +35,29 @@ class DiscoverySimulationTest {
     assertThat(DiscoveryRun.run(seed).required())
         .as("answers that the oracle required")
         .isPositive();
+  }
+
+  static LongStream largeSeeds() {
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.large-health-seeds", LARGE_SEEDS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("largeSeeds")
+  @Tag("long")
+  void answersOfALargeClusterStayWithinTheirBounds(long seed) {
+    Result result = DiscoveryRun.runLarge(seed);
+    CROSSED.put(seed, result.crossed());
+
+    assertThat(result.required()).as("answers that the oracle required").isPositive();
+  }
+
+  /// A few other seeds, as in a replay, need not cross them all.
+  @AfterAll
+  static void seedsCrossEveryThreshold() {
+    if (largeSeeds().filter(CROSSED::containsKey).count() >= LARGE_SEEDS) {
+      assertThat(CROSSED.values().stream().flatMap(Set::stream))
+          .contains(DiscoveryThresholds.Threshold.values());
+    }
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /// For how long each fact about a [DiscoveryCluster] has been true. It reads only the truth, and of
-/// the product only whether a catalog is ready to serve.
+/// the product only whether a catalog is ready to serve, and which members are neighbors.
 final class DiscoveryTimeline {
   /// How long the nodes get to agree on the members after an agent or a link has returned.
   static final Duration SETTLE = Duration.ofSeconds(15);
@@ -47,11 +47,18 @@ final class DiscoveryTimeline {
     final Streak running = new Streak();
     final Streak serving = new Streak();
     final Streak silent = new Streak();
+    final Streak off = new Streak();
     final Streak storeWorking = new Streak();
     final Streak fileWorking = new Streak();
 
     /// The node is not in maintenance.
     final Streak inService = new Streak();
+
+    /// A running neighbor is behind a cut. A node probes only its neighbors regularly.
+    private boolean probesAcrossCut;
+
+    /// Some active member is not a neighbor.
+    private boolean hasStrangers;
 
     /// How long the agent did not serve, the last time or so far.
     Duration outage = Duration.ZERO;
@@ -75,12 +82,31 @@ final class DiscoveryTimeline {
           host.machine.processCount != processCount || (agent != null && !running.holds());
       processCount = host.machine.processCount;
       running.update(agent != null);
+      off.update(host.state == DiscoveryHost.State.OFF);
       silent.update(agent == null && !hasJustReturned);
       fileWorking.update(host.agent == null || host.agent.canWriteRegistrations());
       serving.update(agent != null && agent.catalog.isReady());
       storeWorking.update(cluster.isStoreWorking(host));
       inService.update(!host.isInMaintenance && !host.isMaintenancePending);
       outage = serving.holds() ? outage : Duration.ofNanos(nowNanos - outageStartNanos);
+    }
+
+    private void updateNeighbors(DiscoveryHost host) {
+      DiscoveryAgent agent = cluster.runningAgent(host);
+      List<DiscoveryHost> neighbors =
+          agent == null
+              ? List.of()
+              : agent.process.neighbors().stream()
+                  .map(peer -> cluster.hosts.get(SimHost.indexOf(peer.address())))
+                  .toList();
+      if (agent != null) {
+        long active = agent.members().stream().filter(each -> each.liveness().isActive()).count();
+        cluster.thresholds.onNeighbors(neighbors.size(), active);
+        hasStrangers = neighbors.size() < active;
+      }
+      probesAcrossCut =
+          neighbors.stream()
+              .anyMatch(each -> cluster.isTcpCut(host, each) && cluster.runningAgent(each) != null);
     }
   }
 
@@ -95,7 +121,8 @@ final class DiscoveryTimeline {
     /// The owner does not run, or is on the other side of a partition.
     final Streak unheard = new Streak();
 
-    /// Neither gossip nor other traffic works, and no cut has begun or ended.
+    /// Neither gossip nor other traffic works, and no cut has begun or ended. In a large cluster, it begins
+    /// only when one of the two has a neighbor behind a cut, as the manual states.
     final Streak severed = new Streak();
   }
 
@@ -192,6 +219,7 @@ final class DiscoveryTimeline {
     SimNetwork network = cluster.world.network;
     for (DiscoveryHost host : cluster.hosts) {
       of(host).update(host);
+      of(host).updateNeighbors(host);
       isLossy |= host.loss > LIGHT_LOSS;
       for (DiscoveryHost other : cluster.hosts) {
         boolean isLinked = !network.isCutEitherWay(host.index, other.index);
@@ -208,7 +236,13 @@ final class DiscoveryTimeline {
       for (DiscoveryHost owner : cluster.hosts) {
         PairFacts pair = of(asker, owner);
         pair.linked.update(!network.isCutEitherWay(asker.index, owner.index));
-        pair.severed.update(cluster.isTcpCut(asker, owner) && cutChanges == cluster.cutChanges);
+        boolean isNoticeable =
+            pair.severed.holds()
+                || !of(asker).hasStrangers
+                || of(asker).probesAcrossCut
+                || of(owner).probesAcrossCut;
+        pair.severed.update(
+            cluster.isTcpCut(asker, owner) && cutChanges == cluster.cutChanges && isNoticeable);
 
         pair.unheard.update(
             of(owner).silent.holds()

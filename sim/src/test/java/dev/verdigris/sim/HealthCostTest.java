@@ -124,7 +124,8 @@ class HealthCostTest {
     assertThat(idle).isLessThan(1.2);
     assertThat(perChange).isBetween(NODES * 0.9, NODES * 1.2);
     assertThat(probes).as("probes while all hosts are well").isZero();
-    assertThat(after.getAverage()).isBetween(1.0, 30.0);
+    // One sweep tests each live host once and each dead one eight times. The probers add a few.
+    assertThat(after.getAverage()).isBetween(1.0, NODES + 10.0 * dead);
     assertThat(untilRight).isLessThan(Duration.ofSeconds(20));
   }
 

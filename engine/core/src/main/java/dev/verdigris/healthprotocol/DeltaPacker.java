@@ -12,7 +12,7 @@ final class DeltaPacker {
   static final int DATAGRAMS_MAX = 16;
 
   /// What remains of a safe datagram after the packet's own fields.
-  private static final int PAYLOAD_BYTES_MAX = 1_060;
+  static final int PAYLOAD_BYTES_MAX = 1_060;
 
   private static final int DELTA_HEADER_BYTES = 56;
 
@@ -51,6 +51,14 @@ final class DeltaPacker {
 
   List<List<Delta>> datagrams() {
     return datagrams;
+  }
+
+  static int sizeOf(Delta delta) {
+    int bytes = DELTA_HEADER_BYTES;
+    for (Numbered each : delta.entries()) {
+      bytes += sizeOf(each);
+    }
+    return bytes;
   }
 
   private static int sizeOf(Numbered numbered) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,10 @@ final class Gossip {
   private static final int LOGS_PER_BUCKET = 8;
   private static final int REPAIRS_PER_ROUND_MAX = 16;
 
+  /// A node answers digests and requests with one datagram per interval on average, after a [#BURST]. A
+  /// request beyond that is ignored, and its sender asks another peer.
+  private static final Duration REPAIR_INTERVAL = Duration.ofMillis(4);
+
   /// Receives each entry that arrives and each observation that expires, and then the source without an
   /// entry once for the log as a whole.
   interface Listener {
@@ -61,6 +66,7 @@ final class Gossip {
   private final Listener onChange;
   private final NavigableMap<ActorId, HealthLog> logs = new TreeMap<>();
   private final HealthLog own;
+  private final RelayBatcher batcher;
 
   /// The incomplete logs, each with a peer that has more of it.
   private final LinkedHashMap<ActorId, Identity> incomplete = new LinkedHashMap<>();
@@ -70,13 +76,21 @@ final class Gossip {
   /// When the datagrams announced so far would have been sent at the average rate.
   private Moment paidUntil;
 
-  Gossip(Ring ring, Consumer<HealthEffect> out, Listener onChange, Moment now) {
+  /// The same for repairs.
+  private Moment repairsPaidUntil = Moment.START;
+
+  /// Varies the first bucket of a comparison, so that lasting differences cannot hide the others.
+  private int bucketTurn;
+
+  Gossip(
+      Ring ring, HealthLimits limits, Consumer<HealthEffect> out, Listener onChange, Moment now) {
     this.ring = ring;
     this.out = out;
     this.onChange = onChange;
     own = new HealthLog(ring.self().actor(), ring.self().generation().unixMillis(), now);
     logs.put(own.source, own);
     paidUntil = now;
+    batcher = new RelayBatcher(limits.promptRelaysMax(), this::send);
   }
 
   @Nullable HealthLog logOf(ActorId source) {
@@ -91,8 +105,9 @@ final class Gossip {
 
   /// Announces the new entries of this node, as far as the rate limit allows.
   ///
-  /// @return when to call this again; null if nothing waits for the limit
+  /// @return when to call this again; null if nothing waits
   @Nullable Moment flush(Moment now) {
+    Moment batchAt = batcher.flush(now);
     while (announcedThrough < own.sequence && ring.size() > 1) {
       if (paidUntil.isAfter(now.plus(BURST))) {
         return paidUntil.plus(BURST.negated());
@@ -100,28 +115,28 @@ final class Gossip {
       var packer = new DeltaPacker();
       announcedThrough = packer.add(own, announcedThrough);
       for (List<Delta> each : packer.datagrams()) {
-        relay(each, own.source);
+        divide(own.source, (to, end) -> send(to, new Updates(each, end)));
         paidUntil = (paidUntil.isAfter(now) ? paidUntil : now).plus(DATAGRAM_INTERVAL);
       }
     }
-    return null;
+    return batchAt;
   }
 
   /// Divides the ring from this node to `until` into parts, and delegates each to its first node. That
   /// node may know members in its part that this one does not.
-  private void relay(List<Delta> deltas, ActorId until) {
-    List<ActorId> targets = ring.between(own.source, until, Integer.MAX_VALUE);
-    int step = Ring.relayStep(targets.size());
+  private void divide(ActorId until, BiConsumer<Identity, ActorId> delegate) {
+    List<ActorId> targets = ring.reachableUntil(until);
+    int step = ring.relayStep(targets.size());
     for (int i = 0; i < targets.size(); i += step) {
       ActorId end = i + step < targets.size() ? targets.get(i + step) : until;
-      send(Objects.requireNonNull(ring.find(targets.get(i))), new Updates(deltas, end));
+      delegate.accept(Objects.requireNonNull(ring.find(targets.get(i))), end);
     }
   }
 
   void onUpdates(Identity sender, Updates updates, Moment now) {
     ActorId until = updates.relayUntil();
     if (until != null && !until.equals(own.source)) {
-      relay(updates.deltas(), until);
+      divide(until, (to, end) -> batcher.send(to, updates.deltas(), end, now));
     }
     for (Delta delta : updates.deltas()) {
       apply(sender, delta, now);
@@ -190,6 +205,20 @@ final class Gossip {
     }
   }
 
+  /// Asks a peer for what this node lacks of one log.
+  void requestLog(@Nullable Identity peer, ActorId source) {
+    if (peer != null) {
+      sendHeads(peer, source, source, false);
+    }
+  }
+
+  /// Pings a member, unless it is known to be unreachable. [Sweep] notices its return at a lower cost.
+  void pingIfReachable(Identity member) {
+    if (!ring.isUnreachable(member.actor())) {
+      send(member, new HealthPacket.Ping());
+    }
+  }
+
   void sendDigest(@Nullable Identity to, Moment now) {
     if (to != null) {
       int buckets =
@@ -214,15 +243,31 @@ final class Gossip {
   void onDigest(Identity sender, Digest digest, Moment now) {
     int[] hashes = digest(digest.buckets().size(), now);
     long lastOffset = -1L >>> Integer.numberOfTrailingZeros(hashes.length);
-    for (int i = 0; i < hashes.length; i++) {
+    // Half of the allowance remains for the entries that these heads lead to.
+    for (int left = hashes.length; left > 0 && mayRepair(BURST.dividedBy(2), now); left--) {
+      int i = bucketTurn++ & (hashes.length - 1);
       if (hashes[i] != digest.buckets().get(i)) {
         long first = i * (lastOffset + 1);
-        sendHeads(sender, new ActorId(first, 0), new ActorId(first + lastOffset, -1), true);
+        chargeRepair(
+            sendHeads(sender, new ActorId(first, 0), new ActorId(first + lastOffset, -1), true),
+            now);
       }
     }
   }
 
-  private void sendHeads(Identity to, ActorId first, ActorId last, boolean wantsHeads) {
+  private boolean mayRepair(Duration burst, Moment now) {
+    return now.plus(burst).isAfter(repairsPaidUntil);
+  }
+
+  private void chargeRepair(int datagrams, Moment now) {
+    repairsPaidUntil =
+        (repairsPaidUntil.isAfter(now) ? repairsPaidUntil : now)
+            .plus(REPAIR_INTERVAL.multipliedBy(datagrams));
+  }
+
+  /// @return the number of datagrams
+  private int sendHeads(Identity to, ActorId first, ActorId last, boolean wantsHeads) {
+    int datagrams = 1;
     var heads = new ArrayList<Head>();
     ActorId from = first;
     for (HealthLog log : logs.subMap(first, true, last, true).values()) {
@@ -231,9 +276,11 @@ final class Gossip {
         send(to, new Heads(from, log.source, heads, wantsHeads));
         heads = new ArrayList<>(List.of(log.head()));
         from = log.source;
+        datagrams++;
       }
     }
     send(to, new Heads(from, last, heads, wantsHeads));
+    return datagrams;
   }
 
   void onHeads(Identity sender, Heads message, Moment now) {
@@ -248,6 +295,9 @@ final class Gossip {
       }
       isBehind |= log == null || head.isAfter(log.head());
     }
+    if (!mayRepair(BURST, now)) {
+      return;
+    }
     var packer = new DeltaPacker();
     for (HealthLog log : logs.subMap(message.first(), true, message.last(), true).values()) {
       Head head = theirs.get(log.source);
@@ -256,8 +306,9 @@ final class Gossip {
       }
     }
     packer.datagrams().forEach(each -> send(sender, new Updates(each, null)));
+    chargeRepair(packer.datagrams().size(), now);
     if (isBehind && message.wantsHeads()) {
-      sendHeads(sender, message.first(), message.last(), false);
+      chargeRepair(sendHeads(sender, message.first(), message.last(), false), now);
     }
   }
 

@@ -72,6 +72,9 @@ public sealed interface HealthEntry {
   record Observation(ActorId owner, String instance, Finding finding, long atMillis)
       implements HealthEntry {}
 
+  /// The node cannot reach some member that others can. Each receiver tests whether it reaches the node.
+  record BrokenLink() implements HealthEntry {}
+
   /// An entry of a later release, which this node only stores and passes on.
   ///
   /// @param subject the bytes that identify the statement among those of its kind, in [#CHARSET]
@@ -132,7 +135,7 @@ public sealed interface HealthEntry {
   default int sizeBytes() {
     int prefixed = 28 + ID_PREFIX_BYTES_MAX;
     return switch (this) {
-      case Presence _ -> 20;
+      case Presence _, BrokenLink _ -> 20;
       case CheckResult result -> 28 + utf8Length(result.checkId) + utf8Length(result.output);
       case Maintenance each -> prefixed + utf8Length(each.instance) + utf8Length(each.reason);
       case Registration each -> prefixed + utf8Length(each.instance);

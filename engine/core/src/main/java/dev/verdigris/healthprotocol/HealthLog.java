@@ -145,6 +145,7 @@ final class HealthLog {
   private static Object keyOf(HealthEntry entry) {
     return switch (entry) {
       case Presence _ -> Presence.class;
+      case HealthEntry.BrokenLink _ -> HealthEntry.BrokenLink.class;
       case CheckResult result -> result.checkId();
       case Maintenance each -> new Subject(Maintenance.class, null, each.instance());
       case Registration each -> new Subject(Registration.class, null, each.instance());

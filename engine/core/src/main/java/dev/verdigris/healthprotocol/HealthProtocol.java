@@ -46,6 +46,12 @@ public final class HealthProtocol {
   /// How long a node without a ring asks a member in every round, after it has met one.
   private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
 
+  /// While more announcements than this are overdue, a digest is cheaper than a request for each.
+  private static final int REQUESTED_LOGS_MAX = 4;
+
+  /// In a large cluster, one digest can cause hundreds of datagrams.
+  private static final Duration REPAIR_DIGEST_INTERVAL = Duration.ofMillis(500);
+
   /// @param unsupervisedMax how long peers keep the instances of an owner that is down; zero to drop
   ///     them with the owner
   /// @param isServing whether clients see this node's catalog
@@ -55,10 +61,13 @@ public final class HealthProtocol {
   /// The latest finding of one of an instance's probers.
   public record Report(ActorId prober, Observation observation) {}
 
+  private final HealthLimits limits;
   private final Ring ring;
   private final Gossip gossip;
   private final PeerProber prober;
   private final LocalProber localProber;
+  private final Sweep sweep;
+  private final SweepTrigger trigger;
   private final OwnerMonitor monitor;
   private final RandomGenerator random;
   private final Consumer<HealthEffect> out;
@@ -68,6 +77,7 @@ public final class HealthProtocol {
   private Moment nextExpiry;
   private Moment nextRepeat;
   private Moment searchUntil;
+  private Moment nextRepairDigest = Moment.START;
 
   /// Creates the protocol. Peers ignore this node's instances until [#announcePresence].
   public HealthProtocol(
@@ -78,15 +88,38 @@ public final class HealthProtocol {
       RandomGenerator random,
       Consumer<HealthEffect> out,
       Moment now) {
+    this(self, settings, HealthLimits.DEFAULT, directory, clock, random, out, now);
+  }
+
+  public HealthProtocol(
+      Identity self,
+      Settings settings,
+      HealthLimits limits,
+      InstanceDirectory directory,
+      WallClock clock,
+      RandomGenerator random,
+      Consumer<HealthEffect> out,
+      Moment now) {
+    this.limits = limits;
     this.random = random;
     this.out = out;
-    ring = new Ring(self, now);
-    gossip = new Gossip(ring, out, this::onLogChanged, now);
+    ring = new Ring(self, limits.fanout(), now);
+    gossip = new Gossip(ring, limits, out, this::onLogChanged, now);
     prober =
         new PeerProber(
-            gossip, directory::planOf, out, () -> clock.unixNanos() / 1_000_000, this::onFinding);
-    localProber = new LocalProber(gossip, directory, out, this::markOutdated);
-    monitor = new OwnerMonitor(ring, gossip, prober, localProber, directory, settings, out);
+            gossip,
+            limits,
+            directory::planOf,
+            out,
+            () -> clock.unixNanos() / 1_000_000,
+            this::onFinding);
+    sweep = new Sweep(limits, ring, gossip, random, out);
+    trigger = new SweepTrigger(ring, gossip, sweep);
+    localProber =
+        new LocalProber(limits, ring, trigger, gossip, directory, out, this::markOutdated);
+    monitor =
+        new OwnerMonitor(
+            ring, gossip, prober, localProber, sweep, trigger, directory, settings, out);
     nextRound = now;
     nextExpiry = now;
     nextTick = now.plus(Duration.ofNanos(random.nextLong(TICK.toNanos())));
@@ -156,7 +189,7 @@ public final class HealthProtocol {
       monitor.onSuspected(member, now);
     } else if (event instanceof Event.PingUnanswered(var member)) {
       if (gossip.logOf(member.actor()) != null) { // others answer no ping
-        localProber.watch(member);
+        monitor.onPingUnanswered(member);
       }
     } else if (event instanceof Event.MemberDown(var member, var reason)) {
       ring.remove(member.actor());
@@ -190,6 +223,7 @@ public final class HealthProtocol {
       case HealthPacket.Pong _ -> {
         prober.onPong(sender.actor(), now);
         localProber.unwatch(sender.actor(), now);
+        sweep.onPong(sender.actor(), monitor);
       }
     }
   }
@@ -197,9 +231,12 @@ public final class HealthProtocol {
   private void onLogChanged(ActorId source, @Nullable HealthEntry entry, Moment now) {
     if (entry instanceof HealthEntry.Change change) {
       out.accept(new HealthEffect.Announced(source, change));
+      testChangedOwner(source);
     }
     if (entry instanceof HealthEntry.Registration registration) {
       monitor.onRegistration(source, registration.instance(), now);
+    } else if (entry instanceof HealthEntry.BrokenLink) {
+      sweep.test(source);
     } else if (entry instanceof HealthEntry.Restart restart) {
       monitor.onRestartAnnounced(source, restart, now);
     } else if (entry instanceof HealthEntry.DeregistrationRequest request) {
@@ -210,6 +247,13 @@ public final class HealthProtocol {
       }
     }
     markOutdated(entry instanceof Observation seen ? seen.owner() : source);
+  }
+
+  /// An owner may have had no port to test during the last sweep.
+  private void testChangedOwner(ActorId owner) {
+    if (sweep.hasUnreachable()) {
+      sweep.test(owner);
+    }
   }
 
   private void onFinding(Observation seen, Moment now) {
@@ -224,6 +268,7 @@ public final class HealthProtocol {
   public void onPortTested(HealthEffect.TestPort test, boolean isOpen, Moment now) {
     prober.onPortTested(test.owner(), test.instance(), isOpen, now);
     localProber.onPortTested(test.owner(), test.instance(), isOpen, now);
+    sweep.onPortTested(test.owner(), isOpen, monitor);
   }
 
   public void onCheckRun(HealthEffect.RunCheck run, ProbePlan.Outcome outcome, Moment now) {
@@ -233,6 +278,7 @@ public final class HealthProtocol {
   /// Reports that the directory's entries for an owner may have changed.
   public void onCatalogChanged(ActorId owner, Moment now) {
     prober.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
+    testChangedOwner(owner);
     markOutdated(owner);
   }
 
@@ -249,6 +295,9 @@ public final class HealthProtocol {
       tick(now);
     }
     monitor.judgeOutdated(now);
+    if (trigger.takeDue(now)) {
+      sweep.testAll(monitor.ownersToSweep());
+    }
     if (needsRounds(now) && !nextRound.isAfter(now)) {
       runRound(now);
     }
@@ -267,7 +316,7 @@ public final class HealthProtocol {
       nextExpiry =
           now.plus(TICK.multipliedBy(Math.min(ring.size() / NODES_PER_TICK, EXPIRY_TICKS_MAX)));
       gossip.expire(now);
-      monitor.sweep(now);
+      monitor.expire(now);
     }
     monitor.markProbedOutdated();
     gossip.sendDigest(ring.nextRelay(), now);
@@ -275,6 +324,7 @@ public final class HealthProtocol {
     if (!nextRepeat.isAfter(now)) {
       nextRepeat = now.plus(REPEAT_INTERVAL);
       prober.repeatFindings(now);
+      trigger.repeatAnnouncement(now);
     }
   }
 
@@ -282,6 +332,7 @@ public final class HealthProtocol {
     return monitor.isBusy()
         || prober.isBusy()
         || localProber.isBusy()
+        || sweep.isBusy()
         || gossip.hasIncompleteLogs()
         || isSearching(now);
   }
@@ -296,15 +347,34 @@ public final class HealthProtocol {
     monitor.judgeOutdated(now);
     prober.runRound(now);
     localProber.runRound(now);
+    sweep.runRound(monitor, now);
     monitor.judgeOutdated(now);
     gossip.requestMissing();
-    ActorId awaited = monitor.nextAwaited();
-    if (awaited != null) {
-      gossip.sendDigest(
-          ring.asksDirectly(awaited) ? ring.find(awaited) : ring.sampleRelay(random), now);
+    if (monitor.awaitedCount() > 0) {
+      requestAwaited(now);
     } else if (isSearching(now)) {
       gossip.sendDigest(ring.sampleOffRing(random), now);
     }
+  }
+
+  /// Asks for the logs of the owners that have returned.
+  private void requestAwaited(Moment now) {
+    if (ring.size() <= limits.fanout()) {
+      gossip.sendDigest(peerToAskFor(monitor.nextAwaited()), now);
+      return;
+    }
+    for (int i = Math.min(monitor.awaitedCount(), REQUESTED_LOGS_MAX); i > 0; i--) {
+      ActorId owner = monitor.nextAwaited();
+      gossip.requestLog(peerToAskFor(owner), owner);
+    }
+    if (monitor.awaitedCount() > REQUESTED_LOGS_MAX && !nextRepairDigest.isAfter(now)) {
+      nextRepairDigest = now.plus(REPAIR_DIGEST_INTERVAL);
+      gossip.sendDigest(peerToAskFor(monitor.nextAwaited()), now);
+    }
+  }
+
+  private @Nullable Identity peerToAskFor(ActorId owner) {
+    return ring.asksDirectly(owner) ? ring.find(owner) : ring.sampleRelay(random);
   }
 
   /// Checks the invariants whose cost grows with the cluster. Call it directly after [#poll].

@@ -10,8 +10,8 @@ import java.util.Set;
 ///
 /// A member is *lost* from its first suspicion until it is heard of again. While more members are
 /// lost than this node can reach, itself included, the cause may be on this node's side. The same
-/// holds while this node distrusts itself, because in a large cluster it takes minutes to suspect
-/// half the members.
+/// holds while this node distrusts itself. A member that a [Sweep] has found unreachable counts as lost, because in a large
+/// cluster it takes long to suspect half the members.
 ///
 /// Only recent losses count. Otherwise hosts that crashed one by one would eventually form a
 /// majority, and their instances would return.
@@ -39,12 +39,14 @@ final class IsolationDetector {
     lost.remove(member);
   }
 
-  /// @param reachable the number of other members that are alive and not suspected
+  /// @param alive the number of other members that are alive and not suspected
+  /// @param unreachable how many of those this node cannot reach
   /// @return whether [#isIsolated] has changed
-  boolean update(int reachable, boolean distrustsSelf, Moment now) {
+  boolean update(int alive, int unreachable, boolean distrustsSelf, Moment now) {
     closeOldOutage(now);
     boolean before = isIsolated;
-    isIsolated = lost.size() > reachable + 1 || (distrustsSelf && !lost.isEmpty());
+    isIsolated =
+        lost.size() + unreachable > alive - unreachable + 1 || (distrustsSelf && !lost.isEmpty());
     return isIsolated != before;
   }
 

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 /// ports of that member's instances. It runs no checks: either the member still announces their
 /// results, or its probers take over. The findings are never announced.
 final class LocalProber {
-  /// At this limit, further members are not watched.
-  static final int MEMBERS_MAX = 64;
+  /// A member that has failed is suspected well within this many rounds.
+  private static final int BROKEN_LINK_ROUNDS = 2 * PeerProber.ATTEMPTS;
 
   /// Ports are tested together with this ping, so that one lost packet causes no tests.
   private static final int PINGS_BEFORE_TESTS = 2;
@@ -29,12 +29,16 @@ final class LocalProber {
   private static final class Watched {
     final Identity member;
     int rounds;
+    int unsuspectedRounds;
 
     Watched(Identity member) {
       this.member = member;
     }
   }
 
+  private final int membersMax;
+  private final Ring ring;
+  private final SweepTrigger trigger;
   private final Gossip gossip;
   private final PeerProber prober;
   private final Consumer<ActorId> onChange;
@@ -42,25 +46,34 @@ final class LocalProber {
 
   /// @param onChange receives each owner whose instances must be assigned or judged again
   LocalProber(
+      HealthLimits limits,
+      Ring ring,
+      SweepTrigger trigger,
       Gossip gossip,
       InstanceDirectory directory,
       Consumer<HealthEffect> out,
       Consumer<ActorId> onChange) {
+    membersMax = limits.pingedMax();
+    this.ring = ring;
+    this.trigger = trigger;
     this.gossip = gossip;
     this.onChange = onChange;
     prober =
         new PeerProber(
             gossip,
+            limits,
             (owner, instance) -> directory.planOf(owner, instance).withoutChecks(),
             out,
             () -> 0,
             (seen, _) -> onChange.accept(seen.owner()));
   }
 
-  void watch(Identity member) {
-    if (watched.size() < MEMBERS_MAX) {
+  /// @return false if too many members are watched
+  boolean watch(Identity member) {
+    if (watched.size() < membersMax) {
       watched.putIfAbsent(member.actor(), new Watched(member));
     }
+    return watched.containsKey(member.actor());
   }
 
   /// Ends the pings and tests of a member that has answered, or no longer matters.
@@ -114,6 +127,12 @@ final class LocalProber {
         (actor, each) -> {
           if (++each.rounds == PINGS_BEFORE_TESTS) {
             onChange.accept(actor);
+          }
+          if (each.rounds == PeerProber.ATTEMPTS) {
+            trigger.onSilent(actor, now);
+          }
+          if (ring.isUnsuspected(actor) && ++each.unsuspectedRounds == BROKEN_LINK_ROUNDS) {
+            trigger.onBrokenLink(actor, now);
           }
           if (each.rounds <= FREQUENT_PINGS || each.rounds % PeerProber.ATTEMPTS == 0) {
             gossip.send(each.member, new HealthPacket.Ping());

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// | any | its log says that this generation has left | down, and no instance is kept |
 /// | down after leaving | it is a member, and its log no longer says so | returned |
 /// | any with an outage | another actor takes over its node | down. The successor continues the outage, as returned if it is alive |
-final class OwnerMonitor {
+final class OwnerMonitor implements Sweep.Owners {
   /// A member that is reported down without a suspicion has usually left. But a verdict on a generation
   /// that this node has not seen is accepted unchecked, and may be false, so the member has this long to rejoin.
   static final Duration DOUBT_PERIOD = Duration.ofSeconds(2);
@@ -99,6 +99,8 @@ final class OwnerMonitor {
   private final Gossip gossip;
   private final PeerProber prober;
   private final LocalProber localProber;
+  private final Sweep sweep;
+  private final SweepTrigger trigger;
   private final InstanceDirectory directory;
   private final Consumer<HealthEffect> out;
   private final IsolationDetector isolation = new IsolationDetector();
@@ -120,6 +122,8 @@ final class OwnerMonitor {
       Gossip gossip,
       PeerProber prober,
       LocalProber localProber,
+      Sweep sweep,
+      SweepTrigger trigger,
       InstanceDirectory directory,
       HealthProtocol.Settings settings,
       Consumer<HealthEffect> out) {
@@ -128,6 +132,8 @@ final class OwnerMonitor {
     this.gossip = gossip;
     this.prober = prober;
     this.localProber = localProber;
+    this.sweep = sweep;
+    this.trigger = trigger;
     this.directory = directory;
     this.settings = settings;
     this.out = out;
@@ -142,8 +148,44 @@ final class OwnerMonitor {
     return owners.computeIfAbsent(actor, _ -> new Owner(actor, now));
   }
 
-  void markOutdated(ActorId actor) {
+  @Override
+  public void markOutdated(ActorId actor) {
     outdated.add(actor);
+  }
+
+  @Override
+  public @Nullable Identity identityOf(ActorId actor) {
+    Owner owner = owners.get(actor);
+    return owner != null && (ring.find(actor) != null || pending.contains(actor))
+        ? owner.identity
+        : null;
+  }
+
+  @Override
+  public List<String> testableInstancesOf(ActorId actor) {
+    return directory.instancesOf(actor).stream()
+        .filter(id -> directory.isPassing(actor, id) && isProbeable(actor, id))
+        .toList();
+  }
+
+  /// Returns the other owners whose instances may be in the answers.
+  List<ActorId> ownersToSweep() {
+    return owners.keySet().stream()
+        .filter(actor -> identityOf(actor) != null && directory.isOwner(actor))
+        .toList();
+  }
+
+  void onPingUnanswered(Identity member) {
+    if (!trigger.isExplained(member.actor()) && !localProber.watch(member)) {
+      sweep.test(member.actor());
+    }
+  }
+
+  /// Tests whether this node reaches a member. In a large cluster, that must cost no handshake.
+  private void testFromHere(Identity member) {
+    if (trigger.isEnabled() || !localProber.watch(member)) {
+      sweep.test(member.actor());
+    }
   }
 
   void onAlive(Identity member, Moment now) {
@@ -154,8 +196,8 @@ final class OwnerMonitor {
     owner.identity = member;
     owner.isSuspected = false;
     owner.hasLeft = false;
-    if (isolation.isCutOffFrom(owner.actor)) {
-      localProber.watch(member); // a node that cannot send may still hear the owner rejoin
+    if (isolation.isCutOffFrom(owner.actor) || sweep.hasUnreachable()) {
+      testFromHere(member); // a node that cannot send may still hear the owner rejoin
     }
     isolation.removeLost(owner.actor);
     if (owner.outage != null && owner.outage.returnedAt == null) {
@@ -280,11 +322,12 @@ final class OwnerMonitor {
     return !pending.isEmpty();
   }
 
-  /// Returns an owner whose announcement is overdue, each in turn, or null if there is none.
-  @Nullable ActorId nextAwaited() {
-    if (awaited.isEmpty()) {
-      return null;
-    }
+  int awaitedCount() {
+    return awaited.size();
+  }
+
+  /// Returns an owner whose announcement is overdue, each in turn. There must be one.
+  ActorId nextAwaited() {
     awaited.addLast(awaited.getFirst());
     return awaited.getLast();
   }
@@ -295,7 +338,7 @@ final class OwnerMonitor {
 
   /// Forgets the actors that are neither members nor owners, and revisits the verdicts that change
   /// slowly with time.
-  void sweep(Moment now) {
+  void expire(Moment now) {
     owners
         .keySet()
         .removeIf(
@@ -309,7 +352,8 @@ final class OwnerMonitor {
     for (Owner owner : owners.values()) {
       if (owner.outage == null) {
         owner.deregistering.values().removeIf(isExpired);
-      } else if (owner.status.agent() == Agent.UNREACHABLE && !isLastKnown(owner, now)) {
+      }
+      if (owner.status.agent() == Agent.UNREACHABLE && !isLastKnown(owner, now)) {
         outdated.add(owner.actor);
       }
     }
@@ -323,7 +367,8 @@ final class OwnerMonitor {
 
   /// Judges the owners whose inputs have changed.
   void judgeOutdated(Moment now) {
-    if (isolation.update(ring.reachableCount(), settings.distrustsSelf(), now)) {
+    if (isolation.update(
+        ring.reachableCount(), ring.unreachableUnsuspectedCount(), settings.distrustsSelf(), now)) {
       outdated.addAll(owners.keySet());
     }
     if (ring.takeChanged()) {
@@ -386,6 +431,7 @@ final class OwnerMonitor {
             owner.isOnLoopback()),
         now);
     judgeFromHere(owner, isDown, verdicts, now);
+    applySweep(owner, isDown, verdicts, now);
     setMember(remotelyProbed, owner.actor, !remote.isEmpty());
     setMember(
         pending,
@@ -409,8 +455,12 @@ final class OwnerMonitor {
   private void judgeFromHere(
       Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
     ActorId actor = owner.actor;
-    if (!isDown && owner.identity != null && isolation.isCutOffFrom(actor)) {
-      localProber.watch(owner.identity); // a node that cannot send may still hear a refutation
+    if (!isDown
+        && owner.identity != null
+        && isolation.isCutOffFrom(actor)
+        && !trigger.isEnabled()) {
+      var _ =
+          localProber.watch(owner.identity); // a node that cannot send may still hear a refutation
     }
     if (!localProber.isTesting(actor)) {
       return;
@@ -437,12 +487,39 @@ final class OwnerMonitor {
         .forEach(id -> verdicts.put(id, Verdict.UNREACHABLE_FROM_HERE));
   }
 
+  /// Leaves out the instances of an owner that a sweep has found unreachable, or keeps them as the last
+  /// resort. That includes those without a port to test.
+  private void applySweep(Owner owner, boolean isDown, Map<String, Verdict> verdicts, Moment now) {
+    if (!ring.isUnreachable(owner.actor)) {
+      return;
+    }
+    boolean isLastKnown = isLastKnown(owner, now);
+    if (isLastKnown && settings.unsupervisedMax().isZero()) {
+      return;
+    }
+    for (String id : directory.instancesOf(owner.actor)) {
+      Verdict verdict = verdicts.get(id);
+      boolean isAffected =
+          verdict == null
+              ? !isDown
+              : verdict == Verdict.UNSUPERVISED || verdict == Verdict.UNREACHABLE_FROM_HERE;
+      if (isAffected && directory.isPassing(owner.actor, id)) {
+        verdicts.put(id, isLastKnown ? Verdict.LAST_KNOWN : Verdict.UNREACHABLE_FROM_HERE);
+      }
+    }
+  }
+
   /// Returns whether this node lost an owner in its own isolation, and not too long ago.
   private boolean isLastKnown(Owner owner, Moment now) {
+    if (!isolation.isIsolated()) {
+      return false;
+    }
+    Moment since =
+        owner.outage == null
+            ? sweep.unreachableSince(owner.actor)
+            : isolation.isCutOffFrom(owner.actor) ? owner.outage.since : null;
     Duration limit = Collections.max(List.of(LAST_KNOWN_MAX, settings.unsupervisedMax()));
-    return isolation.isCutOffFrom(owner.actor)
-        && owner.outage != null
-        && owner.outage.since.plus(limit).isAfter(now);
+    return since != null && since.plus(limit).isAfter(now);
   }
 
   private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
@@ -616,7 +693,8 @@ final class OwnerMonitor {
       Outage outage = owner.outage;
       if (outage == null) {
         check(
-            owner.status.agent() == Agent.UP || owner.hasLeft, "an owner without an outage is up");
+            owner.status.agent() == Agent.UP || owner.hasLeft || ring.isUnreachable(owner.actor),
+            "an owner without an outage is up");
         continue;
       }
       check(

@@ -48,9 +48,6 @@ final class PeerProber {
   /// At 30 % loss in each direction, this many attempts all fail once in 200 times.
   static final int ATTEMPTS = 8;
 
-  /// At this limit, the remaining instances wait for the next round, and likewise the pings.
-  static final int PROBES_PER_ROUND_MAX = 128;
-
   /// At this many checks in progress, further ones wait.
   static final int CHECKS_RUNNING_MAX = 512;
 
@@ -144,6 +141,7 @@ final class PeerProber {
   }
 
   private final Gossip gossip;
+  private final HealthLimits limits;
   private final BiFunction<ActorId, String, ProbePlan> plans;
   private final Consumer<HealthEffect> out;
   private final LongSupplier unixMillis;
@@ -157,11 +155,13 @@ final class PeerProber {
   /// @param onFinding receives each finding that has changed
   PeerProber(
       Gossip gossip,
+      HealthLimits limits,
       BiFunction<ActorId, String, ProbePlan> plans,
       Consumer<HealthEffect> out,
       LongSupplier unixMillis,
       BiConsumer<Observation, Moment> onFinding) {
     this.gossip = gossip;
+    this.limits = limits;
     this.plans = plans;
     this.out = out;
     this.unixMillis = unixMillis;
@@ -255,7 +255,7 @@ final class PeerProber {
   /// Starts the attempts that are due, and pings the suspected owners.
   void runRound(Moment now) {
     int started = 0;
-    for (int left = queue.size(); left > 0 && started < PROBES_PER_ROUND_MAX; left--) {
+    for (int left = queue.size(); left > 0 && started < limits.testsPerRoundMax(); left--) {
       Target target = queue.remove();
       target.isQueued = target.isActive && queue.add(target);
       startChecks(target, now);
@@ -274,9 +274,9 @@ final class PeerProber {
     int pings = 0;
     for (Duty duty : duties.values()) {
       Identity suspect = duty.assignment.suspect();
-      if (suspect != null && pings++ < PROBES_PER_ROUND_MAX) {
+      if (suspect != null && pings++ < limits.pingedMax()) {
         duty.unansweredPings++;
-        gossip.send(suspect, new HealthPacket.Ping());
+        gossip.pingIfReachable(suspect);
       }
     }
   }

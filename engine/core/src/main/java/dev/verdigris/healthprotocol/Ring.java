@@ -7,11 +7,13 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -26,9 +28,6 @@ final class Ring {
   /// The number of peers that probe the instances of one owner.
   static final int PROBERS = 3;
 
-  /// The most nodes to which one node relays an announcement.
-  private static final int FANOUT = 8;
-
   /// The number of nodes that ask a member itself for its log. The others ask each other.
   private static final int ASKERS = 8;
 
@@ -40,7 +39,14 @@ final class Ring {
   private final NavigableMap<ActorId, Moment> ring = new TreeMap<>();
 
   private final NavigableSet<ActorId> offRing = new TreeSet<>();
+
+  /// The owners that a [Sweep] has found unreachable. Other nodes may disagree, so that affects only the
+  /// choice of relays.
+  private final Set<ActorId> unreachable = new HashSet<>();
+
+  private final int fanout;
   private Identity self;
+  private int unreachableUnsuspected;
   private int suspects;
   private boolean hasChanged;
 
@@ -49,7 +55,8 @@ final class Ring {
 
   private int relayTurn;
 
-  Ring(Identity self, Moment now) {
+  Ring(Identity self, int fanout, Moment now) {
+    this.fanout = fanout;
     this.self = self;
     ring.put(self.actor(), now);
   }
@@ -64,15 +71,48 @@ final class Ring {
 
   /// Adds or replaces an active member. The caller must then call [#place].
   void put(Identity identity, boolean isSuspected) {
+    countUnreachable(identity.actor(), -1);
     Member before = members.put(identity.actor(), new Member(identity, isSuspected));
+    countUnreachable(identity.actor(), 1);
     suspects += (isSuspected ? 1 : 0) - (before != null && before.isSuspected ? 1 : 0);
   }
 
   void remove(ActorId actor) {
+    countUnreachable(actor, -1);
     Member before = members.remove(actor);
     suspects -= before != null && before.isSuspected ? 1 : 0;
     offRing.remove(actor);
     markChangedIf(ring.remove(actor) != null);
+  }
+
+  void setUnreachable(ActorId actor, boolean isUnreachable) {
+    countUnreachable(actor, -1);
+    var _ = isUnreachable ? unreachable.add(actor) : unreachable.remove(actor);
+    countUnreachable(actor, 1);
+    relays = null;
+  }
+
+  private void countUnreachable(ActorId actor, int change) {
+    unreachableUnsuspected += isUnreachable(actor) && isUnsuspected(actor) ? change : 0;
+  }
+
+  boolean isUnreachable(ActorId actor) {
+    return unreachable.contains(actor);
+  }
+
+  boolean isUnsuspected(ActorId actor) {
+    Member member = members.get(actor);
+    return member != null && !member.isSuspected;
+  }
+
+  /// Returns the number of members that are not suspected, but that this node cannot reach.
+  int unreachableUnsuspectedCount() {
+    return unreachableUnsuspected;
+  }
+
+  /// Returns the number of other members that are alive or suspected.
+  int memberCount() {
+    return members.size();
   }
 
   /// Moves a member onto or off the ring.
@@ -144,12 +184,20 @@ final class Ring {
     return found;
   }
 
+  /// Returns the nodes from this one to `until`, except those that it cannot reach.
+  List<ActorId> reachableUntil(ActorId until) {
+    List<ActorId> found = between(self.actor(), until, Integer.MAX_VALUE);
+    return unreachable.isEmpty()
+        ? found
+        : found.stream().filter(each -> !isUnreachable(each)).toList();
+  }
+
   /// Returns the size of the parts into which a relay divides `count` nodes. It is a power of
-  /// [#FANOUT], so that a node relays to the same few offsets in the tree of every source.
-  static int relayStep(int count) {
+  /// the fanout, so that a node relays to the same few offsets in the tree of every source.
+  int relayStep(int count) {
     int step = 1;
-    while (step * FANOUT < count) {
-      step *= FANOUT;
+    while (step * fanout < count) {
+      step *= fanout;
     }
     return step;
   }
@@ -157,7 +205,7 @@ final class Ring {
   /// Returns the nodes to which this node may relay an announcement.
   List<ActorId> relays() {
     if (relays == null) {
-      List<ActorId> others = between(self.actor(), self.actor(), Integer.MAX_VALUE);
+      List<ActorId> others = reachableUntil(self.actor());
       var chosen = new ArrayList<ActorId>();
       for (int i = 0; i < others.size(); i += relayStep(i + 1)) {
         chosen.add(others.get(i));
@@ -212,6 +260,9 @@ final class Ring {
     check(
         ring.size() + offRing.size() == members.size() + 1,
         "only this node and the active members have a place on or off the ring");
+    check(
+        unreachableUnsuspected == unreachable.stream().filter(this::isUnsuspected).count(),
+        "the count of unreachable members matches their states");
     check(suspects == suspected, "the count of suspects is that of the suspected members");
   }
 }

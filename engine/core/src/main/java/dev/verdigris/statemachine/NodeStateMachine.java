@@ -612,6 +612,11 @@ public final class NodeStateMachine {
     return membership.isIsolated();
   }
 
+  /// See [Swim#neighbors].
+  public List<Peer> neighbors() {
+    return swim.neighbors();
+  }
+
   /// Returns the fork detector. The caller must not modify it.
   public ForkDetector forks() {
     return forks;

@@ -37,6 +37,10 @@ final class Dissemination {
     return urgent > 0;
   }
 
+  int urgentCount() {
+    return urgent;
+  }
+
   int size() {
     return byActor.size();
   }

@@ -24,6 +24,9 @@ final class FailureDetector {
   /// One silent period extends the next only moderately, because all members may really be gone.
   private static final int PENALTY_PER_PERIOD_MAX = 2;
 
+  /// A node that has lost most of its neighbors probes this many times as many per period.
+  private static final int SEARCH_FACTOR = 6;
+
   private final SwimConfig config;
   private final LocalMember self;
   private final Members members;
@@ -34,7 +37,7 @@ final class FailureDetector {
   private final MembershipUpdater updater;
   private final PacketSender sender;
   private final SwimCounters counters;
-  private final RandomGenerator random;
+  private final Detours detours;
 
   /// The members that this node accuses, in the order in which they are pinged again. Entries for
   /// suspicions that have ended are removed lazily.
@@ -72,7 +75,7 @@ final class FailureDetector {
     this.updater = updater;
     this.sender = sender;
     this.counters = counters;
-    this.random = random;
+    detours = new Detours(config.probing().helpers(), members, random);
   }
 
   /// Schedules the next probe period.
@@ -109,6 +112,23 @@ final class FailureDetector {
     }
   }
 
+  /// Records the helper that has reached a target. Another ping tells a broken link from a lost packet.
+  void onAnsweredIndirectly(ActorId targetId, ActorId helperId, Consumer<? super Effect> out) {
+    Member target = members.find(targetId);
+    Member helper = members.find(helperId);
+    boolean areAllHelpers = members.activeCount() <= config.probing().helpers() + 1;
+    if (!areAllHelpers
+        && target != null
+        && helper != null
+        && detours.onForwardedAck(target, helper)) {
+      sender.send(target, new SwimBody.Ping(Probe.UNTIMED), out);
+    }
+  }
+
+  void onAck(Member from) {
+    detours.onDirectAck(from);
+  }
+
   /// Ends an extended period at its normal length once no probe needs the extra time.
   void onProbeAnswered(Moment now, Consumer<? super Effect> out) {
     if (health.score() > 0 && !paused && probe.unanswered().isEmpty()) {
@@ -127,6 +147,9 @@ final class FailureDetector {
     // A node that hears nothing may be the last survivor, so a longer period must not slow its
     // search.
     int targets = config.probing().targets() * (isUnanswered ? health.score() + 1 : 1);
+    if (members.neighbors().isSearching()) {
+      targets = Math.max(targets, config.probing().targets() * SEARCH_FACTOR);
+    }
     var probed = new ArrayList<>(probe.nextTargets(targets, members.neighbors().all()));
     probed.addAll(strangers.startPeriod(out));
     for (Member target : probed) {
@@ -147,8 +170,7 @@ final class FailureDetector {
       Member target = members.find(round.target());
       if (target != null && target.isActive()) {
         out.accept(new Effect.EmitEvent(new Event.PingUnanswered(target.identity())));
-        List<Member> helpers =
-            members.neighbors().helpersFor(target, config.probing().helpers(), random);
+        List<Member> helpers = detours.chooseHelpers(target);
         round.recordHelpers(helpers);
         for (Member helper : helpers) {
           sender.send(helper, new SwimBody.PingRequest(target.identity(), round.number), out);

@@ -28,12 +28,12 @@ final class MemberComparison {
   private static final int MEMBERS_PER_BUCKET = 8;
 
   /// The requester compares again soon if a response was incomplete, because it has learned something.
-  private static final int PACKETS_PER_RESPONSE_MAX = 16;
+  private static final int PACKETS_PER_RESPONSE_MAX = 64;
 
   private final int packetBytesMax;
   private final LocalMember self;
   private final Members members;
-  private final StrangerProbes strangers;
+
   private final PacketSender sender;
   private final RandomGenerator random;
 
@@ -41,13 +41,12 @@ final class MemberComparison {
       int packetBytesMax,
       LocalMember self,
       Members members,
-      StrangerProbes strangers,
       PacketSender sender,
       RandomGenerator random) {
     this.packetBytesMax = packetBytesMax;
     this.self = self;
     this.members = members;
-    this.strangers = strangers;
+
     this.sender = sender;
     this.random = random;
   }
@@ -122,8 +121,9 @@ final class MemberComparison {
     return packets;
   }
 
-  /// Doubts the active members in a range that a peer's complete list of that range omits.
-  void onRange(SwimBody.MemberRange range, List<MemberUpdate> listed) {
+  /// Returns the active members in a range that a peer's complete list of that range omits.
+  List<Member> omittedFrom(SwimBody.MemberRange range, List<MemberUpdate> listed) {
+    var omitted = new ArrayList<Member>();
     var actors = new HashSet<ActorId>();
     listed.forEach(update -> actors.add(update.member().actor()));
     for (Member member : members.active()) {
@@ -131,9 +131,10 @@ final class MemberComparison {
       if (Long.compareUnsigned(position, range.first()) >= 0
           && Long.compareUnsigned(position, range.last()) <= 0
           && !actors.contains(member.actor())) {
-        strangers.doubt(member);
+        omitted.add(member);
       }
     }
+    return omitted;
   }
 
   /// Returns the states of the active members and of this node.

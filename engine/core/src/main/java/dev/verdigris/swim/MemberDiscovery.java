@@ -59,15 +59,13 @@ final class MemberDiscovery {
     }
   }
 
-  /// Announces this node to some of the neighbors restored from an earlier run, and asks a few of
-  /// them what has changed since.
+  /// Announces this node to some of the neighbors restored from an earlier run.
   void announceAfterStart(Consumer<? super Effect> out) {
     List<Member> neighbors = members.neighbors().sample(config.bootstrapFanout(), random);
     if (members.neighbors().areAllMembers()) {
-      announce(neighbors, out); // The feeds and the first probes cover all members.
+      announce(neighbors, out);
     } else {
-      neighbors.forEach(neighbor -> sender.send(neighbor, new SwimBody.Gossip(), out));
-      comparison.request(neighbors.stream().limit(config.announceFanout()).toList(), out);
+      neighbors.forEach(neighbor -> sender.send(neighbor, new SwimBody.Ping(Probe.UNTIMED), out));
     }
   }
 

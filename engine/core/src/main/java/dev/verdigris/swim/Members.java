@@ -134,6 +134,8 @@ final class Members {
     addToIndexes(member);
     if (member.isActive() != current.liveness().isActive()) {
       neighbors.onActivityChanged(member);
+    } else if (member.liveness() != current.liveness()) {
+      neighbors.onSuspicionChanged(member);
     }
   }
 

@@ -60,7 +60,7 @@ final class MembershipInvariants {
         "the counts must match the states of the members");
     check(
         members.neighbors().areAsIfChosenNow(),
-        "the neighbors must depend only on the set of active members");
+        "the neighbors must depend only on the set of active members and suspects");
   }
 
   private static void checkActive(Identity self, Member member, Members members) {

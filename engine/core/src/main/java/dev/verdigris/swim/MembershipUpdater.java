@@ -103,6 +103,7 @@ final class MembershipUpdater {
     removeImplausibleGeneration(update.member(), out);
     MemberChange change = members.apply(update, direct);
     if (change == null) {
+      reconnector.onOverruled(update);
       // The zone is not news to others if it comes from a list of members.
       return update.zone() != 0
           && members.assignZone(update.member().actor(), update.zone()) != null;
@@ -157,6 +158,19 @@ final class MembershipUpdater {
     markDownWithoutGossip(member, DownReason.REPORTED, out);
     members.removeIfDown(incoming.actor());
     dissemination.remove(incoming.actor());
+  }
+
+  /// Adopts a verdict that the other members have reached long ago. Listeners see a suspicion first,
+  /// because a member that goes down without one has left.
+  void markFailedWithoutGossip(Member member, Consumer<? super Effect> out) {
+    MemberChange change =
+        members.apply(
+            new MemberUpdate(member.identity(), member.state().incarnation(), Liveness.SUSPECT),
+            false);
+    if (change != null) {
+      onChanged(change, DownReason.REPORTED, out);
+    }
+    markDownWithoutGossip(member, DownReason.REPORTED, out);
   }
 
   private void markDownWithoutGossip(

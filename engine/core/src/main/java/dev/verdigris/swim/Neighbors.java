@@ -5,10 +5,12 @@ import static dev.verdigris.hash.SplitMix64.mix;
 import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// The bounded, stable set of members that this node probes, gossips to and syncs with.
@@ -18,6 +20,9 @@ import java.util.random.RandomGenerator;
 /// list are thus each other's neighbors, every member has about as many as any other, and a change of
 /// one member affects few nodes. Two neighbors also have at least three neighbors in common, through
 /// which one can probe the other without opening a connection.
+///
+/// A node that suspects half of these neighbors may be in a small group that is cut off. It *searches*
+/// for that group: the nearest members that it does not suspect are then its neighbors too.
 final class Neighbors {
   private final SwimConfig.Rings rings;
 
@@ -29,6 +34,7 @@ final class Neighbors {
 
   private List<Member> neighbors = List.of();
   private boolean isOutdated;
+  private boolean isSearching;
 
   /// The nearest members in one direction on one ring, nearest first.
   private final class Side {
@@ -92,6 +98,24 @@ final class Neighbors {
             || sides.stream().anyMatch(side -> side.wouldAdmit(member));
   }
 
+  /// Must be called after an active member has become suspected, or has ceased to be.
+  void onSuspicionChanged(Member member) {
+    if (isSearching) {
+      onActivityChanged(member);
+    } else if (member.isNeighbor) {
+      isOutdated |= areHalfSuspected(neighbors);
+    }
+  }
+
+  private boolean areHalfSuspected(Collection<Member> members) {
+    long suspects = members.stream().filter(Member::isUnreachable).count();
+    return suspects > rings.perSide() && 2 * suspects >= members.size();
+  }
+
+  boolean isSearching() {
+    return !all().isEmpty() && isSearching;
+  }
+
   /// Returns the neighbors, which may be suspected. The same list instance is returned until they
   /// change.
   List<Member> all() {
@@ -107,16 +131,25 @@ final class Neighbors {
   private List<Member> choose() {
     sides.clear();
     if (areAllMembers()) {
+      isSearching = areHalfSuspected(active.members());
       return List.copyOf(active.members());
     }
     var chosen = new LinkedHashSet<Member>();
+    addNearest(active.members(), chosen);
+    isSearching = areHalfSuspected(chosen);
+    if (isSearching) {
+      addNearest(active.members().stream().filter(each -> !each.isUnreachable()).toList(), chosen);
+    }
+    return List.copyOf(chosen);
+  }
+
+  private void addNearest(List<Member> candidates, Set<Member> chosen) {
     for (int i = 0; i < 2 * rings.count(); i++) {
       var side = new Side(i / 2, i % 2 == 0);
-      active.members().forEach(side::offer);
+      candidates.forEach(side::offer);
       sides.add(side);
       chosen.addAll(side.members);
     }
-    return List.copyOf(chosen);
   }
 
   /// Returns whether [#all] would return the members that a new choice gives. It changes nothing.
@@ -163,7 +196,7 @@ final class Neighbors {
       int index = sides.get(i).members.indexOf(neighbor);
       if (index >= 0) {
         common.addAll(sides.get(i).members);
-        common.addAll(sides.get(i ^ 1).members.subList(0, rings.perSide() - 1 - index));
+        sides.get(i ^ 1).members.stream().limit(rings.perSide() - 1L - index).forEach(common::add);
       }
     }
     return List.copyOf(common);

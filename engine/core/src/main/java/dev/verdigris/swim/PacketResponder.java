@@ -18,6 +18,7 @@ final class PacketResponder {
   private final MemberDiscovery discovery;
   private final MemberComparison comparison;
   private final StrangerProbes strangers;
+  private final StoredMembers stored;
   private final PacketSender sender;
 
   PacketResponder(
@@ -28,7 +29,9 @@ final class PacketResponder {
       MemberDiscovery discovery,
       MemberComparison comparison,
       StrangerProbes strangers,
+      StoredMembers stored,
       PacketSender sender) {
+    this.stored = stored;
     this.self = self;
     this.members = members;
     this.probe = probe;
@@ -50,6 +53,8 @@ final class PacketResponder {
         Member member = members.find(peer.actor());
         if (member != null) {
           strangers.onAck(member);
+          detector.onAck(member);
+          stored.onAck(member, out);
         }
         if (roundTrip != null && member != null) {
           members.recordRoundTrip(member, roundTrip);
@@ -67,8 +72,11 @@ final class PacketResponder {
           sender.send(peer, new SwimBody.IndirectAck(origin, number), out);
       case SwimBody.IndirectAck(Identity origin, long number) ->
           forward(origin, new SwimBody.ForwardedAck(peer, number), out);
-      case SwimBody.ForwardedAck(Identity target, long number) ->
-          probe.onForwardedAck(peer.actor(), target.actor(), number);
+      case SwimBody.ForwardedAck(Identity target, long number) -> {
+        if (probe.onForwardedAck(peer.actor(), target.actor(), number)) {
+          detector.onAnsweredIndirectly(target.actor(), peer.actor(), out);
+        }
+      }
       case SwimBody.Announce _ -> sender.send(peer, new SwimBody.Feed(), out);
       case SwimBody.Feed _ -> {
         if (membersChanged) {
@@ -77,8 +85,12 @@ final class PacketResponder {
       }
       case SwimBody.CompareMembers(var digest) -> comparison.respond(peer, digest, out);
       case SwimBody.MemberRange range -> {
-        comparison.onRange(range, packet.updates());
-        if (membersChanged) {
+        boolean isListOutdated = false;
+        for (Member omitted : comparison.omittedFrom(range, packet.updates())) {
+          strangers.doubt(omitted);
+          isListOutdated |= stored.doubt(omitted, now, out);
+        }
+        if (membersChanged || isListOutdated) {
           discovery.announceAgainSoon(out);
         }
       }

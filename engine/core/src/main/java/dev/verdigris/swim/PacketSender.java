@@ -15,6 +15,11 @@ import java.util.random.RandomGenerator;
 
 /// Sends this node's SWIM packets: direct messages, gossip rounds and leave notifications.
 final class PacketSender {
+  /// A round has one more [SwimConfig.Gossiping#fanout] of packets for each this many urgent updates.
+  private static final int UPDATES_PER_FANOUT = 32;
+
+  private static final int FANOUTS_MAX = 6;
+
   private final SwimConfig config;
   private final LocalMember self;
   private final Members members;
@@ -71,8 +76,12 @@ final class PacketSender {
     }
     gossipScheduled = true;
     out.accept(new StartTimer(new TimerKey.GossipNext(), config.gossiping().period()));
-    for (Member member : members.neighbors().sample(config.gossiping().fanout(), random)) {
-      if (!dissemination.isEmpty()) {
+    int fanout = config.gossiping().fanout();
+    int fanouts =
+        Math.min(Math.ceilDiv(dissemination.urgentCount(), UPDATES_PER_FANOUT), FANOUTS_MAX);
+    int sent = 0;
+    for (Member member : members.neighbors().sample(fanout * fanouts, random)) {
+      if (!dissemination.isEmpty() && (sent++ < fanout || !member.isUnreachable())) {
         send(member, new SwimBody.Gossip(), out);
       }
     }

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Targets are taken in order from a list of the [Neighbors] that is shuffled after each pass. Each is thus
 /// pinged within two passes, and no two nodes keep the same order for long.
 final class Probe {
+  /// The number of a ping that belongs to no probe.
+  static final long UNTIMED = 0;
+
   private final RandomGenerator random;
   private final List<Member> order = new ArrayList<>();
 
@@ -103,11 +106,14 @@ final class Probe {
     return now.since(round.sentAt);
   }
 
-  void onForwardedAck(ActorId helper, ActorId target, long probeNumber) {
+  /// @return whether the ack belongs to a probe that has had no direct one
+  boolean onForwardedAck(ActorId helper, ActorId target, long probeNumber) {
     Round round = find(probeNumber, target);
-    if (round != null && round.helpers.contains(helper)) {
-      round.indirectAck = true;
+    if (round == null || !round.helpers.contains(helper)) {
+      return false;
     }
+    round.indirectAck = true;
+    return !round.directAck;
   }
 
   /// Records that a helper acknowledged a ping request.

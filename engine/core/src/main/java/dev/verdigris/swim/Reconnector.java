@@ -2,12 +2,18 @@ package dev.verdigris.swim;
 
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Effect.StartTimer;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// Heals network partitions by announcing this node directly to [unreachable][Member#isUnreachable]
@@ -16,6 +22,9 @@ import java.util.random.RandomGenerator;
 /// While none of them responds, this node sends at most two packets per second, and the whole
 /// cluster sends each of them about four. Each member that returns earns credit for further
 /// announcements, so the rate rises only for as long as they succeed.
+///
+/// Autoscaling leaves thousands of members that never return. So those go first that a peer considers
+/// alive, and then those that were lost recently.
 final class Reconnector {
   static final Duration PERIOD = Duration.ofMillis(250);
 
@@ -24,19 +33,66 @@ final class Reconnector {
 
   private static final int CREDIT_PER_RETURN = 3;
 
+  /// How many announcements per period one side of a large cluster sends each lost member at most.
+  private static final int ANNOUNCEMENTS_PER_MEMBER = 2;
+
   /// The highest probability of an announcement in a period without credit.
   private static final double PROBABILITY_MAX = 0.5;
+
+  /// How much of that probability recent losses leave to the old ones.
+  private static final double OLD_PROBABILITY_MIN = 0.1;
+
+  /// A loss is recent for at least this many periods, and at most twice as many.
+  private static final long RECENT_PERIODS = Duration.ofMinutes(15).dividedBy(PERIOD);
+
+  /// The old losses may be thousands, so those that were removed are looked for only this often.
+  private static final int OLD_SCAN_PERIODS = 64;
+
+  /// At this limit, further disputed members wait for their usual turn.
+  private static final int DISPUTED_MAX = 256;
+
+  /// Members that take turns in a random order.
+  private final class Rotation {
+    final List<Member> list = new ArrayList<>();
+    private int cursor;
+
+    void add(Member member) {
+      list.add(member);
+      Collections.swap(list, list.size() - 1, random.nextInt(list.size()));
+    }
+
+    Member next() {
+      cursor = (cursor + 1) % list.size();
+      return list.get(cursor);
+    }
+
+    double share() {
+      return list.size() / (members.activeCount() + 1.0);
+    }
+  }
 
   private final Members members;
   private final PacketSender sender;
   private final RandomGenerator random;
 
-  /// In random order. Members that have returned or were removed stay until the next period. The
-  /// timer runs unless the list is empty.
-  private final List<Member> unreachable = new ArrayList<>();
+  /// Members that have returned or were removed stay in these until the next scan. The timer runs
+  /// unless both are empty.
+  private final Rotation recent = new Rotation();
 
-  private int cursor;
+  private final Rotation old = new Rotation();
+
+  /// The members that are down here, but that a peer lists as alive.
+  private final LinkedHashSet<Member> disputed = new LinkedHashSet<>();
+
+  /// The members that were recent at the last multiple of [#RECENT_PERIODS], and have not returned.
+  private final Set<Member> ageing = new LinkedHashSet<>();
+
+  private long periods;
+  private boolean hasRecovery;
   private int credit;
+
+  /// The number of active members when this node last had no credit, which is the size of its side.
+  private int sideSize;
 
   Reconnector(Members members, PacketSender sender, RandomGenerator random) {
     this.members = members;
@@ -46,17 +102,31 @@ final class Reconnector {
 
   void onChanged(MemberChange change, Consumer<? super Effect> out) {
     Member member = change.member();
+    hasRecovery |= member.isListedAsUnreachable && !member.isUnreachable();
     if (change.isReturn() && member.isListedAsUnreachable) {
       credit += CREDIT_PER_RETURN;
     }
     if (member.isUnreachable() && !member.isListedAsUnreachable) {
-      if (unreachable.isEmpty()) {
+      if (size() == 0) {
         out.accept(new StartTimer(new TimerKey.Reconnect(), PERIOD));
       }
       member.isListedAsUnreachable = true;
-      unreachable.add(member);
-      int position = random.nextInt(unreachable.size());
-      unreachable.set(unreachable.size() - 1, unreachable.set(position, member));
+      (change.before() == null && !member.isActive() ? old : recent).add(member);
+    }
+  }
+
+  /// Notes a member that only a new generation can bring back, although a peer reports it alive.
+  void onOverruled(MemberUpdate update) {
+    Member member =
+        size() > 0 && update.liveness() == Liveness.ALIVE
+            ? members.find(update.member().actor())
+            : null;
+    if (member != null
+        && !member.isActive()
+        && member.isListedAsUnreachable
+        && member.identity().equals(update.member())
+        && disputed.size() < DISPUTED_MAX) {
+      disputed.add(member);
     }
   }
 
@@ -66,29 +136,71 @@ final class Reconnector {
     credit = Math.max(credit, BURST_MAX);
   }
 
+  private int size() {
+    return recent.list.size() + old.list.size();
+  }
+
   /// Handles [TimerKey.Reconnect].
   void announce(Consumer<? super Effect> out) {
-    unreachable.removeIf(
+    updateLists();
+    credit = Math.min(credit, CREDIT_PER_RETURN * size());
+    if (size() == 0) {
+      return;
+    }
+    out.accept(new StartTimer(new TimerKey.Reconnect(), PERIOD));
+
+    var chosen = new LinkedHashSet<Member>();
+    int count = Math.min(credit, Math.min(size(), burstMax()));
+    credit -= count;
+    while (!disputed.isEmpty() && chosen.size() < Math.max(1, count)) {
+      chosen.add(disputed.removeFirst());
+    }
+    for (Rotation each : List.of(recent, old)) {
+      for (int left = each.list.size(); left > 0 && chosen.size() < count; left--) {
+        chosen.add(each.next());
+      }
+    }
+    if (chosen.isEmpty()) {
+      sideSize = members.activeCount();
+      double dice = random.nextDouble();
+      if (dice
+          < Math.min(
+              recent.share(), PROBABILITY_MAX - Math.min(old.share(), OLD_PROBABILITY_MIN))) {
+        chosen.add(recent.next());
+      } else if (dice < Math.min(recent.share() + old.share(), PROBABILITY_MAX)) {
+        chosen.add(old.next());
+      }
+    }
+    chosen.forEach(member -> sender.send(member, new SwimBody.Announce(), out));
+  }
+
+  /// A member needs only one announcement from the whole cluster. If few nodes are on this side,
+  /// each must send many.
+  private int burstMax() {
+    return members.neighbors().areAllMembers()
+        ? BURST_MAX
+        : Math.clamp(Math.ceilDiv(ANNOUNCEMENTS_PER_MEMBER * size(), sideSize + 1), 1, BURST_MAX);
+  }
+
+  private void updateLists() {
+    Predicate<Member> isUnlisted =
         member -> {
           member.isListedAsUnreachable =
               member.isUnreachable() && member.equals(members.find(member.actor()));
           return !member.isListedAsUnreachable;
-        });
-    int size = unreachable.size();
-    credit = Math.min(credit, CREDIT_PER_RETURN * size);
-    if (size == 0) {
-      return;
+        };
+    recent.list.removeIf(isUnlisted);
+    if (hasRecovery || periods % OLD_SCAN_PERIODS == 0) {
+      hasRecovery = false;
+      old.list.removeIf(isUnlisted);
     }
-    out.accept(new StartTimer(new TimerKey.Reconnect(), PERIOD));
-    int count = Math.min(credit, Math.min(size, BURST_MAX));
-    credit -= count;
-    double share = size / (members.activeCount() + 1.0);
-    if (count == 0 && random.nextDouble() < Math.min(share, PROBABILITY_MAX)) {
-      count = 1;
-    }
-    for (int i = 0; i < count; i++) {
-      cursor = (cursor + 1) % size;
-      sender.send(unreachable.get(cursor), new SwimBody.Announce(), out);
+    disputed.removeIf(member -> !member.isListedAsUnreachable);
+    ageing.removeIf(member -> !member.isListedAsUnreachable);
+    if (++periods % RECENT_PERIODS == 0) {
+      recent.list.removeIf(ageing::contains);
+      ageing.forEach(old::add);
+      ageing.clear();
+      ageing.addAll(recent.list);
     }
   }
 }

@@ -61,6 +61,7 @@ public final class Swim {
   private final Reconnector reconnector;
   private final LatencyZones zones;
   private final MembershipUpdater updater;
+  private final StoredMembers stored;
   private final Refuter refuter;
   private final FailureDetector detector;
   private final PacketHandler handler;
@@ -84,8 +85,7 @@ public final class Swim {
     sender = new PacketSender(config, self, members, dissemination, packets, random);
     var strangers = new StrangerProbes(config.probing().targets(), members, probe, sender, random);
     var comparison =
-        new MemberComparison(
-            config.limits().packetBytesMax(), self, members, strangers, sender, random);
+        new MemberComparison(config.limits().packetBytesMax(), self, members, sender, random);
     discovery = new MemberDiscovery(config.joining(), self, members, comparison, sender, random);
     reconnector = new Reconnector(members, sender, random);
     zones = new LatencyZones(self, members, localityUpdates);
@@ -116,9 +116,10 @@ public final class Swim {
             random);
     refuter =
         new Refuter(config, self, dissemination, health, detector, reconnector, sender, counters);
+    stored = new StoredMembers(config, members, comparison, updater, sender);
     var responder =
         new PacketResponder(
-            self, members, probe, detector, discovery, comparison, strangers, sender);
+            self, members, probe, detector, discovery, comparison, strangers, stored, sender);
     var skewedPeers = new SkewedPeers(self, packets);
     handler =
         new PacketHandler(
@@ -135,7 +136,7 @@ public final class Swim {
   }
 
   /// Restores the members of an earlier run, announces this node to some of them and starts the
-  /// timers. Members that were active count as alive until a probe fails.
+  /// timers. Members that were active count as alive until a probe fails, or [peers omit them][StoredMembers].
   public void start(List<PersistedMember> persisted, Moment now, Consumer<? super Effect> out) {
     for (PersistedMember member : persisted) {
       updater.restore(member, out);
@@ -143,6 +144,7 @@ public final class Swim {
     if (self.isSuperseded() || self.hasFutureGeneration()) {
       self.renewIdentity(now); // The clock was set back since an earlier run.
     }
+    stored.start();
     discovery.announceAfterStart(out);
     zones.recompute();
     detector.schedulePeriod(initialDelay(config.probing().period()), now, out);
@@ -200,6 +202,7 @@ public final class Swim {
 
   private void nextProbePeriod(Moment now, Consumer<? super Effect> out) {
     detector.endPeriod(now, out);
+    stored.endPeriod(now, out);
     if (members.activeCount() == 0 && self.hasFutureGeneration()) {
       refuter.rejoin(now, out); // No peer can have accepted the current generation.
     }

@@ -31,6 +31,7 @@ final class HealthEntryCodec {
   private static final int RESTART = 7;
   private static final int DEREGISTRATION_REQUEST = 8;
   private static final int OBSERVATION = 9;
+  private static final int BROKEN_LINK = 10;
 
   private static final List<CheckStatus> STATUSES = List.of(CheckStatus.values());
   private static final List<Finding> FINDINGS = List.of(Finding.values());
@@ -90,6 +91,10 @@ final class HealthEntryCodec {
         out.u8(FINDINGS.indexOf(finding));
         out.signed(at);
       }
+      case HealthEntry.BrokenLink _ -> {
+        out.u8(BROKEN_LINK);
+        writeText(out, "");
+      }
       case Unknown(var kind, var subject, var fields) -> {
         out.u8(kind);
         out.lengthAndBytes(subject.getBytes(Unknown.CHARSET), Unknown.BYTES_MAX, "subject");
@@ -130,6 +135,10 @@ final class HealthEntryCodec {
         ForeignInstance instance = readForeignInstance(in);
         yield new Observation(
             instance.owner(), instance.id(), readConstant(in, FINDINGS), in.signed("time"));
+      }
+      case BROKEN_LINK -> {
+        var _ = readText(in);
+        yield new HealthEntry.BrokenLink();
       }
       default -> readUnknown(kind, in);
     };

@@ -53,7 +53,11 @@ final class Release040Entries {
       case Restart each -> HealthEntryCodec.write(out, wrap(each));
       case DeregistrationRequest each -> HealthEntryCodec.write(out, wrap(each));
       case Observation each -> writeObservation(out, each);
-      case HealthEntry.Presence _, CheckResult _, HealthEntry.Unchecked _, HealthEntry.Unknown _ ->
+      case HealthEntry.Presence _,
+          CheckResult _,
+          HealthEntry.Unchecked _,
+          HealthEntry.BrokenLink _,
+          HealthEntry.Unknown _ ->
           HealthEntryCodec.write(out, entry);
     }
   }

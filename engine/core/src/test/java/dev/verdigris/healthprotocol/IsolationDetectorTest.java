@@ -22,7 +22,7 @@ class IsolationDetectorTest {
     for (int i = 0; i < members; i++) {
       detector.addLost(new ActorId(0, i), second(1));
     }
-    detector.update(peers - members, false, second(1));
+    detector.update(peers - members, 0, false, second(1));
   }
 
   @ParameterizedTest
@@ -36,13 +36,13 @@ class IsolationDetectorTest {
   @Test
   void isolationLastsUntilMostMembersReturn() {
     lose(4, 4);
-    detector.update(0, false, second(10_000));
+    detector.update(0, 0, false, second(10_000));
     assertThat(detector.isIsolated()).isTrue();
 
     for (int i = 1; i < 4; i++) {
       detector.removeLost(new ActorId(0, i));
     }
-    detector.update(3, false, second(10_001));
+    detector.update(3, 0, false, second(10_001));
 
     assertThat(detector.isCutOffFrom(FIRST)).isFalse();
   }
@@ -51,7 +51,7 @@ class IsolationDetectorTest {
   void membersThatFailOneByOneDoNotIsolate() {
     for (int i = 0; i < 4; i++) {
       detector.addLost(new ActorId(0, i), second(i * 60L));
-      detector.update(3 - i, false, second(i * 60L));
+      detector.update(3 - i, 0, false, second(i * 60L));
     }
 
     assertThat(detector.isIsolated()).isFalse();
@@ -59,7 +59,7 @@ class IsolationDetectorTest {
 
   @Test
   void membersThatLeaveAreNotLost() {
-    detector.update(0, false, second(1));
+    detector.update(0, 0, false, second(1));
 
     assertThat(detector.isIsolated()).isFalse();
   }
@@ -67,7 +67,7 @@ class IsolationDetectorTest {
   @Test
   void nodeThatDistrustsItselfIsIsolatedByItsFirstLosses() {
     lose(4, 100);
-    detector.update(96, true, second(2));
+    detector.update(96, 0, true, second(2));
 
     assertThat(detector.isCutOffFrom(FIRST)).isTrue();
   }

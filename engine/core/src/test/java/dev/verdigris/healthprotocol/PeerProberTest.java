@@ -36,8 +36,16 @@ class PeerProberTest {
     var self =
         new Identity(
             new ActorId(1, 1), new NodeAddress(1, 1, 8787), new Timestamp(1), ClusterId.DEFAULT);
-    var gossip = new Gossip(new Ring(self, now), effects::add, (_, _, _) -> {}, now);
-    prober = new PeerProber(gossip, (_, _) -> PLAN, effects::add, () -> 0, (_, _) -> {});
+    var gossip =
+        new Gossip(
+            new Ring(self, HealthLimits.DEFAULT.fanout(), now),
+            HealthLimits.DEFAULT,
+            effects::add,
+            (_, _, _) -> {},
+            now);
+    prober =
+        new PeerProber(
+            gossip, HealthLimits.DEFAULT, (_, _) -> PLAN, effects::add, () -> 0, (_, _) -> {});
     prober.assign(
         OWNER,
         new Assignment(Set.of(INSTANCE), Set.of(), null, Supervision.ACTIVE, _ -> true, false),

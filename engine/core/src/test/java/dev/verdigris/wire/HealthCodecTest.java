@@ -129,6 +129,7 @@ class HealthCodecTest {
         observation(Finding.EXPIRED, "04", "020c01"),
         observation(Finding.UNREACHABLE, "05", "020c"),
         observation(Finding.LOST, "06", "030c"),
+        Arguments.of(new HealthEntry.BrokenLink(), "0a00", "0a00"),
         Arguments.of(
             new HealthEntry.Unknown(200, "w\u00ff", "\0\u0080"), "c80277ff0080", "c80277ff0080"));
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.discovery.environment;
 
+import dev.verdigris.healthprotocol.HealthLimits;
 import dev.verdigris.healthprotocol.HealthPacket;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
@@ -74,6 +75,11 @@ public interface Environment {
 
   /// Raises the problem that another node has this node's name, or clears it if `message` is null.
   void reportNameConflict(@Nullable String message);
+
+  /// Returns the size thresholds of the health protocol, which the simulator shrinks.
+  default HealthLimits healthLimits() {
+    return HealthLimits.DEFAULT;
+  }
 
   /// Returns whether to check the expensive invariants too, as the simulator does.
   default boolean checksAllInvariants() {

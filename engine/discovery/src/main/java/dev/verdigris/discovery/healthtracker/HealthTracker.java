@@ -114,6 +114,7 @@ public final class HealthTracker implements AutoCloseable {
         new HealthProtocol(
             self,
             settings,
+            node.healthLimits(),
             directory,
             () -> node.unixMillis() * 1_000_000,
             node.newRandom(),

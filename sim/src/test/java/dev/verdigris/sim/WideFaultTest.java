@@ -1,0 +1,42 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.sim.FaultBenchmark.Fault;
+import dev.verdigris.sim.FaultBenchmark.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Runs the [FaultBenchmark] on a cluster that is just large enough for rings.
+@Tag("long")
+class WideFaultTest {
+  private static final int HOSTS = 60;
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {"CUT_RACK", "LOSE_THIRD", "ZONE_LINK", "RACK_LINK", "ROLLING_RESTART", "PAUSE"})
+  void answersAreRightInTimeAndTrafficSubsides(Fault fault) {
+    List<Result> results = run(fault, 0);
+
+    assertThat(results).allMatch(Result::meetsTarget).allMatch(each -> each.last().packets() < 60);
+    assertThat(results.getFirst().missingSeconds()).as("usable instances left out").isZero();
+  }
+
+  @Test
+  void thousandsOfFormerMembersDoNotDelayHealing() {
+    assertThat(run(Fault.CUT_HALF, 9_000).getLast().wrong()).isLessThan(Duration.ofSeconds(3));
+  }
+
+  private static List<Result> run(Fault fault, int formerHosts) {
+    var results = new ArrayList<Result>();
+    try (var fleet = new ProtocolFleet(HOSTS, formerHosts, 1)) {
+      new FaultBenchmark(fleet, results::add).run(fault);
+    }
+    return results;
+  }
+}
