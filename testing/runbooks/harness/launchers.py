@@ -6,7 +6,13 @@ from functools import cache
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[3]
-COMMITS = {"0.1.0": "88a1a334", "0.2.0": "f242e8e4", "0.3.0": "f63b2a88", "0.4.0": "fdd6cdf7"}
+COMMITS = {
+    "0.1.0": "88a1a334",
+    "0.2.0": "f242e8e4",
+    "0.3.0": "f63b2a88",
+    "0.4.0": "fdd6cdf7",
+    "0.5.0": "8120124e",
+}
 
 
 def current() -> Path:
