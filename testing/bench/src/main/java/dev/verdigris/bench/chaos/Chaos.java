@@ -55,6 +55,8 @@ public final class Chaos {
   private final Deque<Fault> upcoming = new ArrayDeque<>();
   private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
   private final Map<ChaosNode, Client> clients = new LinkedHashMap<>();
+  private final ReferenceDatabase reference = new ReferenceDatabase();
+  private final SerialClient serialClient;
   private int round;
 
   private Chaos(Settings settings, Path directory, Network network, Consumer<String> progress)
@@ -74,6 +76,7 @@ public final class Chaos {
     }
     nodes.addAll(all.subList(0, NODES));
     spare = all.getLast();
+    serialClient = new SerialClient(nodes, reference, history, settings.seed());
     for (ChaosNode node : all) {
       node.configure(nodes);
       network.add(node);
@@ -99,7 +102,8 @@ public final class Chaos {
   }
 
   private Result run() throws IOException, InterruptedException {
-    try (convergence) {
+    try (convergence;
+        reference) {
       startCluster();
       if (settings.previousRelease() != null) {
         runUpgradeRound();
@@ -136,7 +140,8 @@ public final class Chaos {
     convergence.await(nodes, settings.previousRelease() == null);
   }
 
-  /// Upgrades one node after another under load.
+  /// Upgrades one node after another under load. The serial client does not run yet, because releases
+  /// up to 0.5.0 delete some of its rows.
   private void runUpgradeRound() throws IOException, InterruptedException {
     round++;
     nodes.forEach(node -> startClient(node));
@@ -157,7 +162,7 @@ public final class Chaos {
     ChaosNode altered = null;
     for (Fault fault : drawFaults()) {
       if (!fault.destroysData() && clients.isEmpty()) {
-        nodes.forEach(node -> startClient(node));
+        startAllClients();
       }
       if (!clients.isEmpty()) {
         injector.runFor(1, 4);
@@ -177,7 +182,7 @@ public final class Chaos {
       }
     }
     if (clients.isEmpty()) {
-      nodes.forEach(node -> startClient(node));
+      startAllClients();
     }
     finishRound();
   }
@@ -204,6 +209,11 @@ public final class Chaos {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
+  private void startAllClients() {
+    nodes.forEach(this::startClient);
+    serialClient.start();
+  }
+
   private void startClient(ChaosNode node) {
     var client = new Client(node, history, round, random.nextLong());
     clients.put(node, client);
@@ -220,6 +230,7 @@ public final class Chaos {
       counts.put(client.getKey().name(), client.getValue().stop());
     }
     clients.clear();
+    long serialTransactions = serialClient.stop();
     if (!history.violations().isEmpty()) {
       throw new ViolationException(String.join("; ", history.violations()));
     }
@@ -229,9 +240,10 @@ public final class Chaos {
     }
     long start = System.nanoTime();
     convergence.await(running, true);
+    ConvergenceCheck.requireRowsOf(reference, running);
     progress.accept(
-        "round %d: converged after %.1f s; acknowledged %s"
-            .formatted(round, (System.nanoTime() - start) / 1e9, counts));
+        "round %d: converged after %.1f s; acknowledged %s; equal to SQLite after %d serial transactions"
+            .formatted(round, (System.nanoTime() - start) / 1e9, counts, serialTransactions));
     convergence.unsubscribe(spare);
     spare.kill();
   }

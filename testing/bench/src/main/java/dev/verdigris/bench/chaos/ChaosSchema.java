@@ -3,6 +3,7 @@ package dev.verdigris.bench.chaos;
 import dev.verdigris.client.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The tables of the workload.
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// - All clients update the same few rows of `booking`, `account` and `device`, so that merges
 ///   violate their `CHECK`, `UNIQUE` and foreign key constraints.
 /// - `balance` is never written after the start, and is the target of altered bytes.
+/// - Only the [SerialClient] writes `step`, `project` and `task`.
 final class ChaosSchema {
   /// The number of rows that the clients compete for in each contended table.
   static final int HOT_ROWS = 12;
@@ -52,7 +54,9 @@ final class ChaosSchema {
 
   static List<Statement> creation() {
     var statements = new ArrayList<Statement>();
-    TABLES.forEach(table -> statements.add(Statement.of("CREATE TABLE " + table)));
+    Stream.of(TABLES, SerialWorkload.TABLES, List.of(SerialClient.STEP_TABLE))
+        .flatMap(List::stream)
+        .forEach(table -> statements.add(Statement.of("CREATE TABLE " + table)));
     for (int id = 0; id < HOT_ROWS; id++) {
       statements.add(Statement.of("INSERT INTO booking VALUES (?, 10, 20, 1)", id));
     }

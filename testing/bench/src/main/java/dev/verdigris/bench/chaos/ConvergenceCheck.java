@@ -35,7 +35,8 @@ final class ConvergenceCheck implements AutoCloseable {
   private static final String TABLES =
       """
       SELECT name FROM sqlite_schema WHERE type = 'table'
-      AND (name IN ('account', 'balance', 'booking', 'device', 'ledger', 'part', 'ticket')
+      AND (name IN ('account', 'balance', 'booking', 'device', 'ledger', 'part', 'ticket',
+                    'project', 'step', 'task')
            OR name GLOB 'note_[0-9]')
       ORDER BY name
       """;
@@ -61,6 +62,27 @@ final class ConvergenceCheck implements AutoCloseable {
     if (!Polling.until(() -> hasConverged(nodes, checksHealth), POLL_INTERVAL, TIMEOUT)) {
       throw new ViolationException(
           "no convergence after " + TIMEOUT.toSeconds() + " s: " + String.join("; ", differences));
+    }
+  }
+
+  /// Compares converged nodes with plain SQLite, because they can all agree on a loss.
+  ///
+  /// @throws ViolationException if a node has other rows
+  static void requireRowsOf(ReferenceDatabase reference, List<ChaosNode> nodes) {
+    for (String sql : SerialWorkload.QUERIES) {
+      Set<String> expected = reference.rows(sql);
+      for (ChaosNode node : nodes) {
+        Set<String> actual = rows(node, sql);
+        if (!actual.equals(expected)) {
+          throw new ViolationException(
+              "%s differs from plain SQLite without concurrent writes: %s; only in SQLite: %s; only on the node: %s"
+                  .formatted(
+                      node.name(),
+                      sql,
+                      examplesOnlyIn(expected, actual),
+                      examplesOnlyIn(actual, expected)));
+        }
+      }
     }
   }
 
