@@ -39,7 +39,8 @@ verdigris init
 verdigris exec "INSERT INTO apps VALUES ('web')"
 verdigris service register --name web --port 80
 await has_instance
-rm /etc/default/verdigris
+# Emulation makes a start longer than a node keeps its sockets.
+echo VERDIGRIS_JAVA_OPTS=-Dverdigris.socket-hold-seconds=900 >/etc/default/verdigris
 """
 
 UPGRADE = r"""

@@ -2,6 +2,7 @@
 
 import json
 import os
+import select
 import signal
 import socket
 import subprocess
@@ -130,6 +131,87 @@ def test_no_request_fails_while_the_node_restarts(service: Service, end: int) ->
     for sent in lookups, consul_lookups, kv_lookups, probes:
         # A killed process may have read a request.
         assert len(failures(sent)) <= (end == signal.SIGKILL), failures(sent)
+
+
+def send(port: int, request: bytes) -> socket.socket:
+    client = socket.create_connection((FIRST, port), TIMEOUT_SECONDS)
+    client.sendall(request)
+    return client
+
+
+def http1(line: str, body: bytes) -> bytes:
+    headers = f"host: {FIRST}\r\ncontent-type: application/json\r\ncontent-length: {len(body)}"
+    return f"{line} HTTP/1.1\r\n{headers}\r\n\r\n".encode() + body
+
+
+def http2_transaction(body: bytes, *, is_cancelled: bool) -> bytes:
+    """Returns the preface and the frames SETTINGS, HEADERS, DATA and RST_STREAM of RFC 9113."""
+
+    def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
+        return len(payload).to_bytes(3) + bytes([kind, flags]) + stream.to_bytes(4) + payload
+
+    fields = {":method": "POST", ":scheme": "http", ":path": "/v1/transactions"}
+    fields |= {":authority": FIRST, "content-type": "application/json"}
+    head = "".join(f"\0{len(name):c}{name}{len(text):c}{text}" for name, text in fields.items())
+    frames = frame(4, 0, 0, b"") + frame(1, 4, 1, head.encode()) + frame(0, 1, 1, body)
+    cancellation = frame(3, 0, 1, (8).to_bytes(4)) if is_cancelled else b""
+    return b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frames + cancellation
+
+
+def test_write_is_dropped_if_its_client_left_during_a_restart_or_pause(
+    service: Service, tmp_path: Path
+) -> None:
+    (tmp_path / "t.sql").write_text("CREATE TABLE t (name TEXT NOT NULL PRIMARY KEY);")
+    configure(tmp_path, more=f'db.schema_paths = ["{tmp_path}/t.sql"]')
+
+    def insert(name: str, padding: int = 0) -> bytes:
+        return json.dumps([f"INSERT INTO t VALUES ('{name}')" + " " * padding]).encode()
+
+    def write_in_all_ways(name: str) -> Iterator[socket.socket]:
+        for size in 1, 400_000:  # The second is larger than the socket's receive buffer.
+            yield send(CONSUL_PORT, http1(f"PUT /v1/kv/{name}-{size}", b"x" * size))
+            yield send(API_PORT, http1("POST /v1/transactions", insert(f"{name}-{size}", size)))
+        yield send(API_PORT, http2_transaction(insert(f"{name}-h2"), is_cancelled=False))
+
+    def stored() -> str:
+        with closing(HTTPConnection(FIRST, CONSUL_PORT, timeout=TIMEOUT_SECONDS)) as consul:
+            consul.request("GET", "/v1/kv/?keys")
+            keys = consul.getresponse().read().decode()
+        query = verdigris(tmp_path, "query", "SELECT name FROM t")
+        return keys + subprocess.check_output(query, text=True)
+
+    def check(outage: str, resume: Callable[[], None]) -> None:
+        leaving = list(write_in_all_ways(f"left-{outage}"))
+        assert not select.select(leaving, [], [], 2)[0], "the clients must time out"
+        for each in leaving:
+            each.close()
+        cancelled = send(API_PORT, http2_transaction(insert("left-stream"), is_cancelled=True))
+        waiting = list(write_in_all_ways(f"waited-{outage}"))
+        resume()
+        await_equal(lambda: stored().count(f"waited-{outage}"), len(waiting))
+        assert "left" not in stored()
+        for each in cancelled, *waiting:
+            each.close()
+
+    service.start()
+    service.stop(signal.SIGTERM)
+    check("restart", service.start)
+    service.process.send_signal(signal.SIGSTOP)
+    os.waitpid(service.process.pid, os.WUNTRACED)
+    check("pause", lambda: service.process.send_signal(signal.SIGCONT))
+
+
+@pytest.mark.parametrize("unit", ["verdigris", "verdigris-gateway"])
+def test_unit_releases_the_sockets_only_after_a_failed_start(service: Service, unit: str) -> None:
+    service.start()
+    service.stop(signal.SIGKILL)
+    assert not service.run_stop_post(unit)
+
+    service.launch("-Xmx1k")
+    assert service.process.wait(TIMEOUT_SECONDS) != 0
+    assert service.stored
+    removals = {f"FDSTOREREMOVE=1 FDNAME={name}" for name in service.stored}
+    assert service.run_stop_post(unit) == removals
 
 
 def test_node_that_starts_without_peers_answers_the_waiting_lookups(

@@ -1,12 +1,14 @@
 """A mock of systemd's notification socket and file descriptor store; see sd_notify(3)."""
 
 import os
+import re
 import socket
 import subprocess
 import sys
 import threading
 from pathlib import Path
 
+from harness.launchers import REPOSITORY
 from harness.waiting import TIMEOUT_SECONDS
 
 # Moves the descriptors to 3 and up, and replaces itself with the service, as systemd's child does.
@@ -29,6 +31,8 @@ class Service:
         self.log = directory / "service.log"
         self.stored: dict[str, int] = {}
         self._command = command
+        self._runtime = directory / "run"
+        self._runtime.mkdir()
         self._path = directory / "notify"
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self._socket.bind(str(self._path))
@@ -42,11 +46,15 @@ class Service:
         assert self._process
         return self._process
 
-    def launch(self) -> None:
+    def launch(self, java_options: str = "") -> None:
         self._ready.clear()
         stored = dict(self.stored)
+        # An overloaded machine may take longer to start a node than the node keeps its sockets.
+        java_options += f" -Dverdigris.socket-hold-seconds={TIMEOUT_SECONDS:.0f}"
         environment = os.environ | {
             "NOTIFY_SOCKET": str(self._path),
+            "RUNTIME_DIRECTORY": str(self._runtime),
+            "VERDIGRIS_JAVA_OPTS": f"{os.getenv('VERDIGRIS_JAVA_OPTS', '')} {java_options}",
             "LISTEN_FDS": str(len(stored)),
             "LISTEN_FDNAMES": ":".join(stored),
         }
@@ -69,6 +77,14 @@ class Service:
         """Ends the process, and keeps the store, as during a restart."""
         self.process.send_signal(signal)
         self.process.wait(TIMEOUT_SECONDS)
+
+    def run_stop_post(self, unit: str) -> set[str]:
+        """Runs a unit's `ExecStopPost=`, and returns its notifications instead of sending them."""
+        text = (REPOSITORY / f"build/packaging/{unit}.service").read_text()
+        [script] = re.findall(r"^ExecStopPost=-\+/bin/sh -c '(.*)'$", text, re.MULTILINE)
+        script = script.replace("$$", "$").replace("%%", "%").replace("systemd-notify", "echo")
+        script = script.replace(f"/run/{unit}", str(self._runtime))
+        return set(subprocess.check_output(["sh", "-c", script], text=True).splitlines())
 
     def close(self) -> None:
         if self._process:

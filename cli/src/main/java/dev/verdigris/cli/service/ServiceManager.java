@@ -17,6 +17,12 @@ public final class ServiceManager {
   /// The number of keep-alive notifications per watchdog timeout.
   private static final int PINGS_PER_TIMEOUT = 4;
 
+  /// How long clients wait at a kept socket that the node does not serve. The property is for tests
+  /// on slow machines.
+  private static final Duration SOCKET_HOLD_MAX =
+      Duration.ofSeconds(Math.max(1, Long.getLong("verdigris.socket-hold-seconds", 20)));
+
+  private final RuntimeMarkers markers;
   private final @Nullable String socket;
   private final @Nullable Duration watchdog;
   private final SocketStore sockets;
@@ -35,11 +41,18 @@ public final class ServiceManager {
       @Nullable String socket, @Nullable Duration watchdog, Map<String, String> environment) {
     this.socket = socket;
     this.watchdog = watchdog;
-    this.sockets = socket == null ? SocketStore.NONE : new DescriptorStore(environment, this::send);
+    this.markers = RuntimeMarkers.in(environment.get("RUNTIME_DIRECTORY"));
+    if (socket == null) {
+      this.sockets = SocketStore.NONE;
+    } else {
+      var store = new DescriptorStore(environment, this::send, markers);
+      store.limitHoldTo(SOCKET_HOLD_MAX);
+      this.sockets = store;
+    }
   }
 
   /// @param environment the environment, in which systemd sets `NOTIFY_SOCKET`, `WATCHDOG_USEC`,
-  ///     `WATCHDOG_PID`, `LISTEN_PID` and `LISTEN_FDNAMES`
+  ///     `WATCHDOG_PID`, `LISTEN_PID`, `LISTEN_FDNAMES` and `RUNTIME_DIRECTORY`
   public static ServiceManager fromEnvironment(Map<String, String> environment) {
     String socket = environment.get("NOTIFY_SOCKET");
     if (socket == null || !socket.startsWith("/") && !socket.startsWith("@")) {
@@ -77,6 +90,7 @@ public final class ServiceManager {
     if (socket == null) {
       return;
     }
+    markers.create(RuntimeMarkers.STARTED);
     send("READY=1");
     // A host with one CPU runs one virtual thread at a time, and does not preempt it.
     Thread.ofPlatform().daemon().name("service-manager").start(() -> runChecks(check));

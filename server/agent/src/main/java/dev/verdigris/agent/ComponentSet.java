@@ -10,6 +10,7 @@ import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
+import dev.verdigris.component.sockets.PauseDetector;
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.AccessConfig;
@@ -83,6 +84,10 @@ final class ComponentSet implements ComponentContext {
     resources.add("users", set.users);
     node.problems().addSource(set::componentProblems);
     node.problems().addSource(set.sockets::problems);
+    PauseDetector pauses = set.sockets.pauses();
+    resources.add(
+        "pause detector",
+        node.scheduler().repeatInline(PauseDetector.PERIOD, () -> pauses.tick(System.nanoTime())));
     for (Section<?> section : initial.schema().sections()) {
       if (section instanceof ComponentType<?> type) {
         set.add(type, initial, resources);

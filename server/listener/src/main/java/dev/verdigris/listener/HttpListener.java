@@ -119,7 +119,11 @@ public final class HttpListener implements AutoCloseable {
                   }
                 });
     ListeningChannels.Bound bound =
-        channels.open(bootstrap, ServerSocketChannel.open(), ClientChannel.Acceptor::new, address);
+        channels.open(
+            bootstrap,
+            ServerSocketChannel.open(),
+            socket -> new ClientChannel.Acceptor(socket, sockets.pauses()),
+            address);
     return new AddressSet.Open(
         bound.address(),
         () -> {

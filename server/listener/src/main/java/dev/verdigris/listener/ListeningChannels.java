@@ -57,6 +57,8 @@ public record ListeningChannels(SocketStore store, CompletableFuture<Void> maySe
     Channel channel = registered.channel();
     // As a task, this runs after the bootstrap's own task has completed the pipeline.
     var _ = mayServe.thenRunAsync(() -> channel.config().setAutoRead(true), channel.eventLoop());
+    // Unless the channel is held, a client that connects from now on does not count as delayed.
+    var _ = channel.eventLoop().submit(() -> {}).awaitUninterruptibly();
     return new Bound(channel, bound);
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// Creates the [AddressSet]s of one actor's listeners, and collects their problems. Thread-safe.
 public final class SocketBinder {
   private final SocketStore store;
+  private final PauseDetector pauses = new PauseDetector();
   private final List<AddressSet> sets = new CopyOnWriteArrayList<>();
 
   public SocketBinder(SocketStore store) {
@@ -22,6 +23,10 @@ public final class SocketBinder {
 
   public SocketStore store() {
     return store;
+  }
+
+  public PauseDetector pauses() {
+    return pauses;
   }
 
   /// Listens on each address, now or as soon as this host has it.

@@ -3,6 +3,7 @@ package dev.verdigris.http.transport;
 import dev.verdigris.http.message.RequestBody;
 import dev.verdigris.http.message.RequestHead;
 import dev.verdigris.http.message.StreamingBody;
+import dev.verdigris.listener.ClientChannel;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -76,14 +77,26 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext ctx) {
     ctx.channel().config().setAutoRead(false);
     if (ctx.channel().isActive()) {
-      readOne(ctx);
+      readFirst(ctx);
     }
   }
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
-    readOne(ctx);
+    readFirst(ctx);
     ctx.fireChannelActive();
+  }
+
+  /// An HTTP/2 client that times out resets the stream and keeps the connection. A delayed request is
+  /// therefore read only after the frames that arrived with it.
+  private void readFirst(ChannelHandlerContext ctx) {
+    if (!(ctx.channel().parent() instanceof ClientChannel connection
+        && connection.isInputDelayed())) {
+      readOne(ctx);
+    } else if (!awaitsMessage) {
+      awaitsMessage = true;
+      onEventLoop(ctx, ctx::read);
+    }
   }
 
   @Override
@@ -341,6 +354,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof Http2ResetFrame) {
+      closing |= current == null; // Netty still delivers the frames of an unread request.
       notifyDisconnected();
     } else if (event == ChannelInputShutdownEvent.INSTANCE) {
       onInputEnded(ctx);
