@@ -27,6 +27,8 @@ signers:
   replicas: 3
   storage: 10Gi
   storageClassName: ""
+  # Environment variables, for settings that only the signers get, such as scheduled backups.
+  env: []
   resources:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 1Gi }

@@ -81,6 +81,13 @@ def test_pods_require_an_architecture_of_the_image(api: ApiServer) -> None:
         ]
 
 
+def test_only_the_signers_get_their_variables(api: ApiServer) -> None:
+    variable = "--set=signers.env[0].name=VERDIGRIS__BACKUP__S3__BUCKET"
+    for file, count in ("signers", 1), ("agents", 0):
+        text = api.run("helm", "template", CHART, IMAGE, variable, "-s", f"templates/{file}.yaml")
+        assert text.count("VERDIGRIS__BACKUP__S3__BUCKET") == count
+
+
 def test_service_keeps_an_agent_that_is_not_ready(api: ApiServer) -> None:
     api.run("helm", "install", "dns", CHART, IMAGE)
     assert api.get("service", "dns")["spec"]["publishNotReadyAddresses"]

@@ -78,6 +78,10 @@ def test_restored_node_catches_up_and_revives_no_user(cluster: Cluster) -> None:
     await_equal(partial(b.accepts, removed), False)
     assert "stop it first" in b.run_rejected("restore", backup)
     scheduled = await_true("a backup", lambda: next(b.scheduled_backups.glob("state-*.db"), None))
+    of_peer, of_removed_host = (f"state-{name}-20200101T000000Z.db" for name in ("a", "gone"))
+    for name in of_peer, of_removed_host:
+        (b.scheduled_backups / name).touch()
+    assert f"unknown origin: {of_removed_host}\n" in b.try_run("doctor").stdout
 
     # Without a peer, only the restore can have kept the user out.
     cluster.stop()

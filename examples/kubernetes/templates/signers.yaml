@@ -82,6 +82,9 @@ spec:
               fi
               exec verdigris agent
           env: {{- include "verdigris.env" . | nindent 12 }}
+            {{- range .Values.signers.env }}
+            - {{ toJson . }}
+            {{- end }}
           ports:
             - { name: gossip, containerPort: {{ .Values.ports.gossip }}, protocol: UDP }
             - { name: signer, containerPort: {{ .Values.ports.gossip }} }

@@ -4,6 +4,7 @@ import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.BasicCommand;
 import dev.verdigris.admin.StatementsRequest;
 import dev.verdigris.agent.users.UserRequest;
+import dev.verdigris.backup.component.BackupSection;
 import dev.verdigris.bridge.BridgeConfig;
 import dev.verdigris.cli.db.DbCheckCommand;
 import dev.verdigris.cli.output.PrettyJson;
@@ -134,7 +135,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
               stats.at("store"),
               send(admin, BasicCommand.SCHEMA_STATE).getFirst(),
               queries.list()));
-      findings.addAll(BackupChecks.examine(stats));
+      checkBackups(admin, stats);
       if (stats.has("memory")) { // 0.2.0 has no memory plan
         checkMemory(stats.at("memory"));
       }
@@ -179,6 +180,20 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       return send(admin, new PkiRequest.ListNodes());
     } catch (ClientException _) {
       return List.of(); // The cluster has its own CA. A lost connection fails the next request.
+    }
+  }
+
+  private void checkBackups(AdminClient admin, AdminResponse stats) {
+    findings.addAll(BackupChecks.examine(stats));
+    if (stats.has("backup") && stats.at("backup").has("waiting")) { // 0.5.0 cannot list them
+      try {
+        findings.addAll(BackupChecks.unmanaged(send(admin, BackupSection.UNMANAGED).getFirst()));
+      } catch (ClientException failure) {
+        findings.add(
+            Finding.notice(
+                String.valueOf(failure.getMessage()),
+                "check the destination configured in [backup]"));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.verdigris.cli.setup;
 
 import dev.verdigris.agent.AgentException;
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.cli.support.GlobalOptions;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.Applicant;
 import dev.verdigris.pki.Enrollment;
@@ -58,9 +59,10 @@ public final class InitCommand implements Callable<Integer> {
     database.checkForInit();
     TokenLimits limits = token.limits();
     Applicant first = host.applicant(List.of());
-    LostCluster lost = recovery.readAuthority();
+    recovery.check(
+        setup.layout().config(), GlobalOptions.of(spec).target().context().environment());
     ConfigText config = setup.prepare(first, force);
-    recovery.restore(setup, spec.commandLine().getErr());
+    LostCluster lost = recovery.restore(setup, spec.commandLine().getErr());
     JoinToken created =
         lost == null
             ? Enrollment.init(setup.layout().pki(), first, limits)

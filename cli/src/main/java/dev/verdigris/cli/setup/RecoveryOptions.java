@@ -8,6 +8,7 @@ import dev.verdigris.cli.support.DatabaseFile;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.storage.DatabaseLock;
+import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.pki.LostCluster;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.sqlite.SqliteException;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,8 +32,9 @@ final class RecoveryOptions {
       paramLabel = "BACKUP",
       description =
           "Recover a cluster whose hosts are all lost: start with the data of this backup, in place"
-              + " of any that the host has.")
-  private @Nullable Path backup;
+              + " of any that the host has. Specify a file, or s3://BUCKET/KEY with the endpoint"
+              + " and credentials in [backup.s3].")
+  private @Nullable String backup;
 
   @Option(
       names = "--ca-key",
@@ -47,29 +50,42 @@ final class RecoveryOptions {
               + " removed later (default: list them and fail).")
   private @Nullable Decision decision;
 
-  /// Checks the options, and returns the CA to keep, if any.
-  @Nullable LostCluster readAuthority() throws IOException, PkiException, TlsException {
+  /// Set by [#check] if the backup is in a bucket.
+  private @Nullable RemoteBackup remote;
+
+  /// Checks the options, and changes nothing on the host.
+  void check(Path config, Map<String, String> environment) throws IOException {
     if (backup == null) {
       if (keyFile != null || decision != null) {
         throw new CommandFailedException("--ca-key and --unverified-users require --restore");
       }
-      return null;
-    }
-    DatabaseFile.requireReadableBackup(backup);
-    try {
-      return keyFile == null
-          ? null
-          : LostCluster.read(backup, CertificateFiles.readKey(keyFile, null));
-    } catch (SqliteException unreadable) {
-      throw new CommandFailedException("cannot read " + backup + ": " + unreadable.message());
+    } else if (backup.startsWith(RemoteBackup.SCHEME)) {
+      remote = RemoteBackup.at(backup, config, environment);
+    } else {
+      DatabaseFile.requireReadableBackup(Path.of(backup));
     }
   }
 
-  /// Replaces the database if a backup was specified.
-  void restore(HostSetup setup, PrintWriter err) throws IOException, InterruptedException {
+  /// Replaces the database if a backup was specified, and returns the CA to keep, if any.
+  @Nullable LostCluster restore(HostSetup setup, PrintWriter err)
+      throws IOException, InterruptedException, PkiException, TlsException {
     if (backup == null) {
-      return;
+      return null;
     }
+    if (remote == null) {
+      return restoreFile(Path.of(backup), setup, err);
+    }
+    try (var staging = StagingDirectory.createFor(setup.layout().database(), ".downloading")) {
+      Path file = staging.file("backup.db");
+      setup.report("Downloading " + backup + ".");
+      remote.download(file);
+      return restoreFile(file, setup, err);
+    }
+  }
+
+  private @Nullable LostCluster restoreFile(Path file, HostSetup setup, PrintWriter err)
+      throws IOException, InterruptedException, PkiException, TlsException {
+    LostCluster lost = readAuthority(file);
     Restore.UnverifiedUsers users =
         decision == null
             ? Restore.UnverifiedUsers.REJECT
@@ -81,7 +97,7 @@ final class RecoveryOptions {
         DatabaseLock lock = DatabaseLock.acquireForReplacement(database)) {
       report =
           Restore.run(
-              backup,
+              file,
               database,
               new Restore.Identity.Recovery(keyFile != null),
               new Restore.Policy(List.of(), true, users),
@@ -97,5 +113,17 @@ final class RecoveryOptions {
                 : " under a new CA. Give clients the new "
                     + setup.layout().publicAuthority()
                     + "."));
+    return lost;
+  }
+
+  private @Nullable LostCluster readAuthority(Path file)
+      throws IOException, PkiException, TlsException {
+    try {
+      return keyFile == null
+          ? null
+          : LostCluster.read(file, CertificateFiles.readKey(keyFile, null));
+    } catch (SqliteException unreadable) {
+      throw new CommandFailedException("cannot read " + backup + ": " + unreadable.message());
+    }
   }
 }

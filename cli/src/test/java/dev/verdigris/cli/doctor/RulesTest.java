@@ -306,6 +306,10 @@ class RulesTest {
     assertFound(BackupChecks.examine(stats), "last successful backup was at 2026-04-01");
     backup.put("made_at", "2026-05-01T13:00:00Z");
     assertThat(BackupChecks.examine(stats)).isEmpty();
+    backup.put("retention_failed_reason", "access denied");
+    assertFound(BackupChecks.examine(stats), "old backups may accumulate: access denied");
+    backup.put("waiting", true);
+    assertFound(BackupChecks.examine(stats), "no scheduled backup until it has caught up");
     assertThat(BackupChecks.examine(new AdminResponse(send("\"Stats\"")))).isEmpty();
   }
 

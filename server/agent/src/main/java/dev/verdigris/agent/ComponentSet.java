@@ -8,9 +8,10 @@ import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
 import dev.verdigris.component.Metric;
 import dev.verdigris.component.WebRoute;
+import dev.verdigris.component.config.HostName;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
-import dev.verdigris.component.sockets.PauseDetector;
+import dev.verdigris.component.sockets.FreezeDetector;
 import dev.verdigris.component.sockets.SocketBinder;
 import dev.verdigris.component.sockets.SocketStore;
 import dev.verdigris.config.AccessConfig;
@@ -84,10 +85,10 @@ final class ComponentSet implements ComponentContext {
     resources.add("users", set.users);
     node.problems().addSource(set::componentProblems);
     node.problems().addSource(set.sockets::problems);
-    PauseDetector pauses = set.sockets.pauses();
+    FreezeDetector pauses = set.sockets.pauses();
     resources.add(
-        "pause detector",
-        node.scheduler().repeatInline(PauseDetector.PERIOD, () -> pauses.tick(System.nanoTime())));
+        "freeze detector",
+        node.scheduler().repeatInline(FreezeDetector.PERIOD, () -> pauses.tick(System.nanoTime())));
     for (Section<?> section : initial.schema().sections()) {
       if (section instanceof ComponentType<?> type) {
         set.add(type, initial, resources);
@@ -245,6 +246,22 @@ final class ComponentSet implements ComponentContext {
   @Override
   public boolean isReady() {
     return isStarted && node.catchUp().isReady() && all().stream().allMatch(Component::isReady);
+  }
+
+  @Override
+  public String nodeName() {
+    return all().stream()
+        .flatMap(each -> each.nodeName().stream())
+        .findFirst()
+        .orElseGet(ComponentSet::hostName);
+  }
+
+  private static String hostName() {
+    try {
+      return HostName.local();
+    } catch (IOException _) {
+      return "localhost";
+    }
   }
 
   @Override

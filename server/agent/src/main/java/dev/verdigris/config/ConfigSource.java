@@ -1,8 +1,10 @@
 package dev.verdigris.config;
 
+import dev.verdigris.component.config.Section;
 import dev.verdigris.component.config.Setting;
 import dev.verdigris.node.files.TextFile;
 import dev.verdigris.node.files.TextFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +73,22 @@ public record ConfigSource(
     } catch (TextFileException failure) {
       throw ConfigDirectory.unreadable(
           failure.getMessage() + "; specify another file with --config");
+    }
+  }
+
+  /// Reads one section of a host that is not set up yet. The other sections may be incomplete, and the
+  /// file may be missing.
+  ///
+  /// @throws ConfigException if that section is invalid
+  public <C> C readSection(Section<C> section) {
+    var schema = new ConfigSchema(List.of(new PathsSection(), section));
+    try {
+      boolean isMissing = file != null && Files.notExists(file);
+      return (isMissing ? parse(schema, "", String.valueOf(file)) : read(schema))
+          .get(section.type());
+    } catch (ConfigException invalid) {
+      // The warnings would call the keys of all other sections unknown.
+      throw new ConfigException(String.valueOf(invalid.getMessage()).split("\nwarning: ", 2)[0]);
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.Finding;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,7 +9,8 @@ import java.util.function.Predicate;
 
 /// A location that stores snapshots by name.
 public interface BackupTarget {
-  /// Returns the names of the files that start with `prefix` and pass `filter`.
+  /// Returns the names of the files that start with `prefix` and pass `filter`. Unlike the other
+  /// methods, it is thread-safe.
   List<String> names(String prefix, Predicate<String> filter) throws IOException;
 
   /// Creates, verifies and stores a snapshot of a node's database. The snapshot appears atomically.
@@ -21,11 +21,4 @@ public interface BackupTarget {
   List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException;
 
   void remove(String name) throws IOException;
-
-  /// Reserves the names that start with `prefix` until the result is closed, if the location has locks.
-  ///
-  /// @throws IOException if another node has reserved them
-  default Closeable lock(String prefix) throws IOException {
-    return () -> {};
-  }
 }

@@ -1,12 +1,14 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.component.HttpUrls;
+import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.BackupConfig;
+import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -32,14 +34,14 @@ final class S3Clients {
 
   private S3Clients() {}
 
-  /// @param trusted the CAs for the object store's certificate; null for the JVM's trust store
-  static S3Client create(BackupConfig.Bucket bucket, TrustManager @Nullable [] trusted)
-      throws IOException {
+  static S3Client create(BackupConfig.Bucket bucket) throws IOException {
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
             .socketTimeout(SOCKET_TIMEOUT);
-    if (trusted != null) {
+    Path caFile = bucket.caFile();
+    if (caFile != null) {
+      TrustManager[] trusted = readAuthorities(caFile);
       http.tlsTrustManagersProvider(() -> trusted);
     }
     return S3Client.builder()
@@ -58,6 +60,14 @@ final class S3Clients {
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
         .serviceConfiguration(options -> options.chunkedEncodingEnabled(false))
         .build();
+  }
+
+  private static TrustManager[] readAuthorities(Path file) throws IOException {
+    try {
+      return SslContexts.trustOnly(file);
+    } catch (TlsException | IllegalArgumentException invalid) {
+      throw new IOException("backup.s3.ca_file cannot be used: " + invalid.getMessage(), invalid);
+    }
   }
 
   /// Always returns an endpoint, because the SDK would otherwise take one from `AWS_ENDPOINT_URL`.

@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -43,30 +42,21 @@ public final class SnapshotBucket implements BackupTarget {
   private static final int PENDING_ABORTS_MAX = 16;
 
   private final BackupConfig.Bucket bucket;
-  private final @Nullable TrustLoader trustLoader;
   private final List<Upload> pendingAborts = new ArrayList<>();
-  private @Nullable S3Client client;
+  private volatile @Nullable S3Client client;
 
   private record Upload(String key, String id) {}
 
   /// @param bucket the location and credentials; no request is sent until the first operation
-  /// @param trustLoader the CAs trusted for the object store's certificate; null for the JVM's
-  ///     default trust store
-  public SnapshotBucket(BackupConfig.Bucket bucket, @Nullable TrustLoader trustLoader) {
+  public SnapshotBucket(BackupConfig.Bucket bucket) {
     this.bucket = bucket;
-    this.trustLoader = trustLoader;
   }
 
-  /// Loads the trusted CAs. Called before the first request and again after a failed one.
-  @FunctionalInterface
-  public interface TrustLoader {
-    TrustManager[] read() throws IOException;
-  }
-
+  /// A new client, as after a failed request, reads the trusted CAs again.
   private S3Client client() throws IOException {
     S3Client current = client;
     if (current == null) {
-      current = S3Clients.create(bucket, trustLoader == null ? null : trustLoader.read());
+      current = S3Clients.create(bucket);
       client = current;
     }
     return current;
@@ -105,9 +95,26 @@ public final class SnapshotBucket implements BackupTarget {
                             .delimiter("/"))
                 .contents()
                 .stream()
-                .map(object -> object.key().substring(bucket.prefix().length()))
+                .map(object -> nameOf(object.key()))
                 .filter(filter)
                 .toList());
+  }
+
+  /// Uses only the last segment, because some stores drop leading and repeated slashes from a key.
+  private String nameOf(String key) {
+    return lastSegment(key).substring(lastSegment(bucket.prefix()).length());
+  }
+
+  private static String lastSegment(String key) {
+    return key.substring(key.lastIndexOf('/') + 1);
+  }
+
+  /// Downloads a snapshot to a new file. After a failure, the caller must delete any partial file.
+  public void download(String name, Path to) throws IOException {
+    execute(
+        store ->
+            store.getObject(
+                request -> request.bucket(bucket.name()).key(bucket.prefix() + name), to));
   }
 
   /// Starts the upload before copying the database. Copying a large database is expensive, and

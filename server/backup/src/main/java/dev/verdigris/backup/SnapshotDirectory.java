@@ -1,9 +1,7 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.types.Finding;
-import dev.verdigris.node.files.DirectoryLock;
 import dev.verdigris.node.storage.BackupProgress;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,10 +40,5 @@ public final class SnapshotDirectory implements BackupTarget {
   @Override
   public void remove(String name) throws IOException {
     Files.deleteIfExists(directory.resolve(name));
-  }
-
-  @Override
-  public Closeable lock(String prefix) throws IOException {
-    return DirectoryLock.acquire(directory, "." + prefix + "lock", "backup.folder");
   }
 }

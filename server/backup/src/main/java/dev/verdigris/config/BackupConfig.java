@@ -73,6 +73,19 @@ public record BackupConfig(
       return endpoint == null ? Addressing.VIRTUAL : Addressing.PATH;
     }
 
+    public Bucket withPrefix(String other) {
+      return new Bucket(
+          endpoint,
+          caFile,
+          region,
+          name,
+          other,
+          accessKeyId,
+          secretAccessKey,
+          addressing,
+          credentials);
+    }
+
     /// Keeps the secret out of logs.
     @Override
     public String toString() {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +35,10 @@ class SnapshotBucketIT {
         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
             + " WHERE i < 20) INSERT INTO t SELECT i, hex(randomblob(1000000)) FROM n");
     try (var server = new S3Server(home)) {
-      var target = new SnapshotBucket(bucket(server, "backups", "secret"), null);
-      var series = new SnapshotSeries(database, target, 2);
+      var target = new SnapshotBucket(bucket(server, "backups", "secret"));
+      var series =
+          new SnapshotSeries(
+              database, target, 2, () -> new BackupOwner("a", "0/", Map.of(NODE, 1L)));
       assertThat(series.latest()).isNull();
       Instant begin = Instant.parse("2026-05-01T12:00:00Z");
       var cancelChecks = new AtomicInteger();
@@ -48,9 +51,9 @@ class SnapshotBucketIT {
         series.prune(name);
       }
       assertThat(target.names("", _ -> true))
-          .containsExactlyInAnyOrder("state-20260502T120000Z.db", "state-20260503T120000Z.db");
+          .containsExactlyInAnyOrder("state-a-20260502T120000Z.db", "state-a-20260503T120000Z.db");
       assertThat(series.latest()).isEqualTo(begin.plusSeconds(2 * 86_400));
-      Path kept = server.bucketDirectory().resolve("node-1/state-20260503T120000Z.db");
+      Path kept = server.bucketDirectory().resolve("node-1/state-a-20260503T120000Z.db");
       assertThat(Files.size(kept)).as("more than two parts").isGreaterThan(32 << 20);
       assertThat(DatabaseCheck.run(kept, (stage, done) -> {}).findings()).isEmpty();
 
@@ -61,13 +64,12 @@ class SnapshotBucketIT {
           .as("stopped before the last part")
           .hasMessageContaining("interrupted");
       assertThatThrownBy(
-              () ->
-                  new SnapshotBucket(bucket(server, "backups", "wrong"), null).names("", _ -> true))
+              () -> new SnapshotBucket(bucket(server, "backups", "wrong")).names("", _ -> true))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("backups/node-1/ at http");
       assertThatThrownBy(
               () ->
-                  new SnapshotBucket(bucket(server, "nowhere", "secret"), null)
+                  new SnapshotBucket(bucket(server, "nowhere", "secret"))
                       .add(database, "x.db", () -> false))
           .hasMessageContaining("nowhere");
       assertThat(target.names("", _ -> true)).hasSize(2);

@@ -68,8 +68,7 @@ class SnapshotBucketTest {
             "test-user",
             "secret",
             addressing,
-            credentials),
-        null);
+            credentials));
   }
 
   @AfterEach
@@ -138,8 +137,28 @@ class SnapshotBucketTest {
   @Test
   void listsOnlyTheSnapshotsOfThisDatabase() throws IOException {
     acceptedMethods = Set.of("GET");
-    assertThat(new SnapshotSeries(database, bucket, 1).latest()).isNull();
-    assertThat(requests).singleElement().asString().contains("prefix=state-", "delimiter=/");
+    var owner = new BackupOwner("a", "0/", Map.of());
+    assertThat(new SnapshotSeries(database, bucket, 1, () -> owner).latest()).isNull();
+    assertThat(requests).singleElement().asString().contains("prefix=state-a-", "delimiter=/");
+  }
+
+  @Test
+  void listsTheNamesOfAStoreThatDropsSlashesFromThePrefix() throws IOException {
+    String listing =
+        "<ListBucketResult><Contents><Key>a/b/eu-state.db</Key></Contents></ListBucketResult>";
+    store.createContext(
+        "/tidy",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(listing.getBytes(UTF_8));
+          }
+        });
+    URI endpoint = URI.create("http://127.0.0.1:" + store.getAddress().getPort());
+    var settings =
+        new BackupConfig.Bucket(endpoint, null, "us-east-1", "tidy", "/a//b/eu-", "id", "secret");
+
+    assertThat(new SnapshotBucket(settings).names("state", _ -> true)).containsExactly("state.db");
   }
 
   /// The SDK treats these system properties like the environment variables of the same names.
@@ -198,7 +217,7 @@ class SnapshotBucketTest {
             "secret",
             addressing,
             Credentials.KEY);
-    try (var client = S3Clients.create(settings, null)) {
+    try (var client = S3Clients.create(settings)) {
       return client.utilities().getUrl(request -> request.bucket("backups").key("a.db")).toString();
     }
   }

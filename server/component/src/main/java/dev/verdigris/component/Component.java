@@ -66,6 +66,11 @@ public interface Component<C> extends AutoCloseable {
     return true;
   }
 
+  /// Returns the name that this component gives to this node, if any. Does not block.
+  default Optional<String> nodeName() {
+    return Optional.empty();
+  }
+
   /// Returns the names that this component knows for the nodes' current actors. May block briefly.
   default Map<ActorId, String> nodeNames() {
     return Map.of();

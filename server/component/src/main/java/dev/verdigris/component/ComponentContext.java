@@ -55,6 +55,9 @@ public interface ComponentContext {
   /// Returns whether the node is ready, and all components have started and are ready.
   boolean isReady();
 
+  /// Returns this node's name in the service catalog or, without one, the host name.
+  String nodeName();
+
   /// Returns the names of the nodes by their current actors, for display. May block briefly, and
   /// omits the names that cannot be read.
   Map<ActorId, String> nodeNames();

@@ -322,6 +322,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   @Override
+  public Optional<String> nodeName() {
+    return Optional.of(catalog.localNode().name());
+  }
+
+  @Override
   public Map<ActorId, String> nodeNames() {
     return new NodeDirectory(node.store(), catalog, registry).names();
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.listener;
 
-import dev.verdigris.component.sockets.PauseDetector;
+import dev.verdigris.component.sockets.FreezeDetector;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -28,7 +28,7 @@ public final class ClientChannel extends NioSocketChannel {
 
   private static final int END_OF_INPUT = -1;
 
-  private final PauseDetector pauses;
+  private final FreezeDetector pauses;
   private final long acceptedNanos = System.nanoTime();
   private final CountDownLatch firstRequest = new CountDownLatch(1);
   private int activeRequests;
@@ -124,12 +124,12 @@ public final class ClientChannel extends NioSocketChannel {
 
   /// A listening socket whose connections are [ClientChannel]s.
   static final class Acceptor extends NioServerSocketChannel {
-    private final PauseDetector pauses;
+    private final FreezeDetector pauses;
 
     /// Whether the queue may still have connections from before this channel began to accept.
     private boolean hasInitialBacklog = true;
 
-    Acceptor(ServerSocketChannel socket, PauseDetector pauses) {
+    Acceptor(ServerSocketChannel socket, FreezeDetector pauses) {
       super(socket);
       this.pauses = pauses;
     }

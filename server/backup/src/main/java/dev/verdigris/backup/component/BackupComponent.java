@@ -1,23 +1,34 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.admin.AdminRoute;
+import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.component.Component;
+import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.Metric;
 import dev.verdigris.config.BackupConfig;
+import dev.verdigris.node.runtime.NodeContext;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the configured backup schedule, if there is one.
 final class BackupComponent implements Component<BackupConfig> {
-  private final Path database;
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
+  private static final int LISTED_NAMES_MAX = 1_000;
+
+  private final ComponentContext context;
   private final BackupConfig initial;
   private volatile @Nullable ScheduledBackups schedule; // written while holding this object's lock
 
-  /// @param database the open database; a reloaded `db.path` takes effect only after a restart
-  BackupComponent(Path database, BackupConfig initial) {
-    this.database = database.toAbsolutePath();
+  BackupComponent(ComponentContext context, BackupConfig initial) {
+    this.context = context;
     this.initial = initial;
   }
 
@@ -30,7 +41,14 @@ final class BackupComponent implements Component<BackupConfig> {
   @Override
   public synchronized void reload(BackupConfig config) {
     stop();
-    schedule = ScheduledBackups.start(config, database);
+    NodeContext node = context.node();
+    Path database = node.settings().storage().database().toAbsolutePath();
+    schedule =
+        ScheduledBackups.start(
+            config,
+            database,
+            () -> BackupOwner.of(context.nodeName(), node.store()),
+            node.catchUp());
   }
 
   @Override
@@ -46,6 +64,41 @@ final class BackupComponent implements Component<BackupConfig> {
   public Map<String, Object> stats() {
     ScheduledBackups current = schedule;
     return current == null ? Map.of() : Map.of("backup", current.stats());
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(
+        AdminRoute.of(
+            BackupSection.UNMANAGED,
+            (_, replies) -> {
+              List<String> names = listUnmanaged();
+              replies.json(
+                  Map.of(
+                      "count",
+                      names.size(),
+                      "names",
+                      names.stream().limit(LISTED_NAMES_MAX).toList()));
+            }));
+  }
+
+  /// A node that has not caught up knows neither its peers nor its history, and reports nothing.
+  private List<String> listUnmanaged() throws IOException, InterruptedException {
+    ScheduledBackups current = schedule;
+    if (current == null || current.isWaiting()) {
+      return List.of();
+    }
+    var listing = new FutureTask<>(() -> current.series().unmanaged(context.nodeNames().values()));
+    Thread.ofPlatform().daemon().name("backup-listing").start(listing);
+    try {
+      return listing.get(LIST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException failure) {
+      throw new IOException("cannot list the backups: " + failure.getMessage(), failure);
+    } catch (TimeoutException _) {
+      throw new IOException("cannot list the backups within " + LIST_TIMEOUT.toSeconds() + " s");
+    } finally {
+      listing.cancel(true);
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
@@ -18,6 +19,9 @@ import java.util.List;
 
 /// The `[backup]` configuration section, which schedules automatic backups.
 public final class BackupSection implements ComponentType<BackupConfig> {
+  /// The admin request for the backups that no node of the cluster will delete.
+  public static final AdminRequest UNMANAGED = AdminRequest.named("Backups", "Unmanaged");
+
   private static final long YEAR_SECONDS = 31_536_000;
 
   private static final Key<Path> FOLDER = Key.of("backup.folder", Types.PATH).reloadable();
@@ -67,8 +71,7 @@ public final class BackupSection implements ComponentType<BackupConfig> {
 
   @Override
   public Component<BackupConfig> create(ComponentContext context, BackupConfig config) {
-    return new BackupComponent(
-        context.node().settings().storage().database(), context.latestConfig(BackupConfig.class));
+    return new BackupComponent(context, context.latestConfig(BackupConfig.class));
   }
 
   @Override

@@ -1,14 +1,14 @@
 package dev.verdigris.backup.component;
 
+import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.component.Component;
-import dev.verdigris.component.SslContexts;
 import dev.verdigris.config.BackupConfig;
-import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.node.files.FileProblem;
+import dev.verdigris.node.status.CatchUpStatus;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Backs up the database periodically, one backup at a time, and deletes old backups.
 ///
-/// The schedule continues from the latest existing backup, so a restart neither skips nor adds one.
+/// The schedule begins when the node is ready, and only if its database has ever caught up. It
+/// continues from this node's latest backup, so a restart neither skips nor adds one.
 /// A failed backup is retried after one minute, with exponential backoff up to one hour.
 final class ScheduledBackups implements AutoCloseable {
   private static final System.Logger LOG = Component.logger(ScheduledBackups.class);
@@ -36,12 +38,16 @@ final class ScheduledBackups implements AutoCloseable {
   /// store would delay shutdown for minutes.
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
+  private static final Duration CATCH_UP_POLL_INTERVAL = Duration.ofMillis(500);
+
   private final SnapshotSeries series;
+  private final CatchUpStatus catchUp;
   private final Duration interval;
   private final InstantSource clock;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "backup");
   private Duration retryDelay = RETRY_MIN;
+  private volatile @Nullable String retentionFailure;
   private volatile Status status = new Status(0, null, null, 0, null, null, null);
 
   /// @param next when the next backup is due
@@ -66,7 +72,9 @@ final class ScheduledBackups implements AutoCloseable {
     }
   }
 
-  ScheduledBackups(SnapshotSeries series, Duration interval, InstantSource clock) {
+  ScheduledBackups(
+      SnapshotSeries series, CatchUpStatus catchUp, Duration interval, InstantSource clock) {
+    this.catchUp = catchUp;
     this.series = series;
     this.interval = interval;
     this.clock = clock;
@@ -74,14 +82,16 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   /// Starts the schedule. Returns null if no backup target is configured.
-  static @Nullable ScheduledBackups start(BackupConfig config, Path database) {
+  static @Nullable ScheduledBackups start(
+      BackupConfig config, Path database, Supplier<BackupOwner> owner, CatchUpStatus catchUp) {
     BackupTarget target = target(config);
     if (target == null) {
       return null;
     }
     var backups =
         new ScheduledBackups(
-            new SnapshotSeries(database, target, config.keep()),
+            new SnapshotSeries(database, target, config.keep(), owner),
+            catchUp,
             config.interval(),
             InstantSource.system());
     backups.thread.start();
@@ -90,34 +100,34 @@ final class ScheduledBackups implements AutoCloseable {
 
   static @Nullable BackupTarget target(BackupConfig config) {
     if (config.bucket() != null) {
-      BackupConfig.Bucket bucket = config.bucket();
-      return new SnapshotBucket(
-          bucket, bucket.caFile() == null ? null : trustLoader(bucket.caFile()));
+      return new SnapshotBucket(config.bucket());
     }
     return config.folder() == null ? null : new SnapshotDirectory(config.folder());
   }
 
-  private static SnapshotBucket.TrustLoader trustLoader(Path file) {
-    return () -> {
-      try {
-        return SslContexts.trustOnly(file);
-      } catch (TlsException | IllegalArgumentException invalid) {
-        throw new IOException("backup.s3.ca_file cannot be used: " + invalid.getMessage(), invalid);
-      }
-    };
-  }
-
   private void run() {
-    try (series) {
+    try {
+      while (isWaiting()) {
+        if (closed.await(CATCH_UP_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+          return;
+        }
+      }
       Duration pause = initialDelay();
       while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
         pause = runBackup();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-    } catch (IOException problem) {
-      LOG.log(Level.WARNING, "cannot unlock backup.folder reason={0}", reason(problem));
     }
+  }
+
+  /// Returns whether the schedule has yet to begin. A timeout also makes a node ready.
+  boolean isWaiting() {
+    return !catchUp.hasEverCaughtUp() || !catchUp.isReady();
+  }
+
+  SnapshotSeries series() {
+    return series;
   }
 
   /// Returns the delay before the first backup. If the latest backup is dated in the future, the
@@ -177,7 +187,9 @@ final class ScheduledBackups implements AutoCloseable {
   private void removeOld(String newest) {
     try {
       series.prune(newest);
+      retentionFailure = null;
     } catch (IOException | RuntimeException problem) {
+      retentionFailure = reason(problem);
       LOG.log(
           Level.WARNING,
           "cannot delete an old backup, will retry after the next backup reason={0}",
@@ -229,6 +241,8 @@ final class ScheduledBackups implements AutoCloseable {
     json.put("failed_at", format(now.failedAt()));
     json.put("failed_reason", now.reason());
     json.put("next_at", format(now.next()));
+    json.put("waiting", isWaiting());
+    json.put("retention_failed_reason", retentionFailure);
     return json;
   }
 

@@ -2,10 +2,12 @@ package dev.verdigris.backup.component;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.verdigris.backup.BackupOwner;
 import dev.verdigris.backup.SnapshotDirectory;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.component.SslContexts;
@@ -15,6 +17,7 @@ import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.KeyFiles;
+import dev.verdigris.node.status.CatchUpStatus;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.database.DatabaseCheck;
 import dev.verdigris.store.database.Replica;
@@ -29,12 +32,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,9 +45,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ScheduledBackupsTest {
   private static final Duration DAY = Duration.ofDays(1);
+  private static final BackupOwner OWNER =
+      new BackupOwner("a", "0/", Map.of(new ActorId(0, 1), 1L));
 
   @TempDir private Path directory;
-  private final List<SnapshotSeries> running = new ArrayList<>();
+  private final CatchUpStatus catchUp = new CatchUpStatus();
   private Path backupDirectory = Path.of("");
   private Instant now = Instant.parse("2026-05-01T12:00:00Z");
 
@@ -57,28 +61,21 @@ class ScheduledBackupsTest {
         .close();
   }
 
-  @AfterEach
-  void stopNodes() throws IOException {
-    for (SnapshotSeries series : running) {
-      series.close();
-    }
-  }
-
   /// Returns the schedule of a node that starts at the current time.
   private ScheduledBackups backups() {
-    running.add(
-        new SnapshotSeries(
-            directory.resolve("state.db"), new SnapshotDirectory(backupDirectory), 2));
-    return new ScheduledBackups(running.getLast(), DAY, () -> now);
+    var target = new SnapshotDirectory(backupDirectory);
+    var series = new SnapshotSeries(directory.resolve("state.db"), target, 2, () -> OWNER);
+    return new ScheduledBackups(series, catchUp, DAY, () -> now);
+  }
+
+  private ScheduledBackups start(BackupConfig config) {
+    return Objects.requireNonNull(
+        ScheduledBackups.start(config, directory.resolve("state.db"), () -> OWNER, catchUp));
   }
 
   private List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(backupDirectory)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> !name.equals(".state-lock"))
-          .sorted()
-          .toList();
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
     }
   }
 
@@ -94,21 +91,21 @@ class ScheduledBackupsTest {
     }
     assertThat(names())
         .containsExactly(
-            "other-20200101T000000Z.db", "state-20260502T120000Z.db", "state-20260503T120000Z.db");
+            "other-20200101T000000Z.db",
+            "state-a-20260502T120000Z.db",
+            "state-a-20260503T120000Z.db");
     assertThat(
             DatabaseCheck.run(
-                    backupDirectory.resolve("state-20260503T120000Z.db"), (stage, done) -> {})
+                    backupDirectory.resolve("state-a-20260503T120000Z.db"), (stage, done) -> {})
                 .findings())
         .isEmpty();
     assertThat(backups.stats())
         .containsEntry("made", 3L)
         .containsEntry("failed", 0L)
-        .containsEntry("latest", "state-20260503T120000Z.db");
+        .containsEntry("latest", "state-a-20260503T120000Z.db");
     now = now.minus(Duration.ofHours(5));
-    stopNodes();
     assertThat(backups().initialDelay()).as("after a restart").isEqualTo(Duration.ofHours(5));
     now = now.minus(Duration.ofDays(100)); // the clock is set back
-    stopNodes();
     ScheduledBackups later = backups();
     assertThat(later.initialDelay()).isZero();
     later.runBackup();
@@ -116,23 +113,22 @@ class ScheduledBackupsTest {
     later.runBackup();
     assertThat(names())
         .containsExactly(
-            "other-20200101T000000Z.db", "state-20260124T070000Z.db", "state-20260125T070000Z.db");
+            "other-20200101T000000Z.db",
+            "state-a-20260124T070000Z.db",
+            "state-a-20260125T070000Z.db");
   }
 
   @Test
-  void secondNodeWithTheSameFolderFailsUntilTheFirstStops() throws IOException {
-    backups().runBackup();
-    now = now.plusSeconds(1);
-    ScheduledBackups second = backups();
+  void nodeThatIsReadyAfterATimeoutMakesNoBackupUntilItCatchesUp() {
+    catchUp.markReady();
+    try (ScheduledBackups backups = start(new BackupConfig(backupDirectory, null, DAY, 2))) {
+      await().during(Duration.ofSeconds(1)).until(() -> Files.notExists(backupDirectory));
+      assertThat(backups.stats()).containsEntry("waiting", true);
 
-    assertThat(second.initialDelay()).as("the backups are not its own").isZero();
-    second.runBackup();
+      catchUp.markEverCaughtUp();
 
-    assertThat(String.valueOf(second.stats().get("failed_reason")))
-        .contains("another node is using", "backup.folder");
-    assertThat(names()).containsExactly("state-20260501T120000Z.db");
-    running.getFirst().close();
-    assertThat(second.runBackup()).isEqualTo(DAY);
+      await().atMost(Duration.ofMinutes(1)).until(() -> backups.age() != null);
+    }
   }
 
   @Test
@@ -157,7 +153,7 @@ class ScheduledBackupsTest {
     assertThat(backups.isFailing()).isFalse();
     now = now.plusSeconds(3);
     assertThat(backups.age()).hasSeconds(3);
-    assertThat(names()).containsExactly("state-20260501T120001Z.db");
+    assertThat(names()).containsExactly("state-a-20260501T120001Z.db");
   }
 
   @Test
@@ -175,7 +171,7 @@ class ScheduledBackupsTest {
               "",
               "me",
               "hidden");
-      assertThat(names(bucket)).containsExactly("state-20260501T120000Z.db");
+      assertThat(names(bucket)).containsExactly("state-a-20260501T120000Z.db");
       assertThatThrownBy(
               () ->
                   names(
@@ -225,7 +221,7 @@ class ScheduledBackupsTest {
         exchange -> {
           try (exchange) {
             byte[] list =
-                ("<ListBucketResult><Contents><Key>state-20260501T120000Z.db</Key>"
+                ("<ListBucketResult><Contents><Key>state-a-20260501T120000Z.db</Key>"
                         + "</Contents></ListBucketResult>")
                     .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, list.length);
@@ -247,13 +243,11 @@ class ScheduledBackupsTest {
               "",
               "me",
               "hidden");
-      var backups =
-          new BackupComponent(
-              directory.resolve("state.db"), new BackupConfig(null, bucket, DAY, 7));
-      backups.start();
+      catchUp.markEverCaughtUp();
+      catchUp.markReady();
+      ScheduledBackups backups = start(new BackupConfig(null, bucket, DAY, 7));
       store.accept(); // never responds
-      assertTimeoutPreemptively(Duration.ofSeconds(30), backups::stop);
-      assertThat(backups.stats()).isEmpty();
+      assertTimeoutPreemptively(Duration.ofSeconds(30), backups::close);
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// Creates the [AddressSet]s of one actor's listeners, and collects their problems. Thread-safe.
 public final class SocketBinder {
   private final SocketStore store;
-  private final PauseDetector pauses = new PauseDetector();
+  private final FreezeDetector pauses = new FreezeDetector();
   private final List<AddressSet> sets = new CopyOnWriteArrayList<>();
 
   public SocketBinder(SocketStore store) {
@@ -25,7 +25,7 @@ public final class SocketBinder {
     return store;
   }
 
-  public PauseDetector pauses() {
+  public FreezeDetector pauses() {
     return pauses;
   }
 

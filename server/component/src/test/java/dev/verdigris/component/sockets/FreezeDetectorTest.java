@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class PauseDetectorTest {
-  private static final long PERIOD = PauseDetector.PERIOD.toNanos();
+class FreezeDetectorTest {
+  private static final long PERIOD = FreezeDetector.PERIOD.toNanos();
 
   @Test
   void reportsAPauseFromItsEndUntilTicksAreRegularAgain() {
-    var pauses = new PauseDetector();
+    var pauses = new FreezeDetector();
     pauses.tick(0);
     assertThat(pauses.hasJustResumed(PERIOD)).isFalse();
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Detects that the whole process has not run for a while, as on a host that swaps. Its sockets may
 /// then contain requests whose clients have timed out. Thread-safe.
-public final class PauseDetector {
+public final class FreezeDetector {
   /// The interval at which one thread must call [#tick].
   public static final Duration PERIOD = Duration.ofSeconds(1);
 
