@@ -8,4 +8,10 @@ final class EventCounters {
 
   /// The rows that comparisons of keys have removed.
   long missedDeletions;
+
+  /// The requests of such comparisons that continue the table of the previous one.
+  long furtherKeyPages;
+
+  /// The requests that they have sent after removing rows.
+  long requestsAfterRemoval;
 }

@@ -3,9 +3,12 @@ package dev.verdigris.sim;
 import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 
 /// Runs a [KeyComparison] in virtual time, so that writes and faults occur between its steps.
 final class SimKeyComparison {
@@ -16,12 +19,15 @@ final class SimKeyComparison {
   private final SimProcess process;
   private final Effect.CompareKeys task;
   private final KeyComparison comparison;
+  private final Set<TableRef> askedTables = new HashSet<>();
 
   SimKeyComparison(World world, SimProcess process, Effect.CompareKeys task) {
     this.world = world;
     this.process = process;
     this.task = task;
-    comparison = new KeyComparison(task, process.host().store.localRows());
+    comparison =
+        new KeyComparison(
+            task, process.host().store.localRows(), world.worldConfig.keyComparison());
   }
 
   void start() {
@@ -30,14 +36,25 @@ final class SimKeyComparison {
 
   private void perform(KeyComparison.Step step) {
     switch (step) {
-      case KeyComparison.Step.Ask(var request) ->
-          process.later(ONE_WAY_TIME, () -> deliver(respond(request)));
+      case KeyComparison.Step.Ask(var request) -> {
+        count(request);
+        process.later(ONE_WAY_TIME, () -> deliver(respond(request)));
+      }
       case KeyComparison.Step.Failed _ -> process.handle(new Input.KeysCompared(false));
       case KeyComparison.Step.Done(var outcome) -> {
         world.counters.missedDeletions += outcome.removed();
         process.handle(new Input.HorizonRaised(task.horizon()));
         process.handle(new Input.KeysCompared(true));
       }
+    }
+  }
+
+  private void count(VerifyRequest request) {
+    if (request instanceof VerifyRequest.FindAbsent page && !askedTables.add(page.table())) {
+      world.counters.furtherKeyPages++;
+    }
+    if (comparison.outcome().removed() > 0) {
+      world.counters.requestsAfterRemoval++;
     }
   }
 

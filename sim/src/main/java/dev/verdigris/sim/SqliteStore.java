@@ -279,10 +279,14 @@ class SqliteStore implements HostStore {
   public GcHorizon collectTombstones(long before) {
     if (Math.abs(before - collectedBefore) >= collectionStep) {
       collectedBefore = before;
-      replica().reap(_ -> new Reaper.Rule(before, null));
+      reap(_ -> new Reaper.Rule(before, null));
       replica().pruneLog();
     }
     return replica().loadGcState().horizon();
+  }
+
+  void reap(Reaper.Rules rules) {
+    replica().reap(rules);
   }
 
   @Override

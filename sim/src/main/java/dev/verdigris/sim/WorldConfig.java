@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.deletion.KeyComparison;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.statemachine.ProtocolConfig;
@@ -11,7 +12,18 @@ record WorldConfig(
     ServiceTimes times,
     StoreFactory stores,
     SimObserver observer,
-    BugInjection bugInjection) {
+    BugInjection bugInjection,
+    KeyComparison.Limits keyComparison) {
+  WorldConfig(
+      LatencyModel latencyModel,
+      ProtocolConfig nodes,
+      ServiceTimes times,
+      StoreFactory stores,
+      SimObserver observer,
+      BugInjection bugInjection) {
+    this(latencyModel, nodes, times, stores, observer, bugInjection, KeyComparison.Limits.DEFAULT);
+  }
+
   /// Creates the store of a host.
   @FunctionalInterface
   interface StoreFactory {

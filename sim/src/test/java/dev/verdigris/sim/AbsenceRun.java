@@ -9,7 +9,6 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.network.RegionLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
-import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.verify.KeyRange;
 import dev.verdigris.verify.RowState;
 import dev.verdigris.verify.TableRef;
@@ -89,12 +88,13 @@ final class AbsenceRun {
   private final RandomGenerator random;
   private final List<int[]> cuts = new ArrayList<>();
   private final Map<SimHost, Backup> backups = new LinkedHashMap<>();
+  private final List<SteppedCollection> collections = new ArrayList<>();
   private int lastValue;
 
   private record Backup(ActorId actor, HostStore.Image image) {}
 
   /// @param removed the rows that stale nodes removed by comparing their keys
-  record Result(long removed, UncollectedRows.Revivals revivals) {}
+  record Result(long removed, UncollectedRows.Revivals revivals, Set<Threshold> crossed) {}
 
   private AbsenceRun(long seed, BugInjection bugs) {
     var seeded = new SeededRandom(seed);
@@ -103,12 +103,19 @@ final class AbsenceRun {
         new World(
             new WorldConfig(
                 new RegionLatency(random.nextInt(2, 8), seeded.stream("places")),
-                ProtocolConfig.DEFAULT.withRetention(Duration.ofDays(7)),
+                SmallLimits.protocols(seed).withRetention(Duration.ofDays(7)),
                 ServiceTimes.MEASURED,
                 (_, actor) -> new FaultyStore(actor, ClientDdl.NO_INITIAL_TABLES),
                 oracle,
-                bugs),
+                bugs,
+                SmallLimits.keyComparison(seed)),
             seeded);
+    if (SmallLimits.applyTo(seed)) {
+      for (SimHost host : world.hosts) {
+        collections.add(new SteppedCollection(seeded.stream("collection " + host.index)));
+        FaultyStore.of(host).collectInSteps(collections.getLast());
+      }
+    }
   }
 
   static Result run(long seed, BugInjection bugs) {
@@ -162,7 +169,21 @@ final class AbsenceRun {
         Checker.check(FaultyStore.of(checked).replica().connection(), CheckProgress.NONE);
     LazyAssert.check(
         report.findings().isEmpty(), () -> checked + " fails its check: " + report.findings());
-    return new Result(world.counters.missedDeletions, revivals.getFirst());
+    return new Result(world.counters.missedDeletions, revivals.getFirst(), crossedThresholds());
+  }
+
+  private Set<Threshold> crossedThresholds() {
+    var crossed = new TreeSet<Threshold>();
+    if (world.counters.furtherKeyPages > 0) {
+      crossed.add(Threshold.KEY_PAGES);
+    }
+    if (world.counters.requestsAfterRemoval > 0) {
+      crossed.add(Threshold.EARLY_REMOVAL);
+    }
+    if (collections.stream().anyMatch(SteppedCollection::hasRemovedAfterSuspension)) {
+      crossed.add(Threshold.SUSPENDED_COLLECTION);
+    }
+    return crossed;
   }
 
   private void injectFault(SimHost host) {

@@ -28,10 +28,11 @@ class AbsenceSimulationTest {
         }
       };
 
+  private static final int SEEDS = 12;
   private static final List<AbsenceRun.Result> RESULTS = new ArrayList<>();
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.reaper-seeds", 12));
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.reaper-seeds", SEEDS));
   }
 
   @ParameterizedTest
@@ -42,12 +43,16 @@ class AbsenceSimulationTest {
 
   /// One seed alone says nothing about the share of listed rows.
   @AfterAll
-  static void assertListingARowIsTheException() {
+  static void assertThresholdsWereCrossedAndListingARowIsTheException() {
     List<AbsenceRun.Result> results = List.copyOf(RESULTS);
     RESULTS.clear();
     if (results.size() < 2) {
       return;
     }
+    Threshold.assertCrossed(
+        results.stream().map(AbsenceRun.Result::crossed).toList(),
+        SEEDS,
+        Threshold::needsCollection);
     long removed = results.stream().mapToLong(AbsenceRun.Result::removed).sum();
     long untouched = results.stream().mapToLong(each -> each.revivals().untouched()).sum();
     System.out.printf(

@@ -40,7 +40,9 @@ class DdlSimulationTest {
   }
 
   static void run(long seed, BugInjection bug) {
-    try (var cluster = new SimCluster(SimConfig.swarm(NODES, seed).withClientDdl(), seed, bug)) {
+    try (var cluster =
+        new SimCluster(
+            SimConfig.swarm(NODES, seed).withClientDdl(), SmallLimits.protocols(seed), seed, bug)) {
       cluster.runWorkload(); // also compares the rows
       ConstraintConflictCheck.applyPendingActions(cluster, NODES);
       List<List<@Nullable String>> first = cluster.query(0, SCHEMA);

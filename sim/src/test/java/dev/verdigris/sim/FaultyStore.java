@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -51,6 +52,7 @@ final class FaultyStore extends SqliteStore {
   /// The seed for the next start only, if that resumes a copy of a process.
   private @Nullable ActorId resumedSeed;
 
+  private @Nullable SteppedCollection collection;
   private boolean isOpen;
   private boolean rejects;
   private boolean hasRejected;
@@ -70,6 +72,19 @@ final class FaultyStore extends SqliteStore {
   @Override
   public GcHorizon collectTombstones(long before) {
     return TombstoneCheck.around(replica().connection(), () -> super.collectTombstones(before));
+  }
+
+  void collectInSteps(SteppedCollection steps) {
+    collection = steps;
+  }
+
+  @Override
+  void reap(Reaper.Rules rules) {
+    if (collection == null) {
+      super.reap(rules);
+    } else {
+      collection.run(replica(), rules);
+    }
   }
 
   private static byte[] withPrecreatedTables() {
@@ -104,6 +119,9 @@ final class FaultyStore extends SqliteStore {
   @Override
   public void close() {
     isOpen = false;
+    if (collection != null) {
+      collection.reset();
+    }
     super.close();
   }
 

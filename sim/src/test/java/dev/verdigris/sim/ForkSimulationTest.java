@@ -56,7 +56,8 @@ class ForkSimulationTest {
             swarm.largeRows(),
             swarm.encoded(),
             swarm.convergenceTimeout());
-    try (var cluster = new SimCluster(config, seed)) {
+    try (var cluster =
+        new SimCluster(config, SmallLimits.protocols(seed), seed, BugInjection.NONE)) {
       assertThat(cluster.runWorkload().commits()).isPositive();
     }
   }

@@ -31,6 +31,7 @@ final class FullChecks implements SimObserver {
   private static final int BATCHES_PER_REPLICA_CHECK = 24;
 
   final World world;
+  final CrossedThresholds thresholds;
   final Trace trace = new Trace();
   final CommitLedger ledger = new CommitLedger();
 
@@ -56,6 +57,7 @@ final class FullChecks implements SimObserver {
     this.encoded = encoded;
     sampling = random.stream("sampling");
     world = new World(config.apply(this), random);
+    thresholds = new CrossedThresholds(world.worldConfig.nodes().sync());
   }
 
   @Override
@@ -90,6 +92,7 @@ final class FullChecks implements SimObserver {
 
   @Override
   public void onEffect(SimHost host, Effect effect) {
+    thresholds.onEffect(host, effect);
     catchUp(host).effect(effect);
     sends
         .computeIfAbsent(host.process(), _ -> new SendCheck(host.toString(), actorChanges))

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -192,6 +193,10 @@ public final class SimCluster implements AutoCloseable {
         checks.syncs,
         counters.crashes,
         checks.trace.hash());
+  }
+
+  Set<Threshold> crossedThresholds() {
+    return checks.thresholds.in(world);
   }
 
   // Operations for tests.

@@ -2,7 +2,11 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -11,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs whole clusters under random faults. Some bugs need many nodes and others need few. Large
-/// clusters are expensive, so one seed in 20 has 41 to 50 nodes and the others have 5 to 19.
+/// clusters are expensive, so one seed in 20 has 41 to 50 nodes and the others have 5 to 19. Half have
+/// [SmallLimits].
 ///
 /// `-Dverdigris.sim.seeds=N` runs N seeds.
 @Order(1)
@@ -25,6 +30,8 @@ class SimulationTest {
   private static final int MANY_NODES_MIN = 41;
   private static final int MANY_NODES_MAX = 50;
 
+  private static final Map<Long, Set<Threshold>> CROSSED = new ConcurrentHashMap<>();
+
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.seeds", SEEDS));
   }
@@ -34,9 +41,17 @@ class SimulationTest {
   @Execution(ExecutionMode.CONCURRENT) // Each seed has its own cluster.
   @Tag("long")
   void everySeedConvergesToEqualRows(long seed) {
-    try (var cluster = new SimCluster(configOf(seed), seed)) {
+    try (var cluster =
+        new SimCluster(configOf(seed), SmallLimits.protocols(seed), seed, BugInjection.NONE)) {
       assertThat(cluster.runWorkload().commits()).isPositive();
+      CROSSED.put(seed, cluster.crossedThresholds());
     }
+  }
+
+  @AfterAll
+  static void assertEveryThresholdWasCrossed() {
+    Threshold.assertCrossed(CROSSED.values(), SEEDS, threshold -> !threshold.needsCollection());
+    CROSSED.clear();
   }
 
   private static SimConfig configOf(long seed) {

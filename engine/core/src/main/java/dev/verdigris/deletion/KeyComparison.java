@@ -18,10 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// No transaction spans two steps, so clients keep writing. The horizon is adopted last, so a node
 /// whose comparison is interrupted is still stale, and repeats it.
 public final class KeyComparison {
-  /// Findings are resolved together up to one of these limits. Clients then usually see related rows
-  /// of several tables, such as a host and its instances, disappear in one transaction.
-  private static final int PENDING_ROWS_MAX = 32_768;
+  /// Simulations shrink these limits.
+  ///
+  /// @param pageRows the most rows that one step scans
+  /// @param pendingRows findings are resolved together up to this many rows. Clients then usually see related rows
+  ///     of several tables, such as a host and its instances, disappear in one transaction
+  public record Limits(int pageRows, int pendingRows) {
+    public static final Limits DEFAULT = new Limits(VerifyRequest.FindAbsent.ROWS_MAX, 32_768);
+  }
 
+  /// Findings of this size are resolved, however few rows they have.
   private static final int PENDING_BYTES_MAX = 4 << 20;
 
   /// The approximate size of an epoch in a finding, with its share of the writers' versions.
@@ -29,6 +35,7 @@ public final class KeyComparison {
 
   private final Effect.CompareKeys task;
   private final LocalRows local;
+  private final Limits limits;
   private final ArrayDeque<TableRef> tables = new ArrayDeque<>();
   private final List<LocalRows.Finding> pending = new ArrayList<>();
   private int pendingRows;
@@ -49,8 +56,13 @@ public final class KeyComparison {
   }
 
   public KeyComparison(Effect.CompareKeys task, LocalRows local) {
+    this(task, local, Limits.DEFAULT);
+  }
+
+  public KeyComparison(Effect.CompareKeys task, LocalRows local, Limits limits) {
     this.task = task;
     this.local = local;
+    this.limits = limits;
   }
 
   /// Sends a request to the peer, and waits for the response.
@@ -73,6 +85,11 @@ public final class KeyComparison {
         }
       }
     }
+  }
+
+  /// Returns what the steps so far have done.
+  public LocalRows.Outcome outcome() {
+    return outcome;
   }
 
   public Step first() {
@@ -108,7 +125,7 @@ public final class KeyComparison {
     pendingRows += rows.size();
     pendingBytes += (long) EPOCH_BYTES * finding.absent().epochs().size();
     pendingBytes += rows.stream().mapToLong(row -> row.key().bytes().length).sum();
-    if (pendingRows >= PENDING_ROWS_MAX || pendingBytes >= PENDING_BYTES_MAX) {
+    if (pendingRows >= limits.pendingRows() || pendingBytes >= PENDING_BYTES_MAX) {
       resolvePending();
     }
   }
@@ -125,7 +142,7 @@ public final class KeyComparison {
   private Step nextPage() {
     while (!tables.isEmpty()) {
       TableRef table = tables.element();
-      LocalRows.Page page = local.read(table, after, lengths.of(table.name()));
+      LocalRows.Page page = local.read(table, after, lengths.of(table.name()), limits.pageRows());
       after = page.stoppedAt();
       if (after == null) {
         tables.remove();

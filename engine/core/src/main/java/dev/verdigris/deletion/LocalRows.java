@@ -28,7 +28,8 @@ public interface LocalRows {
   /// Reads the next live rows of a table whose causal length is below a limit.
   ///
   /// @param after null at the start of the table
-  Page read(TableRef table, @Nullable PackedKey after, long lengthBelow);
+  /// @param rowsMax the most rows to scan, up to [VerifyRequest.FindAbsent#ROWS_MAX]
+  Page read(TableRef table, @Nullable PackedKey after, long lengthBelow, int rowsMax);
 
   /// [Judges][AbsentRow#judge] the rows as they are now. Removes the deleted ones, and lists the undecided ones.
   /// A removal marks the comparison as incomplete until [#finish].

@@ -8,10 +8,6 @@ import dev.verdigris.versionvector.VersionVectorView;
 
 /// The local [SyncState] and its digest, which is recomputed only after the version vector changes.
 public final class CachedSyncState {
-  /// Up to this many actors, nodes exchange their whole states, which takes the fewest round trips.
-  /// Beyond it, they [compare groups][GroupComparison].
-  static final int WHOLE_STATE_ACTORS_MAX = 128;
-
   private final VersionVectorView view;
   private long revision = -1;
   private long digest;
@@ -29,8 +25,8 @@ public final class CachedSyncState {
   }
 
   /// Returns whether there are too many actors to visit all of them in each sync.
-  boolean isLarge() {
-    return records().size() > WHOLE_STATE_ACTORS_MAX;
+  boolean isLarge(SyncConfig.Sizes sizes) {
+    return records().size() > sizes.wholeStateActorsMax();
   }
 
   /// Returns [SyncState#digest], which visits all actors.

@@ -13,14 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Each group is compared at another time. The server's records only grow, so an equal group shows
 /// that this node has all that the server had in it when the session began.
 final class GroupComparison {
-  /// A group with no more actors is listed instead of split.
-  private static final int SMALL_GROUP_ACTORS = 8;
-
-  /// The same, for a group of which this node has no actor. Splitting it would save nothing.
-  private static final int UNKNOWN_GROUP_ACTORS = SyncClient.PIECES_PLANNED_MAX / 4;
-
-  private static final int LISTED_ACTORS_MAX = SyncMessage.ListGroups.GROUPS_MAX;
-
+  private final SyncConfig.Sizes sizes;
   private final long rotation;
   private final List<ActorGroup> listed = new ArrayList<>();
   private final List<ActorGroup> differing = new ArrayList<>();
@@ -31,7 +24,8 @@ final class GroupComparison {
 
   /// @param rotation decides which groups come first, so that sessions that reach a limit cover
   ///     different ones
-  GroupComparison(long rotation) {
+  GroupComparison(SyncConfig.Sizes sizes, long rotation) {
+    this.sizes = sizes;
     this.rotation = rotation;
   }
 
@@ -61,19 +55,20 @@ final class GroupComparison {
 
   private void pursue(ActorGroup group, long actors, boolean isUnknown, List<ActorGroup> toSplit) {
     boolean isSmall =
-        actors <= (isUnknown ? UNKNOWN_GROUP_ACTORS : SMALL_GROUP_ACTORS) || !group.canSplit();
+        actors <= (isUnknown ? sizes.unknownGroupActors() : sizes.smallGroupActors())
+            || !group.canSplit();
     if (actors == 0) {
       differing.add(group);
-    } else if (isUnknown && unknownActors >= SyncClient.PIECES_PLANNED_MAX - UNKNOWN_GROUP_ACTORS
+    } else if (isUnknown && unknownActors >= sizes.piecesPlannedMax() - sizes.unknownGroupActors()
         || (isSmall
-            ? listedActors >= LISTED_ACTORS_MAX
+            ? listedActors >= sizes.listedActorsMax()
             : toSplit.size() == SyncMessage.SplitGroups.GROUPS_MAX)) {
       isComplete = false;
     } else if (isSmall) {
       differing.add(group);
       listed.add(group);
-      listedActors += Math.min(actors, LISTED_ACTORS_MAX);
-      unknownActors += isUnknown ? Math.min(actors, LISTED_ACTORS_MAX) : 0;
+      listedActors += Math.min(actors, sizes.listedActorsMax());
+      unknownActors += isUnknown ? Math.min(actors, sizes.listedActorsMax()) : 0;
     } else {
       toSplit.add(group);
     }

@@ -52,9 +52,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A changeset for a version that was not requested ends the session.
 public final class SyncClient {
-  /// The most pieces that a session plans. The remainder is left to the next session.
-  static final int PIECES_PLANNED_MAX = 4_096;
-
   /// How often a session with an outstanding response checks its peer. If the peer is suspected and
   /// has been silent for this long, the session is abandoned, because its pieces cannot be
   /// requested elsewhere while it is open.
@@ -310,7 +307,7 @@ public final class SyncClient {
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
     // The digests of the whole state visit all actors. Without them, a peer that cannot compare
     // groups sends its state even if it is equal.
-    boolean isLarge = localState.isLarge();
+    boolean isLarge = localState.isLarge(config.sizes());
     out.accept(
         new Effect.OpenSync(
             id,
@@ -409,7 +406,7 @@ public final class SyncClient {
       List<ActorGroup.Digest> digests,
       Consumer<? super Effect> out) {
     if (session.comparison == null) {
-      session.comparison = new GroupComparison(id.number());
+      session.comparison = new GroupComparison(config.sizes(), id.number());
     }
     SyncMessage next = session.comparison.next(digests, localState.records());
     if (next == null) {
@@ -503,7 +500,8 @@ public final class SyncClient {
     }
     session.state = state;
     List<Need> needs = Needs.between(localState.state(), remote, self);
-    List<Need> pieces = Needs.split(needs, config.versionsPerRequest(), PIECES_PLANNED_MAX);
+    List<Need> pieces =
+        Needs.split(needs, config.versionsPerRequest(), config.sizes().piecesPlannedMax());
     session.isFarBehind = pieces.size() > 1 || !session.hasAllDifferences();
     session.unrequested.addAll(pieces);
     if (snapshotAttempts < SNAPSHOTS_MAX && state.snapshotBytes() > 0 && isMissingMostData(needs)) {

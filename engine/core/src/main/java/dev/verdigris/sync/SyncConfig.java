@@ -1,5 +1,6 @@
 package dev.verdigris.sync;
 
+import dev.verdigris.protocol.SyncMessage;
 import java.time.Duration;
 
 /// Tuning parameters for anti-entropy sync.
@@ -31,7 +32,35 @@ public record SyncConfig(
     Duration idleTimeout,
     Duration serveTimeout,
     int requestsOutstandingMax,
-    int versionsPerRequest) {
+    int versionsPerRequest,
+    Sizes sizes) {
+
+  /// The sizes at which a session proceeds differently. Simulations shrink them.
+  ///
+  /// @param wholeStateActorsMax up to this many actors, nodes exchange their whole states, which takes the fewest
+  ///     round trips. Beyond it, they [compare groups][GroupComparison]
+  /// @param smallGroupActors a group with no more actors is listed instead of split
+  /// @param listedActorsMax a session lists no further group once it has this many actors
+  /// @param piecesPlannedMax the most pieces that a session plans. The remainder is left to the next session
+  public record Sizes(
+      int wholeStateActorsMax, int smallGroupActors, int listedActorsMax, int piecesPlannedMax) {
+    public static final Sizes DEFAULT = new Sizes(128, 8, SyncMessage.ListGroups.GROUPS_MAX, 4_096);
+
+    public Sizes {
+      if (smallGroupActors < 1
+          || listedActorsMax < 1
+          || listedActorsMax > SyncMessage.ListGroups.GROUPS_MAX
+          || piecesPlannedMax < 4) {
+        throw new IllegalArgumentException("a sync size is out of range");
+      }
+    }
+
+    /// Like `smallGroupActors`, for a group of which this node has no actor. Splitting it would save nothing.
+    int unknownGroupActors() {
+      return piecesPlannedMax / 4;
+    }
+  }
+
   public static final SyncConfig DEFAULT =
       new SyncConfig(
           3,
@@ -43,7 +72,8 @@ public record SyncConfig(
           Duration.ofSeconds(30),
           Duration.ofMinutes(5),
           8,
-          128);
+          128,
+          Sizes.DEFAULT);
 
   public SyncConfig {
     if (clientSessionsMax < 1

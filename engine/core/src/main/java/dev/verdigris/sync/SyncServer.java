@@ -156,7 +156,7 @@ public final class SyncServer {
 
   /// Returns whether a session compares groups of actors, and so also delivers their epochs.
   public boolean comparesGroups(SyncMessage.Start first) {
-    return first.recordsHash() != 0 && localState.isLarge();
+    return first.recordsHash() != 0 && localState.isLarge(config.sizes());
   }
 
   private void sendDigests(SyncId id, List<ActorGroup> groups, Consumer<? super Effect> out) {

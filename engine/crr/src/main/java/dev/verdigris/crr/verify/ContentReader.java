@@ -78,9 +78,10 @@ public final class ContentReader {
   }
 
   /// See [LocalRows#read].
-  public LocalRows.Page readKeys(TableRef table, @Nullable PackedKey after, long lengthBelow) {
+  public LocalRows.Page readKeys(
+      TableRef table, @Nullable PackedKey after, long lengthBelow, int rowsMax) {
     return inTransaction(
-        () -> new KeyReader(sql, tables, sites).readPage(table, after, lengthBelow));
+        () -> new KeyReader(sql, tables, sites).readPage(table, after, lengthBelow, rowsMax));
   }
 
   /// Returns the local names of the tables that the schema has.

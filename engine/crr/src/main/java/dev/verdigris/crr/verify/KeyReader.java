@@ -48,11 +48,12 @@ final class KeyReader {
   }
 
   /// See [LocalRows#read].
-  LocalRows.Page readPage(TableRef ref, @Nullable PackedKey after, long lengthBelow) {
+  LocalRows.Page readPage(TableRef ref, @Nullable PackedKey after, long lengthBelow, int rowsMax) {
     ReplicatedTable table = tables.findByIdentity(ref.name(), ref.keyColumns());
     var rows = new ArrayList<LiveKey>();
     var writers = new LinkedHashSet<Long>();
-    PackedKey stoppedAt = table == null ? null : scan(table, after, lengthBelow, rows, writers);
+    PackedKey stoppedAt =
+        table == null ? null : scan(table, after, lengthBelow, rowsMax, rows, writers);
     List<ActorId> actors =
         writers.stream().limit(FindAbsent.WRITERS_MAX).map(sites::actor).toList();
     return new LocalRows.Page(new FindAbsent(ref, rows, actors), stoppedAt);
@@ -62,6 +63,7 @@ final class KeyReader {
       ReplicatedTable table,
       @Nullable PackedKey after,
       long lengthBelow,
+      int rowsMax,
       List<LiveKey> rows,
       Set<Long> writers) {
     int keys = table.keys().size();
@@ -69,7 +71,7 @@ final class KeyReader {
     if (after != null) {
       KeyBinder.bind(clocks, after);
     }
-    clocks.bindLong(after == null ? 1 : keys + 1, FindAbsent.ROWS_MAX);
+    clocks.bindLong(after == null ? 1 : keys + 1, rowsMax);
     try {
       long bytes = 0;
       for (int scanned = 1; clocks.step(); scanned++) {
@@ -81,7 +83,7 @@ final class KeyReader {
           addWriters(writers);
         }
         // Half of the limit is left for the writers of the last row.
-        if (scanned == FindAbsent.ROWS_MAX
+        if (scanned == rowsMax
             || bytes >= PAGE_BYTES
             || writers.size() >= FindAbsent.WRITERS_MAX / 2) {
           return key;

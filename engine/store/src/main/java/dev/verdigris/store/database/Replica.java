@@ -245,8 +245,9 @@ public final class Replica implements AutoCloseable {
       }
 
       @Override
-      public LocalRows.Page read(TableRef table, @Nullable PackedKey after, long lengthBelow) {
-        return content.readKeys(table, after, lengthBelow);
+      public LocalRows.Page read(
+          TableRef table, @Nullable PackedKey after, long lengthBelow, int rowsMax) {
+        return content.readKeys(table, after, lengthBelow, rowsMax);
       }
 
       @Override
@@ -268,6 +269,20 @@ public final class Replica implements AutoCloseable {
   /// @return the number of tombstones removed
   public long reap(Reaper.Rules rules) {
     return core.tombstones().removeAll(rules);
+  }
+
+  /// With [#reapScanned] and [#markCollectable], lets a simulation run [#reap] in steps, as a node does.
+  public Reaper.ScanResult scanTombstones(Reaper.Position from, int clocksMax, Reaper.Rules rules) {
+    return core.tombstones().scan(from, clocksMax, rules);
+  }
+
+  /// @return the number of tombstones removed
+  public int reapScanned(Reaper.ScanResult found) {
+    return core.tombstones().remove(found);
+  }
+
+  public void markCollectable(Reaper.Marks marks) {
+    core.tombstones().mark(marks);
   }
 
   public TombstoneGcState loadGcState() {

@@ -37,8 +37,9 @@ final class StoreRows implements LocalRows {
   }
 
   @Override
-  public LocalRows.Page read(TableRef table, @Nullable PackedKey after, long lengthBelow) {
-    return reads.readContent(content -> content.readKeys(table, after, lengthBelow));
+  public LocalRows.Page read(
+      TableRef table, @Nullable PackedKey after, long lengthBelow, int rowsMax) {
+    return reads.readContent(content -> content.readKeys(table, after, lengthBelow, rowsMax));
   }
 
   @Override

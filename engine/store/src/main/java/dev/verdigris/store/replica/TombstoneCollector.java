@@ -71,6 +71,11 @@ public final class TombstoneCollector {
         });
   }
 
+  /// Runs one step of a scan on the write connection.
+  public Reaper.ScanResult scan(Reaper.Position from, int clocksMax, Reaper.Rules rules) {
+    return new Reaper(engine.sql()).scan(from, clocksMax, rules);
+  }
+
   /// Removes the tombstones that a scan has found and returns their number.
   public int remove(Reaper.ScanResult found) {
     int[] removed = {0};

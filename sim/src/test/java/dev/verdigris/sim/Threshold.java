@@ -1,0 +1,61 @@
+package dev.verdigris.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// A size beyond which replication takes another path. With [SmallLimits], a run of seeds must cross each.
+enum Threshold {
+  /// A writer broadcasts through hubs.
+  HUBS,
+  /// One relay gets several zones.
+  DELEGATED_ZONES,
+  /// A relay divides its part of a zone among further relays.
+  NESTED_RELAYS,
+  /// The relays that enter a zone forward to each other.
+  SIBLING_RELAYS,
+  SEND_QUEUE_FULL,
+  APPLY_QUEUE_FULL,
+  /// A requested broadcast is no longer cached, or has been sent too often.
+  REQUEST_REJECTED,
+  /// A node leaves an advertised broadcast to sync.
+  TOO_MANY_MISSING,
+  SYNC_SERVER_BUSY,
+  /// A sync compares groups of actors instead of whole version vectors.
+  ACTOR_GROUPS,
+  SPLIT_GROUPS,
+  /// A sync lists as many actors as it may.
+  LISTED_ACTORS,
+  /// A sync has more requests than it may send at once.
+  PIPELINED_REQUESTS,
+  /// A sync requests as many pieces as it may plan.
+  PLANNED_PIECES,
+  /// A comparison of keys reads a table in several pages.
+  KEY_PAGES,
+  /// A comparison of keys removes rows before it has read all tables.
+  EARLY_REMOVAL,
+  /// A collection of tombstones continues its scan after other work, and removes some.
+  SUSPENDED_COLLECTION;
+
+  /// Returns whether only a run that collects tombstones can cross it.
+  boolean needsCollection() {
+    return this == KEY_PAGES || this == EARLY_REMOVAL || this == SUSPENDED_COLLECTION;
+  }
+
+  /// Asserts that some run has crossed each of the `expected` thresholds, unless there were too few runs.
+  static void assertCrossed(
+      Collection<Set<Threshold>> runs, int runsMin, Predicate<Threshold> expected) {
+    if (runs.size() >= runsMin) {
+      var counts = new EnumMap<Threshold, Integer>(Threshold.class);
+      runs.forEach(run -> run.forEach(threshold -> counts.merge(threshold, 1, Integer::sum)));
+      System.out.println("runs that crossed each threshold: " + counts);
+      assertThat(counts.keySet())
+          .as("crossed thresholds")
+          .containsAll(Stream.of(values()).filter(expected).toList());
+    }
+  }
+}
