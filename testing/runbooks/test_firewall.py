@@ -1,4 +1,4 @@
-"""Nodes use TCP while a firewall drops UDP; see docs/operations/cluster.md."""
+"""Nodes behind firewalls; see docs/operations/cluster.md."""
 
 import ctypes
 import subprocess
@@ -70,3 +70,19 @@ def test_cluster_is_set_up_without_udp_and_returns_to_it(cluster: Cluster) -> No
     nft("delete table inet firewall")
     cluster.await_healthy()
     await_equal(tcp_connections, "")
+
+
+@pytest.mark.usefixtures("_network_namespace")
+def test_host_that_admits_no_connection_reports_its_port(cluster: Cluster) -> None:
+    signer, joined = cluster.new_host("signer"), cluster.new_host("joined")
+    nft(RULES.replace("udp dport", f"ip daddr {joined.ip} meta l4proto {{ tcp, udp }} th dport"))
+    token = join_token(signer.set_up("init"))
+    signer.start()
+    joined.set_up("join", token)
+    joined.start()
+
+    await_equal(partial(problems, joined), ["inbound_blocked"])
+    assert f"port {GOSSIP_PORT} of {joined.ip}" in joined.run_rejected("doctor")
+
+    nft("delete table inet firewall")
+    await_equal(partial(problems, joined), [])
