@@ -104,7 +104,21 @@ final class FullChecks implements SimObserver {
         host.process(),
         _ ->
             new CatchUpCheck(
-                host.toString(), !world.bootstrapOf(host).isEmpty(), host::versionVector));
+                host.toString(),
+                !world.bootstrapOf(host).isEmpty(),
+                host::versionVector,
+                this::versionsOfPeer));
+  }
+
+  /// A session with a forked actor may reach either copy.
+  private Map<ActorId, ActorVersions> versionsOfPeer(ActorId actor) {
+    for (SimHost host : world.hosts) {
+      SimProcess process = host.process();
+      if (process != null && host.actor.equals(actor) && !ledger.isForked(actor)) {
+        return new HashMap<>(process.node().syncState().actors());
+      }
+    }
+    return Map.of();
   }
 
   @Override

@@ -9,7 +9,10 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Checks the claim of one process that it has caught up: it has compared itself with a peer, and
@@ -23,14 +26,26 @@ public final class CatchUpCheck {
   /// For each peer, the versions that were in all of its states; a crash may have lost the others.
   private final Map<ActorId, Map<ActorId, RangeSet>> versionsByPeer = new TreeMap<>();
 
+  private final Function<ActorId, Map<ActorId, ActorVersions>> versionsOfPeer;
+
+  /// What the peer of each session had at its start.
+  private final Map<SyncId, Map<ActorId, ActorVersions>> atStart = new TreeMap<>();
+
+  private final Set<SyncId> comparingGroups = new TreeSet<>();
   private boolean hasClaimed;
 
   /// @param hasPeers whether the node has bootstrap peers
   /// @param stored reads the version vector from the database
-  public CatchUpCheck(String node, boolean hasPeers, Supplier<Map<ActorId, ActorVersions>> stored) {
+  /// @param versionsOfPeer returns all that a peer would advertise now, or nothing if that is unknown
+  public CatchUpCheck(
+      String node,
+      boolean hasPeers,
+      Supplier<Map<ActorId, ActorVersions>> stored,
+      Function<ActorId, Map<ActorId, ActorVersions>> versionsOfPeer) {
     this.node = node;
     this.hasPeers = hasPeers;
     this.stored = stored;
+    this.versionsOfPeer = versionsOfPeer;
   }
 
   public void input(Input input) {
@@ -38,7 +53,15 @@ public final class CatchUpCheck {
       return;
     }
     ActorId peer = peersBySession.get(session);
-    if (peer != null && message instanceof SyncMessage.State state) {
+    if (message instanceof SyncMessage.GroupDigests) {
+      comparingGroups.add(session);
+    } else if (peer != null
+        && message instanceof SyncMessage.State
+        && comparingGroups.contains(session)) {
+      // Such a state has only the groups that this node has requested, which may be too few.
+      met(peer, atStart.getOrDefault(session, Map.of()));
+      met(peer, versionsOfPeer.apply(peer));
+    } else if (peer != null && message instanceof SyncMessage.State state) {
       met(peer, state.state().actors());
     } else if (peer != null && message instanceof SyncMessage.Equal) {
       met(peer, stored.get());
@@ -60,6 +83,7 @@ public final class CatchUpCheck {
       check(claim);
     } else if (!hasClaimed && effect instanceof Effect.EmitEvent(Event.SyncStarted started)) {
       peersBySession.put(started.session(), started.peer());
+      atStart.put(started.session(), versionsOfPeer.apply(started.peer()));
     }
   }
 
@@ -91,6 +115,7 @@ public final class CatchUpCheck {
                               + " of "
                               + actor));
     }
+    atStart.clear();
     peersBySession.clear();
     versionsByPeer.clear();
   }
