@@ -29,6 +29,9 @@ final class GeneratedHistory {
     for (int left = 2 + random.nextInt(2); left > 0; left--) {
       statements.add(createTable("t" + names++));
     }
+    if (random.nextInt(3) == 0) {
+      statements.add("CREATE UNIQUE INDEX by_w ON " + anyOf(tables).name + " (w) WHERE n > 3");
+    }
     if (random.nextBoolean()) {
       statements.add(createTrigger());
     }
@@ -143,7 +146,7 @@ final class GeneratedHistory {
         table.name = "t" + names++;
         yield List.of(alter + " RENAME TO " + table.name);
       }
-      case 1 -> List.of("CREATE INDEX i" + names++ + " ON " + table.name + " (n)");
+      case 1 -> toggleUniqueIndex(table);
       case 2 -> {
         if (tables.size() < 3) {
           yield List.of(createTable("t" + names++));
@@ -154,6 +157,26 @@ final class GeneratedHistory {
       case 3, 4 -> List.of(alter + columnChange(table));
       default -> rebuild(table);
     };
+  }
+
+  /// Removes the duplicates in the same transaction. Peers may receive that part overwritten.
+  private List<String> toggleUniqueIndex(GeneratedTable table) throws SQLException {
+    List<String> drop =
+        oracle.texts(
+            "SELECT 'DROP INDEX ' || name FROM pragma_index_list('"
+                + table.name
+                + "') WHERE origin = 'c'");
+    if (!drop.isEmpty()) {
+      return drop;
+    }
+    var statements = new ArrayList<String>();
+    for (String key : keysOf(table)) {
+      statements.add(update(table, "w", Integer.toString(statements.size()), key));
+    }
+    statements.add(
+        "CREATE UNIQUE INDEX i%d ON %s (w)%s"
+            .formatted(names++, table.name, random.nextBoolean() ? "" : " WHERE n > 3"));
+    return statements;
   }
 
   private String columnChange(GeneratedTable table) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// The definition of a random table. Every table has the key `id` and the integer column `n`.
+/// The definition of a random table. Every table has the key `id` and the integer columns `n` and `w`.
 final class GeneratedTable {
   private static final List<String> ACTIONS =
       List.of("CASCADE", "CASCADE", "CASCADE", "SET NULL", "SET DEFAULT", "RESTRICT", "NO ACTION");
@@ -53,6 +53,7 @@ final class GeneratedTable {
     keyType = random.nextBoolean() ? KeyType.INTEGER : anyOf(List.of(KeyType.values()), random);
     options = anyOf(List.of("", "", " STRICT", " WITHOUT ROWID"), random);
     values.put("n", "INTEGER NOT NULL DEFAULT 0" + (random.nextBoolean() ? " CHECK (n < 40)" : ""));
+    values.put("w", random.nextBoolean() ? "INTEGER" : "INTEGER NOT NULL");
     if (!earlier.isEmpty()) {
       addForeignKey(anyOf(earlier, random), random);
     }

@@ -15,6 +15,7 @@ final class PlainSqlite implements AutoCloseable {
   private static final int SQLITE_CONSTRAINT = 19;
 
   private final Connection connection;
+  private int triggers;
 
   PlainSqlite() throws SQLException {
     connection = DriverManager.getConnection("jdbc:sqlite::memory:");
@@ -31,6 +32,7 @@ final class PlainSqlite implements AutoCloseable {
       for (String statement : statements) {
         execute(statement);
       }
+      addEmptyTriggers();
       execute("COMMIT");
       return true;
     } catch (SQLException e) {
@@ -39,6 +41,21 @@ final class PlainSqlite implements AutoCloseable {
       }
       execute("ROLLBACK");
       return false;
+    }
+  }
+
+  /// SQLite checks constraints in another way if a table has triggers, as every replicated one does.
+  /// In rare cases, that decides whether a statement fails.
+  private void addEmptyTriggers() throws SQLException {
+    for (String table :
+        texts(
+            "SELECT name FROM sqlite_schema WHERE type = 'table' EXCEPT SELECT tbl_name FROM"
+                + " sqlite_temp_schema")) {
+      for (String event : List.of("INSERT", "UPDATE", "DELETE")) {
+        execute(
+            "CREATE TEMP TRIGGER empty%d AFTER %s ON %s BEGIN SELECT 1; END"
+                .formatted(triggers++, event, table));
+      }
     }
   }
 

@@ -75,14 +75,9 @@ class SequentialWritesSimulationTest {
 
   private static void runOnBoth(PlainSqlite oracle, Node writer, List<String> transaction)
       throws SQLException {
-    boolean commits = oracle.transact(transaction);
-    // In a table with triggers, as a replicated one is, SQLite only counts violations. A statement
-    // can then trade an existing orphan for a new one.
-    if (commits || oracle.texts("PRAGMA foreign_key_check").isEmpty()) {
-      assertThat(writer.transact(transaction))
-          .as("whether the transaction commits")
-          .isEqualTo(commits);
-    }
+    assertThat(writer.transact(transaction))
+        .as("whether the transaction commits")
+        .isEqualTo(oracle.transact(transaction));
   }
 
   private static void catchUpAndCompare(Node node, PlainSqlite oracle, GeneratedHistory history)
