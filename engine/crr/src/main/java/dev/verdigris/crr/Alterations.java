@@ -2,6 +2,7 @@ package dev.verdigris.crr;
 
 import static dev.verdigris.crr.tables.Names.quoted;
 
+import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.Affinity;
@@ -495,6 +496,9 @@ public final class Alterations {
   /// Drops a table and moves all its rows to shadow storage.
   public void drop(ReplicatedTable table) {
     uniqueness.clearConflicts(table.name());
+    // A successor of the same name may have another key.
+    conflicts.removeAll(Conflict.Kind.REFERENCE, table.name());
+    conflicts.removeAll(Conflict.Kind.EXPRESSION, table.name());
     for (int column = 0; column < table.columns().size(); column++) {
       if (table.hasColumn(column)) {
         exec(new AlterationSql(table).copyToShadowStorage(column));

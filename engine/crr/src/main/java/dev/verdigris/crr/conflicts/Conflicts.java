@@ -196,7 +196,7 @@ public final class Conflicts {
 
   /// Removes a table's conflicts of one kind during a schema change, which refreshes all live
   /// queries.
-  void removeAll(Kind kind, String table) {
+  public void removeAll(Kind kind, String table) {
     if (tables.haveConflicts()) {
       sql.get("DELETE" + FROM + " WHERE kind = ?1 AND table_name = ?2")
           .bindText(1, kind.text())

@@ -169,6 +169,19 @@ class ConstraintActionsTest {
   }
 
   @Test
+  void tableWithOrphansCanBeReplacedByOneWithAnotherKey() {
+    Replica b = join(0);
+    b.apply(run(a, PARENT, "CREATE TABLE c(x, y, p INTEGER REFERENCES p, PRIMARY KEY (x, y))"));
+    b.apply(run(a, "PRAGMA foreign_keys = OFF", "INSERT INTO c VALUES (1, 1, 9)"));
+    run(a, "DELETE FROM c");
+
+    b.apply(run(a, "DROP TABLE c", CHILD, INSERT_PARENTS, INSERT_CHILD));
+
+    assertThat(text(b, CHILDREN)).isEqualTo("7,1");
+    assertThat(text(b, "SELECT * FROM verdigris_conflicts")).isEmpty();
+  }
+
+  @Test
   void thirdNodeActsOnlyOnRequest() {
     run(a, PARENT, CHILD, INSERT_PARENTS);
     Replica b = join(0);
