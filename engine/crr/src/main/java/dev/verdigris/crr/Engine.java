@@ -509,7 +509,7 @@ public final class Engine implements AutoCloseable {
   ///
   /// @return the last sequence number
   public Seq record(DbVersion version, Timestamp timestamp) {
-    capture.writeClocks();
+    capture.finishClocks();
     TouchedRows touched = capture.touched();
     lastWriteWins.stamp(touched, version.value(), timestamp);
     boolean ignoresForeignKeys = !sql.enforcesForeignKeys() && !references.isEmpty();

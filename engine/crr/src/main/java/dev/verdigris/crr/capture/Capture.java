@@ -73,6 +73,7 @@ public final class Capture {
   private final PendingClocks pending = new PendingClocks();
   private final ClockWriter writer;
   private final ReplacedWrites replaced;
+  private final Reinsertions reinsertions;
   private final KeyPacker key = new KeyPacker();
   private final PackedCells cells = new PackedCells();
   private final ChangedColumns changed = new ChangedColumns();
@@ -113,6 +114,7 @@ public final class Capture {
 
   public Capture(EngineSql sql, Tables tables, ReplacedWrites replaced) {
     this.replaced = replaced;
+    this.reinsertions = new Reinsertions(sql, tables);
     this.connection = sql.connection();
     this.tables = tables;
     this.writer = new ClockWriter(sql, tables, touched);
@@ -160,6 +162,7 @@ public final class Capture {
     touched.clear();
     pending.clear();
     replaced.begin();
+    reinsertions.begin();
     lastBump = BumpResult.NONE;
     pendingVersion = version;
     capturing = true;
@@ -193,6 +196,14 @@ public final class Capture {
     if (!pending.runs().isEmpty()) {
       writer.write(pending, pendingVersion, changed);
       pending.clear();
+    }
+  }
+
+  /// Like [#writeClocks], at the end of the transaction.
+  public void finishClocks() {
+    writeClocks();
+    if (replaced.mayHaveAny()) {
+      reinsertions.raiseLengths(touched, pendingVersion);
     }
   }
 
@@ -330,7 +341,11 @@ public final class Capture {
   /// same key and keeps whichever was written. Nodes could keep different ones, so only the integer
   /// is allowed.
   private int recordNewRow(Arguments arguments, int firstKey, int keys, FunctionResult result) {
+    int next = touched.count();
     int row = recordRow(arguments, firstKey, keys, result);
+    if (row == next) {
+      reinsertions.add(row);
+    }
     int table = (int) arguments.longAt(0);
     if (row < 0 || (key.integralReals() & tables.untypedKeys(table)) == 0) {
       return row;

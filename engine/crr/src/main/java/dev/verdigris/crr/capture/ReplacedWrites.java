@@ -59,6 +59,11 @@ public final class ReplacedWrites {
     isKnown = false;
   }
 
+  /// Returns false if none of the transaction's rows had a clock.
+  boolean mayHaveAny() {
+    return !isKnown || !added.isEmpty();
+  }
+
   /// Makes peers treat everything that the transaction replaces as discarded.
   public void claimNothing() {
     isEmpty = true;

@@ -191,6 +191,20 @@ public final class TableSql {
         + (next + 2);
   }
 
+  /// Raises a row to the initial causal length if a local version has reinserted it with a lower one.
+  /// The parameters are the key and that version.
+  public String raiseReinsertedClock() {
+    return "UPDATE %1$s SET %2$s = %3$d WHERE %4$s AND %2$s BETWEEN 3 AND %3$d - 1 AND %2$s & 1 AND %5$s = 0 AND %6$s = %7$s"
+        .formatted(
+            quoted(table.clock()),
+            CL,
+            table.initialCausalLength(),
+            keyIsBound(),
+            SITE,
+            VER,
+            afterKey());
+  }
+
   /// Selects the key and clock of every row, including deleted ones, and its [presence][HiddenRows#presence].
   public String selectClocksWithRows() {
     return "SELECT "

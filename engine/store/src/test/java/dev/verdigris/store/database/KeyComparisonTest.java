@@ -69,6 +69,24 @@ class KeyComparisonTest {
   }
 
   @Test
+  void insertOverAnOutdatedTombstoneBeatsTheLaterOneThatAnotherNodeStillHas() {
+    write(peer, "DELETE FROM t WHERE id = 1");
+    Peers.sendMissing(peer, stale);
+    write(peer, "INSERT INTO t VALUES (1, 'second', 'second')");
+    write(peer, "DELETE FROM t WHERE id = 1");
+    Replica third = open(ReplicaConfig.memory(new ActorId(0, 3)), TABLE);
+    Peers.sendMissing(peer, third);
+    collect(peer);
+    Peers.compareKeys(stale, peer);
+    Peers.sendMissing(peer, stale);
+
+    write(stale, "INSERT INTO t VALUES (1, 'third', 'third')");
+    Peers.sendMissing(stale, third);
+
+    assertThat(query(third, IDS)).containsExactly("1", "2");
+  }
+
+  @Test
   void rowWhoseColumnsWereAllOverwrittenIsKeptAndListedOnce() {
     write(stale, "UPDATE t SET a = 'x', b = 'y'");
     deleteAndCollect("id = 1");
