@@ -27,6 +27,15 @@ class WideFaultTest {
     assertThat(results.getFirst().missingSeconds()).as("usable instances left out").isZero();
   }
 
+  /// Such a host loads its catalog after it has learned the verdicts.
+  @Test
+  void hostThatStartsWithoutCatchingUpFollowsItsPeers() {
+    try (var fleet = new StackFleet(HOSTS, 1)) {
+      new FaultBenchmark(fleet, result -> assertThat(result).matches(Result::meetsTarget))
+          .run(Fault.LOSE_TENTH);
+    }
+  }
+
   @Test
   void thousandsOfFormerMembersDoNotDelayHealing() {
     assertThat(run(Fault.CUT_HALF, 9_000).getLast().wrong()).isLessThan(Duration.ofSeconds(3));

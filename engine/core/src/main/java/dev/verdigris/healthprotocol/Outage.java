@@ -105,6 +105,13 @@ final class Outage {
     kept.put(instance, new Backing(now.plus(GRACE), now));
   }
 
+  /// Keeps an instance that is new to this outage, but leaves it out until something backs it.
+  void awaitConfirmation(String instance, Moment now) {
+    if (!dropped.contains(instance)) {
+      kept.putIfAbsent(instance, new Backing(now, now));
+    }
+  }
+
   boolean isBacked(String instance, Moment now) {
     Backing backing = kept.get(instance);
     return backing != null && backing.until.isAfter(now);

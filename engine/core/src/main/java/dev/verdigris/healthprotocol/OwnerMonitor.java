@@ -617,6 +617,9 @@ final class OwnerMonitor implements Sweep.Owners {
               || (!isExpired(outage, now)
                   && directory.mayOutliveOwner(actor, id)
                   && (evidence == Evidence.CONFIRMED || isProbeable(actor, id)));
+      if (isCutOff && isDown && !probers.contains(self)) {
+        outage.awaitConfirmation(id, now); // this node has just started, and its peers know better
+      }
       boolean isBacked =
           outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : isCutOff;
       if (outage.keeps(id, evidence, isBacked, mayOutliveOwner, now)) {
