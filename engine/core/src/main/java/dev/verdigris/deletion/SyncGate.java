@@ -76,7 +76,9 @@ public final class SyncGate {
     }
     Duration staleFor = now.since(report(peer.actor(), false, now, out).since());
     boolean mayFindBetterPeer =
-        !peer.isCaughtUp() && !peer.isOnlyPeer() && staleFor.compareTo(PEER_SEARCH_TIME) < 0;
+        (!peer.isCaughtUp() || isBehindItsHorizon(peer, local))
+            && !peer.isOnlyPeer()
+            && staleFor.compareTo(PEER_SEARCH_TIME) < 0;
     if (!mayFindBetterPeer) {
       plan(
           new Comparison(
@@ -87,6 +89,17 @@ public final class SyncGate {
           now);
     }
     return false;
+  }
+
+  /// Returns whether a peer has adopted a third node's horizon, and has not yet synced with that node.
+  private static boolean isBehindItsHorizon(PeerState peer, SyncState local) {
+    return peer.horizon()
+        .entries()
+        .anyMatch(
+            each ->
+                !completeVersions(peer.versions(), each.actor())
+                    .plus(completeVersions(local, each.actor()))
+                    .contains(each.version()));
   }
 
   /// Includes the versions of the peer's horizon, which a peer that is itself catching up may lack.

@@ -103,6 +103,16 @@ class SyncGateTest {
   }
 
   @Test
+  void peerThatHasComparedButNotYetSyncedIsTheLastResort() {
+    admits(peer(3, FIVE, true), 4);
+    assertThat(gate.isComparing()).isFalse();
+
+    now = now.plus(SyncGate.PEER_SEARCH_TIME);
+    admits(peer(3, FIVE, true), 4);
+    assertThat(gate.isComparing()).isTrue();
+  }
+
+  @Test
   void onlyPeerIsUsedAtOnce() {
     admits(
         new PeerState(PEER, List.of(ActorGroup.ALL), upTo(9), FIVE, GcWatermarks.NONE, false, true),
