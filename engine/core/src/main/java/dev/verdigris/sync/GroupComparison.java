@@ -39,7 +39,8 @@ final class GroupComparison {
       int index = (i + Math.floorMod(rotation, splitting.size())) % splitting.size();
       ActorGroup group = splitting.get(index);
       List<ActorGroup.Digest> own = local.subgroupDigests(group);
-      for (int digit = 0; digit < ActorGroup.FANOUT; digit++) {
+      for (int j = 0; j < ActorGroup.FANOUT; j++) {
+        int digit = Math.floorMod(j + rotation / splitting.size(), ActorGroup.FANOUT);
         ActorGroup subgroup = group.subgroup(digit);
         ActorGroup.Digest remote = digests.get(index * ActorGroup.FANOUT + digit);
         if (!remote.equals(own.get(digit))) {
