@@ -42,6 +42,12 @@ final class Reconnector {
   /// How much of that probability recent losses leave to the old ones.
   private static final double OLD_PROBABILITY_MIN = 0.1;
 
+  /// For this many periods after a return or a search, the active members overstate this side.
+  private static final int SIDE_SIZE_PERIODS = 40;
+
+  /// The lowest limit on announcements per period.
+  private static final int BURST_MIN = 4;
+
   /// A loss is recent for at least this many periods, and at most twice as many.
   private static final long RECENT_PERIODS = Duration.ofMinutes(15).dividedBy(PERIOD);
 
@@ -88,10 +94,11 @@ final class Reconnector {
   private final Set<Member> ageing = new LinkedHashSet<>();
 
   private long periods;
+  private long sideSizeKeptUntil;
   private boolean hasRecovery;
   private int credit;
 
-  /// The number of active members when this node last had no credit, which is the size of its side.
+  /// An estimate of the number of other nodes on this side of a partition.
   private int sideSize;
 
   Reconnector(Members members, PacketSender sender, RandomGenerator random) {
@@ -105,6 +112,7 @@ final class Reconnector {
     hasRecovery |= member.isListedAsUnreachable && !member.isUnreachable();
     if (change.isReturn() && member.isListedAsUnreachable) {
       credit += CREDIT_PER_RETURN;
+      sideSizeKeptUntil = periods + SIDE_SIZE_PERIODS;
     }
     if (member.isUnreachable() && !member.isListedAsUnreachable) {
       if (size() == 0) {
@@ -149,10 +157,11 @@ final class Reconnector {
     }
     out.accept(new StartTimer(new TimerKey.Reconnect(), PERIOD));
 
+    updateSideSize();
     var chosen = new LinkedHashSet<Member>();
     int count = Math.min(credit, Math.min(size(), burstMax()));
     credit -= count;
-    while (!disputed.isEmpty() && chosen.size() < Math.max(1, count)) {
+    while (!disputed.isEmpty() && chosen.size() < burstMax()) {
       chosen.add(disputed.removeFirst());
     }
     for (Rotation each : List.of(recent, old)) {
@@ -161,7 +170,7 @@ final class Reconnector {
       }
     }
     if (chosen.isEmpty()) {
-      sideSize = members.activeCount();
+
       double dice = random.nextDouble();
       if (dice
           < Math.min(
@@ -174,12 +183,22 @@ final class Reconnector {
     chosen.forEach(member -> sender.send(member, new SwimBody.Announce(), out));
   }
 
+  private void updateSideSize() {
+    if (members.neighbors().isSearching()) {
+      sideSize = 0; // most active members are on the other side
+      sideSizeKeptUntil = periods + SIDE_SIZE_PERIODS;
+    } else if (periods > sideSizeKeptUntil || members.activeCount() < sideSize) {
+      sideSize = members.activeCount();
+    }
+  }
+
   /// A member needs only one announcement from the whole cluster. If few nodes are on this side,
   /// each must send many.
   private int burstMax() {
     return members.neighbors().areAllMembers()
         ? BURST_MAX
-        : Math.clamp(Math.ceilDiv(ANNOUNCEMENTS_PER_MEMBER * size(), sideSize + 1), 1, BURST_MAX);
+        : Math.clamp(
+            Math.ceilDiv(ANNOUNCEMENTS_PER_MEMBER * size(), sideSize + 1), BURST_MIN, BURST_MAX);
   }
 
   private void updateLists() {
