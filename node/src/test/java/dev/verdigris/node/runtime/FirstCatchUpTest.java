@@ -31,8 +31,7 @@ class FirstCatchUpTest {
   @Test
   void standaloneNodeHasCaughtUpUntilItIsGivenPeers() throws Exception {
     try (NodeSupervisor node = start("a", List.of())) {
-      node.current().catchUp().awaitReady();
-      assertThat(node.current().catchUp().hasEverCaughtUp()).isTrue();
+      await().until(node.current().catchUp()::hasEverCaughtUp);
     }
 
     assertThat(hasEverCaughtUpWhileIsolated("a")).isFalse();
