@@ -29,7 +29,7 @@ final class StoredMembers {
   private final PacketSender sender;
 
   /// The restored identities. Empty once the list has been corrected.
-  private Set<Identity> restored = Set.of();
+  private Set<Identity> restored = new HashSet<>();
 
   private final Set<Member> compared = new HashSet<>();
   private final Set<Member> doubted = new LinkedHashSet<>();
@@ -52,7 +52,7 @@ final class StoredMembers {
   /// Does nothing if two periods probe all restored members anyway.
   void start() {
     if (members.activeCount() > 2 * config.probing().targets()) {
-      restored = Set.copyOf(members.active().stream().map(Member::identity).toList());
+      members.active().forEach(member -> restored.add(member.identity()));
     }
   }
 
@@ -93,7 +93,7 @@ final class StoredMembers {
       doubted.clear();
     }
     if (!compared.isEmpty() && ++periods == PERIODS) {
-      restored = Set.of();
+      restored = new HashSet<>();
       compared.clear();
       doubted.clear();
     }
