@@ -58,7 +58,7 @@ jobs:
       # Ubuntu 24.04 has PostgreSQL 16, whose results differ from those of the reference version, and
       # a bubblewrap without overlays. PostgreSQL runs as another user, so it is not in a home directory.
       - name: Install PostgreSQL 15 and bubblewrap 0.11
-        if: contains(fromJSON('["postgres", "differential", "runbooks", "runbooks-slow"]'), matrix.step)
+        if: contains(fromJSON('["postgres", "frameworks", "differential", "runbooks", "runbooks-slow"]'), matrix.step)
         run: |
           sudo env "PATH=$PATH" micromamba create --quiet --yes --prefix /opt/ci-tools \
             --channel conda-forge postgresql=15 bubblewrap=0.11

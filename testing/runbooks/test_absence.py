@@ -105,6 +105,7 @@ def test_rolling_upgrade_heals_a_split_cluster_of_0_4_0(cluster: Cluster) -> Non
     assert rebuilt_databases(cluster) == []
 
 
+@pytest.mark.slow
 def test_upgrade_heals_a_watermark_in_the_future(cluster: Cluster) -> None:
     clock, (a,) = create(cluster, launchers.release("0.4.0"), "a")
     delete_and_collect(clock, a)

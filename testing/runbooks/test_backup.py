@@ -2,6 +2,8 @@
 
 from functools import partial
 
+import pytest
+
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.preload import build_library
 from harness.waiting import await_equal, await_true
@@ -48,6 +50,7 @@ def test_recover_and_restore_after_a_disk_loss_revive_no_user(cluster: Cluster) 
     cluster.await_healthy()
 
 
+@pytest.mark.slow
 def test_restore_keeps_an_unreadable_database_without_hard_links(cluster: Cluster) -> None:
     (host,) = cluster.create("a")
     host.execute("INSERT INTO items VALUES (1, 'one')")
@@ -66,6 +69,7 @@ def test_restore_keeps_an_unreadable_database_without_hard_links(cluster: Cluste
     assert host.column(ITEMS) == ["one"]
 
 
+@pytest.mark.slow
 def test_restored_node_catches_up_and_revives_no_user(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b")
     kept, removed = a.add_user("ann"), a.add_user("bob")
@@ -141,6 +145,7 @@ def test_reseed_discards_writes_but_revives_no_access(cluster: Cluster) -> None:
     )
 
 
+@pytest.mark.slow
 def test_backup_with_reset_clocks_rolls_the_cluster_back(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b")
     removed = a.add_user("bob")

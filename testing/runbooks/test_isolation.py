@@ -56,6 +56,7 @@ def test_host_of_another_cluster_joins_only_without_its_database(
     assert not moved.accepts(token)
 
 
+@pytest.mark.slow
 def test_backup_of_another_cluster_can_only_be_imported(cluster: Cluster, staging: Cluster) -> None:
     (production,) = cluster.create("production")
     token = production.add_user("shop")
@@ -79,6 +80,7 @@ def test_backup_of_another_cluster_can_only_be_imported(cluster: Cluster, stagin
     assert not copy.accepts(token)
 
 
+@pytest.mark.slow
 def test_cluster_keeps_its_data_and_backups_if_its_ca_is_lost(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b")
     token = a.add_user("shop")

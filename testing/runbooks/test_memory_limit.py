@@ -64,7 +64,8 @@ def try_connect(host: Host) -> Connection | None:
     return connection
 
 
-@pytest.mark.parametrize("limit_mib", [192, pytest.param(256, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("limit_mib", [192, 256])
 def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> None:
     host, peer = cluster.new_host("small"), cluster.new_host("peer")
     host.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": str(limit_mib)}

@@ -3,12 +3,15 @@
 import shutil
 from functools import partial
 
+import pytest
+
 from harness.cluster import join_token
 from harness.host import Host
 from harness.regions import register, start_cluster, temporary_fleet
 from harness.waiting import await_equal
 
 
+@pytest.mark.slow
 def test_lookups_by_datacenter_work_while_its_hosts_move_to_a_new_region() -> None:
     with temporary_fleet() as fleet:
         eu, first, second, new = map(fleet.add_host, ("eu-1", "us-1", "us-2", "us-new"))

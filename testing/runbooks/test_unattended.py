@@ -5,6 +5,8 @@ import signal
 import subprocess
 import time
 
+import pytest
+
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.host import Host
 from harness.waiting import await_equal, await_true
@@ -43,6 +45,7 @@ def test_running_node_replaces_an_expired_certificate_unless_it_was_revoked(
     assert has_expired(c)
 
 
+@pytest.mark.slow
 def test_host_with_another_address_joins_again_with_an_ordinary_token(cluster: Cluster) -> None:
     cluster.create("a")
     b = cluster.new_host("b")
@@ -61,6 +64,7 @@ def test_host_with_another_address_joins_again_with_an_ordinary_token(cluster: C
     cluster.await_healthy()
 
 
+@pytest.mark.slow
 def test_hosts_that_missed_a_rotation_together_return_promptly(cluster: Cluster) -> None:
     a, *others = cluster.create("a", "b", "c")
     for host in others:

@@ -92,6 +92,7 @@ def test_rolling_upgrade_and_downgrade(cluster: Cluster) -> None:
         await_equal(partial(host.accepts, token), True)
 
 
+@pytest.mark.slow
 def test_downgrade_of_a_new_cluster(cluster: Cluster) -> None:
     a, b = cluster.create("a", "b")
     token = a.add_user("shop")
