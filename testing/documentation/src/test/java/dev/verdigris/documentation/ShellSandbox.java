@@ -70,7 +70,9 @@ final class ShellSandbox implements AutoCloseable {
   Optional<String> run(ShellBlock block) throws IOException, InterruptedException {
     if (!block.page().equals(currentPage)) {
       currentPage = block.page();
-      stopNodesExceptFirst(1);
+      if (nodes.size() > 1) { // Without its peer, the default node would be isolated.
+        discardDefaultNode();
+      }
     }
     if (block.kind() == ShellBlock.Kind.STARTS_NODE) {
       if (!block.commands().contains("--api-addr")) {
@@ -80,7 +82,7 @@ final class ShellSandbox implements AutoCloseable {
       return Optional.empty();
     }
     if (block.kind() == ShellBlock.Kind.NODE_STOPPED) {
-      stopNodesExceptFirst(0);
+      stopNodes();
     } else if (nodes.isEmpty()) {
       startNode("verdigris agent --dev\n");
     }
@@ -170,16 +172,16 @@ final class ShellSandbox implements AutoCloseable {
   }
 
   private void discardDefaultNode() throws IOException, InterruptedException {
-    stopNodesExceptFirst(0);
+    stopNodes();
     Path data = directory.resolve("verdigris-data");
     if (Files.exists(data)) {
       Files.move(data, Files.createTempDirectory(directory, "discarded").resolve("data"));
     }
   }
 
-  /// Stops nodes by closing their standard input, until `count` are left.
-  private void stopNodesExceptFirst(int count) throws IOException, InterruptedException {
-    while (nodes.size() > count) {
+  /// Stops all nodes by closing their standard input.
+  private void stopNodes() throws IOException, InterruptedException {
+    while (!nodes.isEmpty()) {
       Process node = nodes.removeLast();
       node.getOutputStream().close();
       node.waitFor();
@@ -189,7 +191,7 @@ final class ShellSandbox implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      stopNodesExceptFirst(0);
+      stopNodes();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
