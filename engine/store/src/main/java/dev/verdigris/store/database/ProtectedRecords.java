@@ -97,20 +97,20 @@ public final class ProtectedRecords {
         "INSERT INTO "
             + ProtectedTable.NAME
             + " VALUES (?1, ?2, ?3) ON CONFLICT (space, name) DO UPDATE SET value = ?3";
-    for (String name : before.keySet()) {
-      if (!after.containsKey(name)) {
-        try (Statement statement = connection.prepare(delete)) {
+    try (Statement statement = connection.prepare(delete)) {
+      for (String name : before.keySet()) {
+        if (!after.containsKey(name)) {
           statement.bindText(1, space).bindText(2, name).run();
         }
       }
     }
-    after.forEach(
-        (name, value) -> {
-          if (!value.equals(before.get(name))) {
-            try (Statement statement = connection.prepare(upsert)) {
+    try (Statement statement = connection.prepare(upsert)) {
+      after.forEach(
+          (name, value) -> {
+            if (!value.equals(before.get(name))) {
               statement.bindText(1, space).bindText(2, name).bindText(3, value).run();
             }
-          }
-        });
+          });
+    }
   }
 }
