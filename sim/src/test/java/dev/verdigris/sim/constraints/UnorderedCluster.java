@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Production databases that exchange versions in any order that the protocols allow. A network
+/// Production databases that exchange versions in random order. A network
 /// would rarely produce most of these orders, so a seed chooses each delivery directly.
 final class UnorderedCluster implements AutoCloseable {
   private static final int NODES = 3;
