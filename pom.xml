@@ -48,9 +48,9 @@
     <module>cli</module>
     <module>sim</module>
     <module>testing/sim</module>
-    <module>testing/bench</module>
+    <module>bench</module>
     <module>testing/fuzz</module>
-    <module>testing/junit</module>
+    <module>junit</module>
     <module>testing/documentation</module>
     <module>testing/architecture</module>
   </modules>

@@ -277,6 +277,8 @@
                 <include>server/*/src/main/java/**/*.java</include>
                 <include>sim/src/main/java/**/*.java</include>
                 <include>cli/src/main/java/**/*.java</include>
+                <include>junit/src/main/java/**/*.java</include>
+                <include>bench/src/main/java/**/*.java</include>
                 <include>clients/java/src/main/java/**/*.java</include>
                 <include>testing/*/src/main/java/**/*.java</include>
                 <include>examples/*/src/main/java/**/*.java</include>
@@ -308,6 +310,8 @@
                 <testInclude>server/*/src/test/java/**/*.java</testInclude>
                 <testInclude>sim/src/test/java/**/*.java</testInclude>
                 <testInclude>cli/src/test/java/**/*.java</testInclude>
+                <testInclude>junit/src/test/java/**/*.java</testInclude>
+                <testInclude>bench/src/test/java/**/*.java</testInclude>
                 <testInclude>clients/java/src/test/java/**/*.java</testInclude>
                 <testInclude>testing/*/src/test/java/**/*.java</testInclude>
                 <testInclude>examples/*/src/test/java/**/*.java</testInclude>

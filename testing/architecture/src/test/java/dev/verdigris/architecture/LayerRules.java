@@ -18,6 +18,8 @@ final class LayerRules {
           "node", Set.of("engine"),
           "server", Set.of("engine", "node", "clients"),
           "cli", Set.of("engine", "node", "clients", "server", "sim"),
+          "junit", Set.of("engine", "node"),
+          "bench", Set.of("engine", "node", "clients", "server", "sim", "cli"),
           "testing", Set.of("engine", "node", "clients", "server", "sim", "cli"));
 
   private LayerRules() {}

@@ -12,7 +12,7 @@ class LayerRulesTest {
     "server/http, node, 0",
     "engine/live, engine/store, 0",
     "node, server/http, 1",
-    "cli, testing/bench, 1",
+    "cli, bench, 1",
     "engine/store, node, 1",
     "clients/java, engine/core, 1"
   })

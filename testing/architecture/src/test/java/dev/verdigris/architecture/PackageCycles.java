@@ -32,7 +32,7 @@ final class PackageCycles {
 
   static List<Finding> check(List<Bytecode> classes) {
     return classes.stream()
-        .filter(type -> !type.module().startsWith("testing/"))
+        .filter(type -> !type.module().startsWith("testing/") && !type.module().equals("bench"))
         .collect(groupingBy(Bytecode::module, TreeMap::new, toList()))
         .values()
         .stream()

@@ -28,7 +28,7 @@ class PackageCyclesTest {
 
   @Test
   void ignoresModulesThatAreNotShipped() {
-    var classes = List.of(uses("testing/bench", "a", "b"), uses("testing/bench", "b", "a"));
+    var classes = List.of(uses("bench", "a", "b"), uses("bench", "b", "a"));
     assertThat(PackageCycles.check(classes)).isEmpty();
   }
 

@@ -25,7 +25,7 @@ public final class AccuracyBench {
   /// Each testbed of each product needs a loop device, and Linux creates eight by default.
   public static final int TESTBEDS_MAX = 4;
 
-  static final Path LOGS = Path.of("testing", "bench", "target", "accuracy-logs");
+  static final Path LOGS = Path.of("bench", "target", "accuracy-logs");
 
   private final Path directory;
   private final Map<Product, Path> programs;

@@ -9,7 +9,7 @@
     <groupId>dev.verdigris</groupId>
     <artifactId>verdigris</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>verdigris-bench-peers</artifactId>

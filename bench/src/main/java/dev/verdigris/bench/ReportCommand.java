@@ -9,13 +9,13 @@ import picocli.CommandLine.Option;
 
 /// A subcommand that also writes its results to a file.
 abstract class ReportCommand extends BenchCommand {
-  static final Path OUTPUT_DIRECTORY = Path.of("testing", "bench", "target");
+  static final Path OUTPUT_DIRECTORY = Path.of("bench", "target");
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
       description =
-          "File to write the results to (default: testing/bench/target/${COMMAND-NAME}.json).")
+          "File to write the results to (default: bench/target/${COMMAND-NAME}.json).")
   private @Nullable Path json;
 
   /// Writes the file, prints the table, and returns the exit code.

@@ -7,7 +7,6 @@
     <groupId>dev.verdigris</groupId>
     <artifactId>verdigris</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>verdigris-bench</artifactId>
