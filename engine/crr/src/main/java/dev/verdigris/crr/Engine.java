@@ -22,7 +22,7 @@ import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.RemoteWrites;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
-import dev.verdigris.crr.reap.AwaitedVersions;
+import dev.verdigris.crr.reap.GcMarkUpdater;
 import dev.verdigris.crr.reap.HorizonUpgrade;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
@@ -31,7 +31,6 @@ import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.BookkeepingViews;
 import dev.verdigris.crr.tables.DatabaseFormat;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.GcMarks;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
@@ -43,7 +42,6 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
-import dev.verdigris.crr.types.HostOwnedTables;
 import dev.verdigris.crr.types.IncompatibleDatabaseException;
 import dev.verdigris.crr.types.ParkedVersion;
 import dev.verdigris.crr.verify.AbsentRows;
@@ -63,7 +61,6 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Epoch;
 import dev.verdigris.model.PackedKey;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.PersistedMember;
@@ -81,7 +78,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +116,7 @@ public final class Engine implements AutoCloseable {
   private final TombstoneGcStateTable gcStateTable;
   private final LogPruner pruner;
   private final Reaper reaper;
+  private final GcMarkUpdater gcMarks;
   private final MissedDeletionLog missedDeletions;
 
   private final Conflicts conflicts;
@@ -180,6 +177,7 @@ public final class Engine implements AutoCloseable {
     gcStateTable = new TombstoneGcStateTable(sql);
     pruner = new LogPruner(sql);
     reaper = new Reaper(sql, tables);
+    gcMarks = new GcMarkUpdater(sql, tables, objects, lamportClock, this::refresh);
     missedDeletions = new MissedDeletionLog(sql, sites, discardLog);
     orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
     constraints = List.of(uniqueness, expressionFailures, orphans, checkViolations);
@@ -625,7 +623,8 @@ public final class Engine implements AutoCloseable {
         new RowRepairs.Preparations(
             new UnknownSchemaRegistry(sql, tables, objects),
             expressionFailures,
-            (table, length) -> raiseInitialLengths(InitialLengths.NONE.with(table, length)));
+            (table, length) ->
+                gcMarks.raiseInitialLengths(InitialLengths.NONE.with(table, length)));
     return new RowRepairs(sql, tables, sites, merger, log, missedDeletions, preparations);
   }
 
@@ -686,62 +685,8 @@ public final class Engine implements AutoCloseable {
     pruner.remove(found);
   }
 
-  /// Raises the causal lengths for rows that have no clock yet. If any changes, so does the schema version.
-  public void raiseInitialLengths(InitialLengths lengths) {
-    refresh();
-    InitialLengths before = tables.initialLengths();
-    if (new GcMarks(sql).raise(lengths)) {
-      tables.load();
-      tables.present().stream()
-          .filter(table -> table.initialCausalLength() > before.of(table.identity()))
-          .forEach(objects::recreateTriggers);
-      reloadMarks();
-    }
-  }
-
-  /// Records a peer's initial causal lengths, and uses them once the [AwaitedVersions] have arrived.
-  /// A host's own catalog rows do not wait, because they should replace any others.
-  public void adoptInitialLengths(InitialLengths lengths, SortedMap<ActorId, RangeSet> missing) {
-    var hostOwned = new TreeMap<>(lengths.byTable());
-    hostOwned.keySet().removeIf(table -> !HostOwnedTables.contains(table));
-    raiseInitialLengths(new InitialLengths(1, hostOwned));
-    if (new GcMarks(sql).adopt(lengths)) {
-      reloadMarks();
-    }
-    if (tables.haveDeferredLengths()) {
-      new AwaitedVersions(sql).add(missing);
-      checkAwaitedVersions();
-    }
-  }
-
-  /// Starts to use the adopted initial causal lengths if no version is awaited. Call it after [#save].
-  public void checkAwaitedVersions() {
-    if (tables.haveDeferredLengths() && new AwaitedVersions(sql).removeArrived()) {
-      stopAwaitingVersions();
-    }
-  }
-
-  /// Starts to use the adopted initial causal lengths.
-  public void stopAwaitingVersions() {
-    new AwaitedVersions(sql).clear();
-    raiseInitialLengths(new GcMarks(sql).knownLengths());
-  }
-
-  private void reloadMarks() {
-    // Other connections reload their tables only if the schema version changes, also for an
-    // absent table.
-    sql.connection().exec("CREATE VIEW __vg_reload AS SELECT 1; DROP VIEW __vg_reload");
-    tables.invalidate();
-    refresh();
-    sql.connection().clearStatementCache(); // compiled with the old triggers
-  }
-
-  /// Stores a Lamport time that no collected deletion exceeds, so that later writes follow those too.
-  ///
-  /// @param ofPeer the same mark of a peer whose horizon this node adopts, or zero
-  public void markLamportTime(Timestamp ofPeer) {
-    lamportClock.observe(ofPeer);
-    new GcMarks(sql).raiseLamportTime(lamportClock.latest());
+  public GcMarkUpdater gcMarks() {
+    return gcMarks;
   }
 
   /// See [Reaper#remove].

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /// with a higher causal length would replace as a whole.
 ///
 /// Each actor has a row in `__vg_state`. Works within the caller's transaction.
-public final class AwaitedVersions {
+final class AwaitedVersions {
   private static final String PREFIX = "awaited:";
 
   /// The semicolon follows the colon in ASCII.
@@ -23,12 +23,12 @@ public final class AwaitedVersions {
 
   private final EngineSql sql;
 
-  public AwaitedVersions(EngineSql sql) {
+  AwaitedVersions(EngineSql sql) {
     this.sql = sql;
   }
 
   /// @param versions none of the sets is empty
-  public void add(SortedMap<ActorId, RangeSet> versions) {
+  void add(SortedMap<ActorId, RangeSet> versions) {
     versions.forEach(
         (actor, added) -> {
           String bounds =
@@ -45,7 +45,7 @@ public final class AwaitedVersions {
   /// Removes actors up to the first one of which a version is still missing.
   ///
   /// @return whether none is left
-  public boolean removeArrived() {
+  boolean removeArrived() {
     var sites = new Sites(sql);
     var stored = new VersionVectorTables(sql, sites);
     for (Optional<ActorId> next = first(); next.isPresent(); next = first()) {
@@ -59,7 +59,7 @@ public final class AwaitedVersions {
     return true;
   }
 
-  public void clear() {
+  void clear() {
     sql.run("DELETE" + ROWS);
   }
 

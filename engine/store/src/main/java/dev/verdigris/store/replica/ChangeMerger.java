@@ -92,7 +92,7 @@ public final class ChangeMerger {
           schema.recordDroppedWrites(merged.touched());
           engine.save(pending);
           engine.saveEpochs(epochs);
-          engine.checkAwaitedVersions();
+          engine.gcMarks().checkAwaitedVersions();
           transactions.recordMergedRows(merged);
           boolean hasParked = engine.hasParked();
           transactions.commit();

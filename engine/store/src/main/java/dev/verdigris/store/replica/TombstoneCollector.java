@@ -40,9 +40,11 @@ public final class TombstoneCollector {
     if (!marks.horizon().isEmpty()) {
       transactions.inTransaction(
           () -> {
-            engine.stopAwaitingVersions(); // They may have been lost with their only copy.
-            engine.raiseInitialLengths(marks.lengths());
-            engine.markLamportTime(Timestamp.ZERO);
+            engine
+                .gcMarks()
+                .stopAwaitingVersions(); // They may have been lost with their only copy.
+            engine.gcMarks().raiseInitialLengths(marks.lengths());
+            engine.gcMarks().markLamportTime(Timestamp.ZERO);
             new GcMarks(engine.sql()).raise(marks.horizon());
           });
     }
@@ -53,8 +55,8 @@ public final class TombstoneCollector {
       InitialLengths lengths, Timestamp lamportTime, SortedMap<ActorId, RangeSet> missing) {
     transactions.inTransaction(
         () -> {
-          engine.adoptInitialLengths(lengths, missing);
-          engine.markLamportTime(lamportTime);
+          engine.gcMarks().adoptInitialLengths(lengths, missing);
+          engine.gcMarks().markLamportTime(lamportTime);
         });
     return engine.tables().all().stream()
         .map(table -> new TableRef(table.identity(), table.keys().size()))
