@@ -5,6 +5,10 @@ on:
   push:
     branches: [main]
   pull_request:
+  # These two run the steps of `.ci/run all`.
+  schedule:
+    - cron: "43 1 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -14,28 +18,47 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  list:
+  # The other jobs start from this job's build and Maven cache.
+  verify:
     runs-on: ubuntu-24.04
+    timeout-minutes: 30
     outputs:
       steps: ${{ steps.list.outputs.steps }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: .ci/run verify
+      # With the sources and exact times, so that the build counts as up to date. Without the AOT cache,
+      # which depends on the machine's files.
+      - run: tar --create --zstd --format=posix --exclude=./.git --exclude='*.aot' --file "$RUNNER_TEMP/build.tar.zst" .
+      - uses: actions/upload-artifact@v7
+        with:
+          name: build
+          path: ${{ runner.temp }}/build.tar.zst
+          compression-level: 0
+          retention-days: 1
       - id: list
-        run: echo "steps=$(.ci/run --list | jq -Rnc '[inputs | split(" ")[0]]')" >>"$GITHUB_OUTPUT"
+        run: echo "steps=$(.ci/run --list "$SIZE" | jq -Rnc '[inputs | split(" ")[0]] - ["verify"]')" >>"$GITHUB_OUTPUT"
+        env:
+          SIZE: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && 'all' || 'default' }}
 
   step:
     name: ${{ matrix.step }}
-    needs: list
+    needs: verify
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        step: ${{ fromJSON(needs.list.outputs.steps) }}
+        step: ${{ fromJSON(needs.verify.outputs.steps) }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The upgrade tests build earlier releases.
           persist-credentials: false
@@ -43,11 +66,21 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+          cache: maven
+      - uses: actions/download-artifact@v8
+        with:
+          name: build
+          path: ${{ runner.temp }}
+      - name: Unpack the build, and share the Maven cache with root
+        run: |
+          tar --extract --file "$RUNNER_TEMP/build.tar.zst"
+          sudo mkdir -p /root/.m2
+          sudo mount --bind "$HOME/.m2" /root/.m2
       - uses: actions/setup-go@v6
         with:
           go-version-file: testing/discovery/go/go.mod
           cache: false # The steps run as root, which has its own caches.
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 20
       - uses: actions/setup-python@v6
