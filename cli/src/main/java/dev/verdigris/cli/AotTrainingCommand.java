@@ -97,7 +97,7 @@ final class AotTrainingCommand extends CliCommand implements Runnable {
     Path directory = Files.createTempDirectory("verdigris-train");
     try {
       prepare(directory);
-      List<Ports> ports = Ports.free(2);
+      List<Ports> ports = Ports.reserve(2);
       var signer = new Endpoint("127.0.0.1", ports.get(0).api());
       Enrollment.init(
           new PkiFiles(directory),

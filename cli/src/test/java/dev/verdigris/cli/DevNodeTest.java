@@ -330,7 +330,7 @@ class DevNodeTest {
     Config config =
         DevNode.config(
             directory,
-            Map.of(),
+            Map.of("VERDIGRIS__GOSSIP__BIND_ADDR", "127.0.0.1:0"),
             List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
     try (Agent _ = Agent.start(config)) {
       Files.createDirectory(directory.resolve("schema"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.cli.nodes.JavaCommand;
 import dev.verdigris.cli.nodes.Polling;
-import dev.verdigris.cli.nodes.Ports;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class DevProcess implements AutoCloseable {
       throws IOException, InterruptedException {
     this.directory = directory;
     this.environment = environment;
-    api = "127.0.0.1:" + Ports.free(1).getFirst().api();
+    api = "127.0.0.1:" + ReservedPort.reserve().number();
     Files.createDirectory(directory.resolve("schema"));
     Files.writeString(
         directory.resolve("schema/tables.sql"),
@@ -51,6 +51,7 @@ final class DevProcess implements AutoCloseable {
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile());
+    builder.environment().put("VERDIGRIS__GOSSIP__BIND_ADDR", "127.0.0.1:0");
     builder.environment().putAll(environment);
     Process child = builder.start();
     String ready = "The web console is at http://" + api + "/ui\n";

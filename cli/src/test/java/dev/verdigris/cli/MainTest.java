@@ -3,9 +3,8 @@ package dev.verdigris.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -90,10 +89,7 @@ class MainTest {
 
   @Test
   void suggestsRemedyWhenConnectionIsRefused() throws IOException {
-    int port;
-    try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = closed.getLocalPort();
-    }
+    int port = ReservedPort.reserve().number();
     assertThat(cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:" + port)).isEqualTo(1);
     assertThat(cli.err()).contains("check that the agent is running", "--api-addr").hasLineCount(1);
   }

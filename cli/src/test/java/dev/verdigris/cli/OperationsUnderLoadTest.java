@@ -49,7 +49,7 @@ class OperationsUnderLoadTest {
   void start() throws Exception {
     Files.writeString(
         directory.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
-    ports = Ports.free(NODES);
+    ports = Ports.reserve(NODES);
     clients =
         ports.stream()
             .map(port -> new VerdigrisClient(URI.create("http://127.0.0.1:" + port.api()), null))

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// recognizes the sender of a packet by its source port. The methods are thread-safe, and one
 /// thread forwards all packets.
 final class PacketRelay implements AutoCloseable {
-  static final InetSocketAddress ANY_PORT =
-      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
 
   private static final int PACKET_BYTES_MAX = 65_536;
   private static final int SOCKET_BUFFER_BYTES = 4 << 20;

@@ -1,11 +1,9 @@
 package dev.verdigris.junit;
 
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.node.NodeBuilder;
-import dev.verdigris.node.VerdigrisException;
 import dev.verdigris.node.VerdigrisNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,15 +18,13 @@ import java.util.stream.Stream;
 
 /// The nodes, the relay and the temporary directory of one test cluster. Not thread-safe.
 final class RunningCluster implements AutoCloseable {
-  /// Another socket can take a free port before the node binds it, so a start is retried.
-  private static final int START_ATTEMPTS = 3;
-
   private final int size;
   private final Consumer<NodeBuilder> configuration;
   private final Path directory = Files.createTempDirectory("verdigris-cluster");
   private final PacketRelay relay;
   private final TreeMap<Integer, VerdigrisNode> running = new TreeMap<>();
   private final List<Integer> groups;
+  private final List<ReservedPort> reservedPorts = new ArrayList<>();
   private int lastGroup;
 
   RunningCluster(int size, Consumer<NodeBuilder> configuration) throws IOException {
@@ -54,15 +50,7 @@ final class RunningCluster implements AutoCloseable {
     if (running.containsKey(Objects.checkIndex(index, size))) {
       throw new IllegalStateException("node " + index + " is already running");
     }
-    for (int attempt = 1; !running.containsKey(index); attempt++) {
-      try {
-        running.put(index, builder(index).start());
-      } catch (VerdigrisException failure) {
-        if (attempt == START_ATTEMPTS) {
-          throw failure;
-        }
-      }
-    }
+    running.put(index, builder(index).start());
   }
 
   void stop(int index) {
@@ -96,6 +84,9 @@ final class RunningCluster implements AutoCloseable {
     try (relay) {
       runningIndexes().forEach(this::stop);
     } finally {
+      for (ReservedPort port : reservedPorts) {
+        port.close();
+      }
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
@@ -112,7 +103,7 @@ final class RunningCluster implements AutoCloseable {
         builder.bootstrap(relay.advertisedAddress(peer));
       }
     }
-    PacketRelay.Ports ports = freePorts();
+    var ports = new PacketRelay.Ports(reservePort(), reservePort());
     relay.setPorts(index, ports);
     return builder
         .listen(ports.listen())
@@ -120,14 +111,9 @@ final class RunningCluster implements AutoCloseable {
         .advertise(relay.advertisedAddress(index));
   }
 
-  private static PacketRelay.Ports freePorts() {
-    try (var listen = new DatagramSocket(PacketRelay.ANY_PORT);
-        var source = new DatagramSocket(PacketRelay.ANY_PORT)) {
-      return new PacketRelay.Ports(
-          (InetSocketAddress) listen.getLocalSocketAddress(),
-          (InetSocketAddress) source.getLocalSocketAddress());
-    } catch (IOException failure) {
-      throw new UncheckedIOException("cannot find a free UDP port on loopback", failure);
-    }
+  /// The relay needs a node's ports before the node sends its first packet.
+  private InetSocketAddress reservePort() {
+    reservedPorts.add(ReservedPort.reserve());
+    return reservedPorts.getLast().address();
   }
 }

@@ -18,10 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A node that joins a large cluster restarts from a snapshot. The application must not notice.
 @Timeout(180)
 @Tag("long")
+@Isolated("the node binds its ephemeral port again after the restart")
 class EmbeddedSnapshotJoinTest {
   /// Enough rows of 1,000 bytes for the peer to offer a snapshot.
   private static final int BULK_ROWS = 34_000;

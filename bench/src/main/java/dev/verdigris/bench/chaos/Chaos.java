@@ -2,6 +2,7 @@ package dev.verdigris.bench.chaos;
 
 import dev.verdigris.bench.harness.TempDirectory;
 import dev.verdigris.cli.nodes.Ports;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,12 +68,12 @@ public final class Chaos {
     this.network = network;
     this.convergence = new ConvergenceCheck(history, progress);
     this.injector = new FaultInjector(network, directory.resolve("images"), random);
-    List<Ports> ports = Ports.free(2 * (NODES + 1));
+    List<Ports> ports = Ports.reserve(NODES + 1);
     var all = new ArrayList<ChaosNode>();
     for (int i = 0; i <= NODES; i++) {
       String name = i < NODES ? "node" + (i + 1) : "clone";
-      int postgresPort = ports.get(2 * i + 1).api();
-      all.add(new ChaosNode(name, directory.resolve(name), ports.get(2 * i), postgresPort));
+      int postgresPort = ReservedPort.reserve().number();
+      all.add(new ChaosNode(name, directory.resolve(name), ports.get(i), postgresPort));
     }
     nodes.addAll(all.subList(0, NODES));
     spare = all.getLast();

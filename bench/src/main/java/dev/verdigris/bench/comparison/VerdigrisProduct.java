@@ -52,7 +52,7 @@ public final class VerdigrisProduct implements Product {
   @Override
   public Cluster start(ProductSandbox sandbox) throws IOException, InterruptedException {
     Path schema = Files.writeString(sandbox.directory().resolve("schema.sql"), SCHEMA);
-    List<Ports> ports = Ports.free(Cluster.NODES);
+    List<Ports> ports = Ports.reserve(Cluster.NODES);
     var nodes = new ArrayList<VerdigrisCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {
       Path directory = Files.createDirectory(sandbox.directory().resolve("node" + i));

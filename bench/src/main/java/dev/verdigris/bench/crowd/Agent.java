@@ -41,7 +41,7 @@ final class Agent {
       throws IOException, InterruptedException {
     this.sandbox = sandbox;
     this.program = program;
-    ports = Ports.free(1).getFirst();
+    ports = Ports.reserve(1).getFirst();
     config = sandbox.directory().resolve("config.toml");
     pki = sandbox.directory().resolve("data/pki");
     run(

@@ -36,7 +36,7 @@ record Cluster(List<Agent> agents) {
   static Cluster startVerdigris(
       ProductSandbox sandbox, String name, int size, int started, String settings)
       throws IOException, InterruptedException {
-    List<Ports> ports = Ports.free(2 * size);
+    List<Ports> ports = Ports.reserve(2 * size);
     var agents = new ArrayList<Agent>();
     for (int i = 0; i < size; i++) {
       Path directory = Files.createDirectory(sandbox.directory().resolve(name + i));
@@ -86,7 +86,7 @@ record Cluster(List<Agent> agents) {
   /// Starts Consul agents. The first three are servers, with the Raft timing that Consul recommends.
   static Cluster startConsul(ProductSandbox sandbox, Path program, int size)
       throws IOException, InterruptedException {
-    List<Ports> ports = Ports.free(2 * size);
+    List<Ports> ports = Ports.reserve(2 * size);
     var agents = new ArrayList<Agent>();
     for (int i = 0; i < size; i++) {
       Path config = sandbox.directory().resolve("consul" + i + ".json");

@@ -1,11 +1,12 @@
 package dev.verdigris.bench.harness;
 
-import dev.verdigris.cli.nodes.Ports;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The temporary directory and the processes of one product. Closing it stops the processes,
 /// prevents new ones from starting and deletes the directory. Thread-safe.
@@ -46,9 +47,9 @@ public final class ProductSandbox implements AutoCloseable {
     progress.accept(line);
   }
 
-  /// Returns currently unused loopback TCP ports.
-  public static List<Integer> freePorts(int count) throws IOException {
-    return Ports.free(count).stream().map(Ports::api).toList();
+  /// Reserves loopback ports until this process exits.
+  public static List<Integer> reservePorts(int count) {
+    return Stream.generate(ReservedPort::reserve).limit(count).map(ReservedPort::number).toList();
   }
 
   /// Registers a server without starting it.

@@ -25,7 +25,7 @@ record Server(String name, ServerProcess process, int port, String database) {
       String listenerSettings)
       throws IOException, InterruptedException {
     Path directory = Files.createDirectory(sandbox.directory().resolve(name));
-    List<Ports> ports = Ports.free(2);
+    List<Ports> ports = Ports.reserve(2);
     int port = ports.getLast().api();
     Files.writeString(directory.resolve("schema.sql"), Pgbench.TABLE + ";\n");
     Path config = directory.resolve("config.toml");
@@ -64,7 +64,7 @@ record Server(String name, ServerProcess process, int port, String database) {
     PostgresBinaries programs = pgbench.programs();
     List<String> asUser = PostgresBinaries.asUser(sandbox.directory());
     Path data = sandbox.directory().resolve("postgresql");
-    int port = ProductSandbox.freePorts(1).getFirst();
+    int port = ProductSandbox.reservePorts(1).getFirst();
     programs.createDatabase(asUser, data);
     ServerProcess process =
         sandbox.server("postgresql.log", "INT", programs.serverCommand(asUser, data, port));

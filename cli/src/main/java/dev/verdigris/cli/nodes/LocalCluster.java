@@ -29,7 +29,7 @@ public final class LocalCluster implements AutoCloseable {
   /// More nodes would starve each other of CPU.
   public static final int NODES_MAX = 32;
 
-  /// Another process may take a port between its selection and its use. New ports are then
+  /// A program that is unaware of the reservations may take a port before its use. New ports are then
   /// selected, up to this number of attempts.
   private static final int PORT_ATTEMPTS_MAX = 3;
 
@@ -207,7 +207,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private void launch(int count) throws IOException, InterruptedException {
-    List<Ports> ports = Ports.free(nodes.stream().map(this::preferredPorts).toList());
+    List<Ports> ports = Ports.reserve(nodes.stream().map(this::preferredPorts).toList());
     for (int i = 0; i < nodes.size(); i++) {
       nodes.get(i).setAddresses(routeThroughProxy(nodes.get(i), ports.get(i)), settings.token());
     }
@@ -275,7 +275,7 @@ public final class LocalCluster implements AutoCloseable {
         }
       }
       // The other nodes still have the old port, but this node knows their ports and joins them.
-      node.setAddresses(routeThroughProxy(node, Ports.free(1).getFirst()), settings.token());
+      node.setAddresses(routeThroughProxy(node, Ports.reserve(1).getFirst()), settings.token());
       writeConfig(node);
       startUnlessClosed(node);
     }

@@ -51,14 +51,18 @@ public final class LossyUdpProxy implements AutoCloseable {
 
   /// Starts proxying for a node.
   ///
-  /// @param advertisedPort the loopback UDP port that peers connect to
+  /// @param advertisedPort the loopback UDP port that peers connect to; 0 for any
   /// @param node the port on which the node listens
   /// @param links returns the link conditions for a peer, given its source port
-  public void add(int advertisedPort, int node, IntFunction<Link> links) throws IOException {
+  /// @return the advertised port
+  public int add(int advertisedPort, int node, IntFunction<Link> links) throws IOException {
     DatagramChannel channel = open(advertisedPort);
-    var front = new Frontend(channel, advertisedPort, loopback(node), links, new HashMap<>());
+    var front =
+        new Frontend(
+            channel, channel.socket().getLocalPort(), loopback(node), links, new HashMap<>());
     channel.register(selector, SelectionKey.OP_READ, front);
     selector.wakeup();
+    return front.port();
   }
 
   /// Drops the packets that `blocked` selects from now on. It is called on the proxy's thread.

@@ -1,16 +1,10 @@
 package dev.verdigris.cli.nodes;
 
-import java.io.Closeable;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 /// The loopback ports of a node.
 ///
@@ -30,13 +24,6 @@ public record Ports(int api, int gossip, int source, int advertised, int dns, in
   private static final int DEFAULT_DNS = 8600;
   private static final int DEFAULT_CONSUL_API = 8500;
 
-  private static final int PORT_MIN = 10_000;
-
-  /// Stay below the ephemeral port range, which starts at 32,768 on Linux and at 49,152 elsewhere.
-  private static final int PORT_MAX = 32_767;
-
-  private static final int ATTEMPTS_MAX = 100;
-
   /// Returns these ports for a node that has no proxy in front of it.
   Ports withoutProxy() {
     return new Ports(api, gossip, source, gossip, dns, consulApi);
@@ -54,65 +41,31 @@ public record Ports(int api, int gossip, int source, int advertised, int dns, in
         api, gossip, source, advertised, DEFAULT_DNS + offset, DEFAULT_CONSUL_API + offset);
   }
 
-  /// Finds distinct free ports for the given number of nodes. The ports are not reserved, so
-  /// another process may take one before its node starts or while it is down. To make that
-  /// unlikely, they are outside the ephemeral range.
-  public static List<Ports> free(int nodes) throws IOException {
-    return free(Collections.nCopies(nodes, ANY));
+  /// Reserves ports for the given number of nodes until this process exits.
+  public static List<Ports> reserve(int nodes) throws IOException {
+    return reserve(Collections.nCopies(nodes, ANY));
   }
 
-  /// Like [#free(int)], but reuses the ports in `previous` that are still free.
-  static List<Ports> free(List<Ports> previous) throws IOException {
-    InetAddress loopback = InetAddress.ofLiteral(HOST);
-    Binding tcp = port -> new ServerSocket(port, 1, loopback);
-    Binding udp = port -> new DatagramSocket(new InetSocketAddress(loopback, port));
-    var sockets = new ArrayList<Closeable>();
-    Binding both =
-        port -> {
-          sockets.add(tcp.bind(port));
-          return udp.bind(port);
-        };
-    try {
-      var ports = new ArrayList<Ports>();
-      for (Ports preferredPorts : previous) {
-        ports.add(
-            new Ports(
-                bindFreePort(sockets, preferredPorts.api(), tcp),
-                bindFreePort(sockets, preferredPorts.gossip(), udp),
-                bindFreePort(sockets, preferredPorts.source(), udp),
-                bindFreePort(sockets, preferredPorts.advertised(), udp),
-                bindFreePort(sockets, preferredPorts.dns(), both),
-                bindFreePort(sockets, preferredPorts.consulApi(), tcp)));
-      }
-      return ports;
-    } finally {
-      for (Closeable socket : sockets) {
-        socket.close();
-      }
+  /// Like [#reserve(int)], but reuses the ports in `previous` that are still free.
+  static List<Ports> reserve(List<Ports> previous) throws IOException {
+    var ports = new ArrayList<Ports>();
+    for (Ports preferred : previous) {
+      ports.add(
+          new Ports(
+              reserveOne(preferred.api()),
+              reserveOne(preferred.gossip()),
+              reserveOne(preferred.source()),
+              reserveOne(preferred.advertised()),
+              reserveOne(preferred.dns()),
+              reserveOne(preferred.consulApi())));
     }
-  }
-
-  @FunctionalInterface
-  private interface Binding {
-    Closeable bind(int port) throws IOException;
+    return ports;
   }
 
   /// @param preferred the port to try first; 0 for no preference
-  private static int bindFreePort(List<Closeable> sockets, int preferred, Binding binding)
-      throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      int port =
-          preferred != 0 && attempt == 1
-              ? preferred
-              : ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX + 1);
-      try {
-        sockets.add(binding.bind(port));
-        return port;
-      } catch (BindException inUse) {
-        if (attempt == ATTEMPTS_MAX) {
-          throw inUse;
-        }
-      }
-    }
+  private static int reserveOne(int preferred) throws IOException {
+    return preferred == 0
+        ? ReservedPort.reserve().number()
+        : ReservedPort.tryReserve(preferred).orElseGet(ReservedPort::reserve).number();
   }
 }

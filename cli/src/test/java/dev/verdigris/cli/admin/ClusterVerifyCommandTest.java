@@ -8,6 +8,7 @@ import dev.verdigris.cli.Cli;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Setting;
@@ -35,11 +36,11 @@ class ClusterVerifyCommandTest {
             """
             db = { path = '%1$s/%2$s/state.db', schema_paths = ['%1$s/schema.sql'], ddl = 'cluster' }
             api.bind_addr = '127.0.0.1:0'
-            gossip = { bind_addr = '127.0.0.1:0', plaintext = true, bootstrap = [%3$s] }
+            gossip = { bind_addr = '127.0.0.1:%4$d', plaintext = true, bootstrap = [%3$s] }
             admin.uds_path = '%1$s/%2$s/admin.sock'
             verify.enabled = false
             """
-                .formatted(directory, name, bootstrap),
+                .formatted(directory, name, bootstrap, ReservedPort.reserve().number()),
             name,
             Map.of()));
   }

@@ -9,9 +9,8 @@ import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
 import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ class ConsulImportTest {
     consul.responses.put(
         "kv/",
         "[{'Key':'a','Value':'MQ=='},{'Key':'b','Value':null,'Flags':18446744073709551615}]");
-    int port = freePort();
+    int port = ReservedPort.reserve().number();
     String text =
         """
         db.path = '%1$s/state.db'
@@ -59,7 +58,7 @@ class ConsulImportTest {
     config =
         Files.writeString(
             directory.resolve("config.toml"),
-            text.formatted(directory, freePort(), consul.address(), port));
+            text.formatted(directory, ReservedPort.reserve().number(), consul.address(), port));
     agent = Agent.start(Config.load(config, Map.of()));
     api = new ConsulHttp("Verdigris", "127.0.0.1:" + port, null, "admin");
     await()
@@ -67,12 +66,6 @@ class ConsulImportTest {
         .ignoreExceptions()
         .until(() -> api.get("kv/?keys") != null);
     assertThat(runImport()).as(cli.err()).isZero();
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   @AfterEach

@@ -24,8 +24,7 @@ class LossyUdpProxyTest {
     try (var node = socket();
         var peer = socket();
         var proxy = new LossyUdpProxy(1)) {
-      int proxyPort = Ports.free(1).getFirst().advertised();
-      proxy.add(proxyPort, node.getLocalPort(), _ -> new Link(DELAY, 0));
+      int proxyPort = proxy.add(0, node.getLocalPort(), _ -> new Link(DELAY, 0));
       long startNanos = System.nanoTime();
       peer.send(packet("ping", new InetSocketAddress(LOOPBACK, proxyPort)));
       DatagramPacket request = receive(node);
@@ -49,23 +48,18 @@ class LossyUdpProxyTest {
         var near = socket();
         var far = socket();
         var proxy = new LossyUdpProxy(1)) {
-      int proxyPort = Ports.free(1).getFirst().advertised();
-      proxy.add(
-          proxyPort,
-          node.getLocalPort(),
-          sourcePort ->
-              sourcePort == far.getLocalPort() ? new Link(Duration.ZERO, 0.5) : Link.DIRECT);
+      int proxyPort =
+          proxy.add(
+              0,
+              node.getLocalPort(),
+              sourcePort ->
+                  sourcePort == far.getLocalPort() ? new Link(Duration.ZERO, 0.5) : Link.DIRECT);
       var to = new InetSocketAddress(LOOPBACK, proxyPort);
+      int fromFar = 0;
       for (int i = 0; i < 100; i++) {
         far.send(packet("far", to));
         near.send(packet("near", to));
-      }
-      int fromNear = 0;
-      int fromFar = 0;
-      while (fromNear < 100) {
-        if (text(receive(node)).equals("near")) {
-          fromNear++;
-        } else {
+        while (text(receive(node)).equals("far")) {
           fromFar++;
         }
       }

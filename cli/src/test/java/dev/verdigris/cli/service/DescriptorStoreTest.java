@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -29,8 +28,8 @@ class DescriptorStoreTest {
     var store =
         new DescriptorStore(Map.of(), (text, _) -> sent.add(text), new RuntimeMarkers(directory));
     try (var used = ServerSocketChannel.open()) {
-      var _ = store.bind(used, freeAddress());
-      InetSocketAddress address = freeAddress();
+      var _ = store.bind(used, ReservedPort.reserve().address());
+      InetSocketAddress address = ReservedPort.reserve().address();
       try (var unused = ServerSocketChannel.open()) {
         var _ = store.bind(unused, address);
       }
@@ -43,14 +42,12 @@ class DescriptorStoreTest {
 
       await().until(() -> Files.notExists(directory.resolve(name)));
       assertThat(sent).containsExactly("FDSTOREREMOVE=1\nFDNAME=" + name);
-      assertThatThrownBy(() -> SocketChannel.open(address)).isInstanceOf(ConnectException.class);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> SocketChannel.open(address).close())
+                      .isInstanceOf(ConnectException.class));
     }
     store.releaseUnused();
-  }
-
-  private static InetSocketAddress freeAddress() throws IOException {
-    try (var free = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-      return (InetSocketAddress) free.getLocalSocketAddress();
-    }
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;
@@ -15,9 +16,6 @@ import dev.verdigris.net.tls.NodeSubject;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,10 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -52,9 +47,6 @@ class JoinCommandTest {
       Map.of(
           "VERDIGRIS__DISCOVERY__CONSUL_API_ADDR", "127.0.0.1:0",
           "VERDIGRIS__DISCOVERY__DNS_ADDR", "127.0.0.1:0");
-
-  /// A port stays unbound until its node starts, so no two nodes may be given the same one.
-  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
 
   private final Map<String, Agent> agents = new HashMap<>();
 
@@ -79,7 +71,7 @@ class JoinCommandTest {
     var variables = new HashMap<>(NO_FIXED_PORTS);
     variables.put("VERDIGRIS__DB__PATH", directory.resolve("other/state.db").toString());
     variables.put("VERDIGRIS__ADMIN__UDS_PATH", directory.resolve("other.sock").toString());
-    variables.put("VERDIGRIS__GOSSIP__BIND_ADDR", "127.0.0.1:" + freePort());
+    variables.put("VERDIGRIS__GOSSIP__BIND_ADDR", "127.0.0.1:" + ReservedPort.reserve().number());
     variables.put("VERDIGRIS__API__BIND_ADDR", "127.0.0.1:0");
 
     assertThatThrownBy(() -> agents.put("b", Agent.start(Config.load(config("a"), variables))))
@@ -207,7 +199,14 @@ class JoinCommandTest {
     start("a");
     run("a", "cluster", "set-id", "7");
     setUp("gone", "join", file);
-    setUp("b", "join", file, "--datacenter", "ams", "--via", "127.0.0.1:" + freePort());
+    setUp(
+        "b",
+        "join",
+        file,
+        "--datacenter",
+        "ams",
+        "--via",
+        "127.0.0.1:" + ReservedPort.reserve().number());
     String written = Files.readString(config("b"));
     assertThat(written)
         .contains("datacenter = \"ams\"", "bootstrap = [\"127.0.0.1" + port("a") + "]");
@@ -501,29 +500,14 @@ class JoinCommandTest {
             name,
             "--no-start",
             "--advertise",
-            "127.0.0.1:" + freePort(),
+            "127.0.0.1:" + ReservedPort.reserve().number(),
             "--api-addr",
-            "127.0.0.1:" + freePort()));
+            "127.0.0.1:" + ReservedPort.reserve().number()));
     String out = run(name, arguments.toArray(String[]::new));
     Files.writeString(
         directory.resolve(name).resolve("schema/notes.sql"),
         "CREATE TABLE notes (text TEXT NOT NULL PRIMARY KEY);");
     return out;
-  }
-
-  /// Returns a port below the ephemeral range that is free for both TCP and UDP.
-  private static int freePort() {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-      try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-          var _ = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
-        if (ASSIGNED_PORTS.add(port)) {
-          return port;
-        }
-      } catch (IOException _) {
-        // The port is in use; try another.
-      }
-    }
   }
 
   private void start(String name) throws Exception {

@@ -9,6 +9,7 @@ import dev.verdigris.cli.Cli;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.HttpQuerySource;
 import dev.verdigris.templates.LiveTemplate;
@@ -18,8 +19,6 @@ import dev.verdigris.templates.Template;
 import dev.verdigris.templates.TemplateException;
 import dev.verdigris.templates.TemplateListener;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,9 +57,7 @@ class LiveTemplateTest implements TemplateListener {
     Files.writeString(
         directory.resolve("t.sql"),
         "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER);");
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = ReservedPort.reserve().number();
     agent = startNode();
     api = new VerdigrisClient(URI.create("http://127.0.0.1:" + port), null);
     source = Files.writeString(directory.resolve("t.rhai"), LIST);

@@ -17,8 +17,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("a process that another test starts keeps closed sockets bound for a moment")
 class VerdigrisClientTest {
+  /// This port is never assigned as an ephemeral one.
+  private static final URI UNREACHABLE = URI.create("http://127.0.0.1:1");
+
   private HttpServer server;
   private final List<String> requests = new ArrayList<>();
   private @Nullable String errorsHeader;
@@ -241,20 +246,20 @@ class VerdigrisClientTest {
 
   @Test
   void reportsUnreachableNode() {
-    server.stop(0);
-    assertThatThrownBy(this::query)
+    var client = new VerdigrisClient(UNREACHABLE, null);
+    var rows = new Rows(new ArrayList<>(), new ArrayList<>());
+    assertThatThrownBy(() -> client.query(Statement.of("SELECT 1"), null, rows))
         .hasMessageContaining("cannot communicate with http://127.0.0.1:")
         .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
   }
 
   @Test
   void failsOverWhenFirstNodeIsUnreachable() throws IOException {
-    URI unreachable = URI.create("http://127.0.0.1:1"); // never assigned as an ephemeral port
     response = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
     URI reachable = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     var rows = new Rows(new ArrayList<>(), new ArrayList<>());
     assertThat(
-            new VerdigrisClient(List.of(unreachable, reachable), null)
+            new VerdigrisClient(List.of(UNREACHABLE, reachable), null)
                 .query(Statement.of("SELECT 1"), null, rows))
         .isEqualTo(0.5);
   }

@@ -108,7 +108,7 @@ class ListenersTest {
   }
 
   private static InetSocketAddress anyPortOf(InetAddress address) {
-    return new InetSocketAddress(address, 0);
+    return new InetSocketAddress(address, ReservedPort.reserve().number());
   }
 
   private static boolean isInUse(InetAddress address, int port) {

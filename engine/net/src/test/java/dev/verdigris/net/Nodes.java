@@ -1,5 +1,7 @@
 package dev.verdigris.net;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.io.IOException;
@@ -31,6 +33,11 @@ class Nodes implements AutoCloseable {
 
   static InetSocketAddress anyPort() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  }
+
+  /// Returns a port that is also free for TCP, and stays free when its transport has stopped.
+  static InetSocketAddress reservedPort() {
+    return ReservedPort.reserve().address();
   }
 
   static CertificateAuthority newAuthority() {
@@ -81,12 +88,12 @@ class Nodes implements AutoCloseable {
   /// one.
   QuicTransport startWithShortTimeouts(TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
-    return start(config(anyPort()), identity, handler);
+    return start(config(reservedPort()), identity, handler);
   }
 
   QuicTransport start(TransportTimes times, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
-    return start(TransportConfig.at(anyPort()).withTimes(times), identity, handler);
+    return start(TransportConfig.at(reservedPort()).withTimes(times), identity, handler);
   }
 
   QuicTransport start(TransportConfig config, TlsIdentity identity, TransportHandler handler)
@@ -96,17 +103,12 @@ class Nodes implements AutoCloseable {
     return transport;
   }
 
-  /// Starts a transport that also listens on TCP. The port that is free for UDP may be in use for
-  /// TCP, so this may take several attempts.
+  /// Starts a transport that also listens on TCP.
   QuicTransport startWithTcp(TransportConfig config, TransportHandler handler)
       throws IOException, InterruptedException {
-    for (int attempt = 0; attempt < 10; attempt++) {
-      QuicTransport transport = start(config, MUTUAL_TLS, handler);
-      if (transport.tcpPort().acceptTunnels()) {
-        return transport;
-      }
-    }
-    throw new IOException("found no port that is free for both UDP and TCP");
+    QuicTransport transport = start(config, MUTUAL_TLS, handler);
+    assertThat(transport.tcpPort().acceptTunnels()).isTrue();
+    return transport;
   }
 
   @Override

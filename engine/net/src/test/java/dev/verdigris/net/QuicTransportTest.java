@@ -154,10 +154,7 @@ class QuicTransportTest {
   /// Netty does not close the channels of an event loop that is told to stop while it runs tasks.
   @Test
   void closeReleasesTheClientPortWhileTheEventLoopIsBusy() throws Exception {
-    InetSocketAddress source;
-    try (var socket = new DatagramSocket(Nodes.anyPort())) {
-      source = (InetSocketAddress) socket.getLocalSocketAddress();
-    }
+    InetSocketAddress source = Nodes.reservedPort();
     var plain = TransportConfig.at(Nodes.anyPort());
     var config =
         new TransportConfig(plain.bindAddress(), source, 0, plain.times(), plain.limits(), false);
@@ -165,7 +162,6 @@ class QuicTransportTest {
       try (var transport = QuicTransport.start(config, Nodes.MUTUAL_TLS, new Recorder())) {
         keepBusy(transport.eventLoop(), 20);
       }
-      // Tests run in parallel, so another socket or a starting process may hold the port briefly.
       await().untilAsserted(() -> assertPortIsFree(source));
     }
   }

@@ -41,7 +41,7 @@ class TcpFallbackTest {
   @CsvSource({"true, true", "true, false", "false, true"})
   void connectionMovesToTcpAndBackWithoutLosingADatagram(boolean atReceiver, boolean atSender)
       throws Exception {
-    var receiver = nodes.startWithTcp(config(Nodes.anyPort()), received);
+    var receiver = nodes.startWithTcp(config(Nodes.reservedPort()), received);
     var sender = nodes.start(MUTUAL_TLS, sent);
     InetSocketAddress to = receiver.localAddress();
     receiver.filterPackets((_, _) -> !(atReceiver && isBlocked.get()));
@@ -64,7 +64,9 @@ class TcpFallbackTest {
 
   @Test
   void strangerConnectsToAWildcardAddressAndStreamsWithoutAnyUdp() throws Exception {
-    var receiver = nodes.startWithTcp(config(new InetSocketAddress("0.0.0.0", 0)), received);
+    var receiver =
+        nodes.startWithTcp(
+            config(new InetSocketAddress("0.0.0.0", ReservedPort.reserve().number())), received);
     var sender = nodes.start(MUTUAL_TLS, sent);
     var to =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), receiver.localAddress().getPort());
@@ -82,7 +84,7 @@ class TcpFallbackTest {
 
   @Test
   void respondingPeerGetsNoTcpConnection() throws Exception {
-    var receiver = nodes.startWithTcp(config(Nodes.anyPort()), received);
+    var receiver = nodes.startWithTcp(config(Nodes.reservedPort()), received);
     var sender = nodes.start(MUTUAL_TLS, sent);
 
     await() // retried if the machine stalls the peer
@@ -106,7 +108,8 @@ class TcpFallbackTest {
   @Test
   void openTcpPortIsNoEvidenceOfLife() throws Exception {
     var sender = nodes.startWithShortTimeouts(MUTUAL_TLS, sent);
-    try (var frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+    try (var frozen =
+        new ServerSocket(ReservedPort.reserve().number(), 50, InetAddress.getLoopbackAddress())) {
       var to = (InetSocketAddress) frozen.getLocalSocketAddress();
 
       sendUntil(sender, to, () -> sender.stats().tunnelsOpened() > 0);

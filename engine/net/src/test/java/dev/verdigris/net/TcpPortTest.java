@@ -102,7 +102,7 @@ class TcpPortTest {
 
   private QuicTransport start(Duration connectTimeout) throws Exception {
     TransportTimes times = Nodes.longTimeouts(connectTimeout, Duration.ofSeconds(2));
-    return nodes.startWithTcp(TransportConfig.at(Nodes.anyPort()).withTimes(times), received);
+    return nodes.startWithTcp(TransportConfig.at(Nodes.reservedPort()).withTimes(times), received);
   }
 
   private Socket connect(QuicTransport node, byte[] first) throws IOException {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
+import dev.verdigris.net.ReservedPort;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,9 +42,7 @@ class ConsulApiTest {
   @BeforeAll
   void startOnFreePort(@TempDir Path temporary) throws Exception {
     directory = temporary;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    port = ReservedPort.reserve().number();
     start();
   }
 

@@ -3,6 +3,7 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.config.Config;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -11,24 +12,18 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// The TCP fallback must not break a configuration that uses the gossip port's number otherwise.
+@Isolated("a process that another test starts keeps closed sockets bound for a moment")
 class GossipTcpPortTest {
   private static final InetAddress HOST = InetAddress.getLoopbackAddress();
 
   @TempDir private Path directory;
 
-  private int port;
-
-  @BeforeEach
-  void choosePort() throws IOException {
-    do {
-      port = TestCluster.freePort(HOST);
-    } while (!isFreeForTcp());
-  }
+  private final int port = ReservedPort.reserve().number();
 
   @Test
   void listenerThatIsConfiguredAtTheStartKeepsThePort() throws Exception {

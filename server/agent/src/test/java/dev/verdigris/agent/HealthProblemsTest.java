@@ -16,6 +16,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.consul.ApiRows;
 import dev.verdigris.consul.component.ConsulRows;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.node.status.NodeProblem;
 import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.store.Deadline;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,6 +79,7 @@ class HealthProblemsTest {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final Map<String, Integer> gossipPorts = new HashMap<>();
   @TempDir private Path directory;
 
   @AfterEach
@@ -91,12 +94,16 @@ class HealthProblemsTest {
         """
         db = { path = '%1$s/%2$s/state.db', schema_paths = ['%1$s/schema.sql'] }
         api.bind_addr = '127.0.0.1:0'
-        gossip.bind_addr = '127.0.0.1:0'
+        gossip.bind_addr = '127.0.0.1:%4$d'
         gossip.plaintext = true
         admin.uds_path = '%1$s/%2$s.sock'
         %3$s
         """
-            .formatted(directory, name, more));
+            .formatted(
+                directory,
+                name,
+                more,
+                gossipPorts.computeIfAbsent(name, _ -> ReservedPort.reserve().number())));
   }
 
   private Agent start(String name, String more) throws Exception {

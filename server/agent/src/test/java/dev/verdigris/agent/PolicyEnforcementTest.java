@@ -8,11 +8,10 @@ import dev.verdigris.access.PasswordHash;
 import dev.verdigris.access.TokenHash;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.agent.users.UserRequest.Changes;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,9 +50,7 @@ class PolicyEnforcementTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = ReservedPort.reserve().number();
     node =
         new AccessNode(
             directory,

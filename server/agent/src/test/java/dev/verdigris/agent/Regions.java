@@ -7,6 +7,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.component.config.Types;
 import dev.verdigris.config.Config;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -114,7 +115,7 @@ final class Regions implements AutoCloseable {
     private Node(String cluster, String prefix) throws IOException {
       this.cluster = cluster;
       this.name = prefix + "-" + (nodes.size() + 1);
-      var bind = new InetSocketAddress(host, TestCluster.freePort(host));
+      var bind = new InetSocketAddress(host, ReservedPort.reserve().number());
       gossip = new UdpProxy(new InetSocketAddress("127.0.3." + (nodes.size() + 1), 0), bind);
       settings =
           """

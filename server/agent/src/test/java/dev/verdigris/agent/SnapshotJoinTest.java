@@ -9,6 +9,7 @@ import dev.verdigris.live.LiveInfo;
 import dev.verdigris.live.Start;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Position;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.IdempotencyKeys;
@@ -66,7 +67,7 @@ class SnapshotJoinTest {
             [api]
             bind_addr = "127.0.0.1:0"
             [gossip]
-            bind_addr = "127.0.0.1:0"
+            bind_addr = "127.0.0.1:%4$d"
             plaintext = true
             bootstrap = [%3$s]
             [admin]
@@ -75,7 +76,8 @@ class SnapshotJoinTest {
                 .formatted(
                     directory,
                     name,
-                    peer == null ? "" : "\"127.0.0.1:" + peer.gossipAddress().getPort() + '"'),
+                    peer == null ? "" : "\"127.0.0.1:" + peer.gossipAddress().getPort() + '"',
+                    ReservedPort.reserve().number()),
             name,
             Map.of()));
   }

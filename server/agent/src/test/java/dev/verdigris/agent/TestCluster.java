@@ -1,15 +1,13 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.config.Config;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,9 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// 127.0.0.(i + 2), and its peers reach it through a proxy that can simulate a network partition.
 /// Even-numbered nodes compress their messages.
 final class TestCluster implements AutoCloseable {
-  /// A port is unbound while its node is stopped, so no other cluster may be given the same one.
-  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final boolean hasSchema;
@@ -46,7 +39,7 @@ final class TestCluster implements AutoCloseable {
     Files.writeString(directory.resolve("schema.sql"), schema);
     createCertificates(nodes);
     for (int i = 0; i < nodes; i++) {
-      gossip.add(new InetSocketAddress(host(i), freePort(host(i))));
+      gossip.add(new InetSocketAddress(host(i), ReservedPort.reserve().number()));
       proxies.add(new UdpProxy(new InetSocketAddress(proxyHost(i), 0), gossip.get(i)));
     }
     agents.addAll(Collections.nCopies(nodes, null));
@@ -84,21 +77,6 @@ final class TestCluster implements AutoCloseable {
 
   private static InetAddress proxyHost(int node) {
     return InetAddress.ofLiteral("127.0.1." + (node + 2));
-  }
-
-  /// Returns a free port below the ephemeral range, because the port must stay free until its node
-  /// starts and while the node is stopped.
-  static int freePort(InetAddress host) throws SocketException {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-      try (var socket = new DatagramSocket(port, host)) {
-        if (ASSIGNED_PORTS.add(port)) {
-          return socket.getLocalPort();
-        }
-      } catch (BindException _) {
-        // The port is in use; try another.
-      }
-    }
   }
 
   private static String text(InetSocketAddress address) {

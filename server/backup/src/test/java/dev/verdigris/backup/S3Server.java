@@ -2,9 +2,9 @@ package dev.verdigris.backup;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,9 +23,7 @@ final class S3Server implements AutoCloseable {
   S3Server(Path home) throws IOException {
     bucketDirectory = Files.createDirectories(home.resolve("buckets/backups"));
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (var free = new ServerSocket(0, 1, loopback)) {
-      port = free.getLocalPort();
-    }
+    port = ReservedPort.reserve().number();
     Path settings =
         Files.writeString(
             home.resolve("s3proxy.conf"),
@@ -41,6 +39,8 @@ final class S3Server implements AutoCloseable {
     process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty(
                     "surefire.test.class.path", System.getProperty("java.class.path")),

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.verdigris.json.JsonTrees;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -61,7 +62,7 @@ final class FakeConsul implements AutoCloseable {
   }
 
   FakeConsul() {
-    this(0, null);
+    this(ReservedPort.reserve().number(), null);
   }
 
   /// Runs the fake agent for other programs until the process is terminated.

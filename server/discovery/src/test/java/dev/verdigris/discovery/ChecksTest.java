@@ -12,6 +12,7 @@ import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.Credentials;
@@ -238,17 +239,18 @@ class ChecksTest {
   }
 
   @Test
-  void silentServerPassesTcpAndTimesOutHttpUntilItCloses() throws Exception {
-    String target;
-    try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      target = "127.0.0.1:" + silent.getLocalPort();
+  void silentServerPassesTcpAndTimesOutHttpAndClosedPortFails() throws Exception {
+    try (var silent =
+        new ServerSocket(ReservedPort.reserve().number(), 50, InetAddress.getLoopbackAddress())) {
+      String target = "127.0.0.1:" + silent.getLocalPort();
       assertThat(probe("'tcp':'" + target + "'").status()).isEqualTo(Status.PASSING);
       assertThat(
               probe("'http':'http://user:secret@" + target + "/?key=secret','timeout':'50ms'")
                   .output())
           .isEqualTo("HTTP GET http://" + target + "/: timed out after 50ms");
     }
-    Check refused = probe("'tcp':'" + target + "','status':'passing'");
+    Check refused =
+        probe("'tcp':'127.0.0.1:" + ReservedPort.reserve().number() + "','status':'passing'");
     assertThat(refused.status()).isEqualTo(Status.CRITICAL);
     assertThat(refused.output()).containsIgnoringCase("connection refused");
   }

@@ -12,6 +12,7 @@ import dev.verdigris.discovery.model.NodeLiveness;
 import dev.verdigris.discovery.model.NodeView;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,7 +60,8 @@ class OwnershipTest {
     b.register("{'name':'web','id':'1','tags':['v1']," + TTL + "}");
     b.register("{'name':'web','id':'2'}");
     b.registry().setServiceMaintenance("2", true, "disk swap");
-    try (var target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+    try (var target =
+        new ServerSocket(ReservedPort.reserve().number(), 50, InetAddress.getLoopbackAddress())) {
       b.register(
           "{'name':'web','id':'3','check':{'http':'http://127.0.0.1:%d/','interval':'1h',"
               + "'timeout':'1h','status':'passing','header':{'Authorization':['secret']}}}",

@@ -8,6 +8,7 @@ import dev.verdigris.discovery.TestNodes.TestNode;
 import dev.verdigris.discovery.catalog.Topic;
 import dev.verdigris.discovery.healthtracker.Explanation;
 import dev.verdigris.discovery.model.NodeLiveness;
+import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,6 +55,10 @@ class PeerProbesTest {
     }
   }
 
+  private ServerSocket listen() throws IOException {
+    return listen(ReservedPort.reserve().number());
+  }
+
   private ServerSocket listen(int port) throws IOException {
     var socket = new ServerSocket();
     socket.setReuseAddress(true);
@@ -64,7 +69,7 @@ class PeerProbesTest {
 
   /// Registers an instance of `web` with a TCP check, which peers replace by a test of its port.
   private ServerSocket registerInstance(String id) throws Exception {
-    ServerSocket socket = listen(0);
+    ServerSocket socket = listen();
     b.register(
         "{'name':'web','id':'%s','port':%2$d,'meta':{'keep_unsupervised':'port'},'check':{'tcp':'127.0.0.1:%2$d','interval':'1h'}}",
         id, socket.getLocalPort());
@@ -120,8 +125,8 @@ class PeerProbesTest {
 
   @Test
   void droppedInstanceStaysOutUntilItsRestartedOwnerHasCheckedIt() throws Exception {
-    ServerSocket port = listen(0);
-    ServerSocket health = listen(0);
+    ServerSocket port = listen();
+    ServerSocket health = listen();
     b.register(
         "{'name':'web','port':%d,'meta':{'keep_unsupervised':'port'},'check':{'http':'http://127.0.0.1:%d/','interval':'1h','timeout':'1h','failures_before_critical':5}}",
         port.getLocalPort(), health.getLocalPort());
@@ -161,7 +166,7 @@ class PeerProbesTest {
 
   @Test
   void peerKeepsAnInstanceOnlyForTheConfiguredTime() throws Exception {
-    ServerSocket port = listen(0);
+    ServerSocket port = listen();
     b.register("{'name':'web','port':%d}", port.getLocalPort());
     a.expect("web", "b/web=passing");
     b.stop();
@@ -206,7 +211,7 @@ class PeerProbesTest {
   @Test
   void isolatedNodeDoesNotRestoreAnInstanceThatFailedItsRemoteProbes() throws Exception {
     nodes.add("c").start();
-    ServerSocket closed = listen(0);
+    ServerSocket closed = listen();
     closed.close();
     b.register("{'name':'web','port':%d,'meta':{'probe_remotely':'true'}}", closed.getLocalPort());
     a.expect("web", "b/web=critical");
@@ -235,7 +240,7 @@ class PeerProbesTest {
 
   @Test
   void instanceThatAsksForRemoteProbesIsLeftOutWhileTheyFail() throws Exception {
-    ServerSocket closed = listen(0);
+    ServerSocket closed = listen();
     closed.close();
     b.register("{'name':'web','id':'1','port':%d}", closed.getLocalPort());
     b.register(

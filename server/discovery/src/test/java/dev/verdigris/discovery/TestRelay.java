@@ -1,5 +1,6 @@
 package dev.verdigris.discovery;
 
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.node.settings.GossipSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -42,13 +43,10 @@ final class TestRelay implements AutoCloseable {
 
     /// Returns the addresses for the next start of the node.
     GossipSettings.Endpoints endpoints() throws IOException {
-      try (var first = DatagramChannel.open().bind(ANY_PORT);
-          var second = DatagramChannel.open().bind(ANY_PORT)) {
-        listen = (InetSocketAddress) first.getLocalAddress();
-        bySource.put(second.getLocalAddress(), this);
-        return new GossipSettings.Endpoints(
-            listen, address(), (InetSocketAddress) second.getLocalAddress());
-      }
+      listen = ReservedPort.reserve().address();
+      InetSocketAddress source = ReservedPort.reserve().address();
+      bySource.put(source, this);
+      return new GossipSettings.Endpoints(listen, address(), source);
     }
 
     private void forward(SocketAddress source, ByteBuffer packet) throws IOException {

@@ -8,6 +8,7 @@ import dev.verdigris.http.transport.OriginPolicy;
 import dev.verdigris.live.LiveConfig;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.store.Deadline;
@@ -16,7 +17,6 @@ import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.database.Store;
 import dev.verdigris.store.testing.TestStores;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -94,7 +94,7 @@ final class HttpNode implements AutoCloseable {
     server =
         HttpServer.start(
             new HttpConfig(
-                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                List.of(ReservedPort.reserve().address()),
                 endpointName,
                 identities,
                 directory.resolve("spill"),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.component.SslContexts;
 import dev.verdigris.component.sockets.AddressSet;
 import dev.verdigris.component.sockets.SocketBinder;
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.KeyFiles;
@@ -172,7 +173,9 @@ class HttpListenerTest {
         resources.add(
             "listener",
             new HttpListener("test", 1, limits, new Echo(), SocketBinder.withoutStore()));
-    addresses = listener.listen("test", List.of(ANY_PORT), tls, (_, reason) -> reason);
+    addresses =
+        listener.listen(
+            "test", List.of(ReservedPort.reserve().address()), tls, (_, reason) -> reason);
     return listener;
   }
 

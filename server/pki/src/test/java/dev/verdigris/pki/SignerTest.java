@@ -3,6 +3,7 @@ package dev.verdigris.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.net.ReservedPort;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateNames;
 import dev.verdigris.net.tls.CertificateValidator;
@@ -139,10 +140,7 @@ class SignerTest {
 
   @Test
   void clientSkipsAnUnreachableSignerAndReportsTheRejection() throws Exception {
-    Endpoint stopped = address();
-    var next = new SignerServer(ANY_PORT, null, signer, new LongAdder());
-    server.close();
-    server = next;
+    var stopped = new Endpoint("127.0.0.1", ReservedPort.reserve().number());
     JoinToken token = token(1);
     var both = new JoinToken(List.of(stopped, address()), token.pin(), token.secret());
 

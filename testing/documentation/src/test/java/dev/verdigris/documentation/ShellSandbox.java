@@ -1,9 +1,8 @@
 package dev.verdigris.documentation;
 
+import dev.verdigris.net.ReservedPort;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,11 +58,8 @@ final class ShellSandbox implements AutoCloseable {
     }
     Files.createDirectory(directory.resolve("backups"));
     Files.createSymbolicLink(directory.resolve("verdigris"), launcher);
-    try (var first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        var second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      firstApiAddress = "127.0.0.1:" + first.getLocalPort();
-      secondApiAddress = "127.0.0.1:" + second.getLocalPort();
-    }
+    firstApiAddress = "127.0.0.1:" + ReservedPort.reserve().number();
+    secondApiAddress = "127.0.0.1:" + ReservedPort.reserve().number();
   }
 
   /// Runs a block, and returns a description of its failure, if any.

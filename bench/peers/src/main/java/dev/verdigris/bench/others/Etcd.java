@@ -31,7 +31,7 @@ final class Etcd implements Product {
             .findFirst()
             .orElse("")
             .replace("etcd Version: ", "");
-    List<Integer> ports = ProductSandbox.freePorts(2 * Cluster.NODES);
+    List<Integer> ports = ProductSandbox.reservePorts(2 * Cluster.NODES);
     var nodes = new ArrayList<EtcdCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {
       Path config = sandbox.directory().resolve("node" + i + ".yaml");

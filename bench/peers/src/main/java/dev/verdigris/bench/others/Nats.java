@@ -30,7 +30,7 @@ final class Nats implements Product {
             .run(new ProcessBuilder(program.toString(), "--version"))
             .strip()
             .replace("nats-server: v", "");
-    List<Integer> ports = ProductSandbox.freePorts(3 * Cluster.NODES);
+    List<Integer> ports = ProductSandbox.reservePorts(3 * Cluster.NODES);
     List<Integer> routes = ports.subList(2 * Cluster.NODES, 3 * Cluster.NODES);
     var nodes = new ArrayList<NatsCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {

@@ -31,7 +31,7 @@ final class Postgres implements Product {
             .strip()
             .replaceAll(".*\\(PostgreSQL\\) ([\\d.]+).*", "$1");
     List<String> asUser = PostgresBinaries.asUser(sandbox.directory());
-    List<Integer> ports = ProductSandbox.freePorts(Cluster.NODES);
+    List<Integer> ports = ProductSandbox.reservePorts(Cluster.NODES);
     var nodes = new ArrayList<PostgresCluster.Node>();
     for (int i = 0; i < Cluster.NODES; i++) {
       Path data = sandbox.directory().resolve("node" + i);

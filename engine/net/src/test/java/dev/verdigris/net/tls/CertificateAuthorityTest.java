@@ -20,7 +20,9 @@ import org.assertj.core.api.Assumptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("starting a process keeps the closed sockets of other tests bound for a moment")
 class CertificateAuthorityTest {
   private final Instant now = Instant.now();
   private final CertificateAuthority authority = CertificateAuthority.create(now);
