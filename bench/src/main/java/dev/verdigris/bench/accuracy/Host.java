@@ -1,6 +1,6 @@
 package dev.verdigris.bench.accuracy;
 
-import dev.verdigris.bench.discovery.HttpConnection;
+import dev.verdigris.bench.harness.HttpConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -32,13 +32,14 @@ interface ComparisonBenchmark {
   /// @param group an unused row group
   /// @return a value for each metric except those of [#measureAfterRound]; NaN if the product does
   ///     not support the workload
-  double[] run(Cluster cluster, int group) throws IOException, InterruptedException;
+  double[] run(Deployment cluster, int group) throws IOException, InterruptedException;
 
   /// Measures the remaining metrics after all products have run.
   ///
   /// @param endNanos when this cluster's run ended
   /// @return the values of the last metrics
-  default double[] measureAfterRound(Cluster cluster, long endNanos) throws InterruptedException {
+  default double[] measureAfterRound(Deployment cluster, long endNanos)
+      throws InterruptedException {
     return new double[0];
   }
 }

@@ -27,7 +27,7 @@ final class ConcurrentClients implements AutoCloseable {
   /// starts.
   ///
   /// @param row the number of an existing row
-  ConcurrentClients(Cluster cluster, int count, int group, int row)
+  ConcurrentClients(Deployment cluster, int count, int group, int row)
       throws IOException, InterruptedException {
     for (int i = 0; i < count; i++) {
       Session session = cluster.connect();

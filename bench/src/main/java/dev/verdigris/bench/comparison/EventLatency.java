@@ -43,7 +43,7 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
   }
 
   @Override
-  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Deployment cluster, int group) throws IOException, InterruptedException {
     Samples samples = measure(cluster, group);
     var latencies =
         new Latencies(samples.writes().stream().mapToLong(Sample::latencyNanos).toArray());
@@ -54,7 +54,7 @@ record EventLatency(int perSecond, Duration duration) implements ComparisonBench
     };
   }
 
-  Samples measure(Cluster cluster, int group) throws IOException, InterruptedException {
+  Samples measure(Deployment cluster, int group) throws IOException, InterruptedException {
     int rows = Math.max(1, Math.toIntExact(duration.toMillis() * perSecond / 1_000));
     var eventNanos = new AtomicLongArray(rows + 1); // the extra row is written before timing starts
     var left = new CountDownLatch(rows + 1);

@@ -32,7 +32,7 @@ record Join(int rows) implements ComparisonBenchmark {
   }
 
   @Override
-  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Deployment cluster, int group) throws IOException, InterruptedException {
     cluster.fill(group, rows);
     Restart.awaitRows(cluster, group, rows, PAUSE, CATCH_UP_TIMEOUT);
     cluster.nodes().getLast().stop();

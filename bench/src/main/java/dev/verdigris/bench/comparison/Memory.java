@@ -42,20 +42,20 @@ record Memory(Throughput benchmark, Duration idlePeriod) implements ComparisonBe
   }
 
   @Override
-  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Deployment cluster, int group) throws IOException, InterruptedException {
     double idle = mebibytes(cluster);
     double perSecond = benchmark.run(cluster, group)[0];
     return new double[] {idle, perSecond, mebibytes(cluster)};
   }
 
   @Override
-  public double[] measureAfterRound(Cluster cluster, long endNanos) throws InterruptedException {
+  public double[] measureAfterRound(Deployment cluster, long endNanos) throws InterruptedException {
     long left = endNanos + idlePeriod.toNanos() - System.nanoTime();
     TimeUnit.NANOSECONDS.sleep(Math.max(0, left));
     return new double[] {mebibytes(cluster)};
   }
 
-  private static double mebibytes(Cluster cluster) {
+  private static double mebibytes(Deployment cluster) {
     return ResourceUsage.memoryBytes(cluster.nodes()) / 1024.0 / 1024 / cluster.nodes().size();
   }
 }

@@ -21,7 +21,7 @@ public final class PeersBench {
   /// A cluster is idle if it uses at most this many CPU seconds between two polls.
   private static final double IDLE_CPU_SECONDS_MAX = 0.02;
 
-  private record Contender(String name, Cluster cluster) {}
+  private record Contender(String name, Deployment cluster) {}
 
   private final List<Contender> contenders;
   private final PeersSettings settings;
@@ -187,7 +187,7 @@ public final class PeersBench {
   }
 
   /// Waits for a cluster's background work to finish so that it does not disturb the next product.
-  private static void awaitIdle(Cluster cluster) throws InterruptedException {
+  private static void awaitIdle(Deployment cluster) throws InterruptedException {
     double before = ResourceUsage.cpuSeconds(cluster.nodes());
     for (int poll = 0; poll < POLLS_MAX; poll++) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

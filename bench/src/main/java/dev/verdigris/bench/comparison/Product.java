@@ -12,6 +12,6 @@ public interface Product {
   ///
   /// @param sandbox owns the product's processes and files
   /// @throws NotInstalledException if the product is missing and cannot be installed
-  Cluster start(ProductSandbox sandbox)
+  Deployment start(ProductSandbox sandbox)
       throws IOException, InterruptedException, NotInstalledException;
 }

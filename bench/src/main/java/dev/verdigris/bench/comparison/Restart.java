@@ -27,7 +27,7 @@ record Restart() implements ComparisonBenchmark {
   }
 
   @Override
-  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Deployment cluster, int group) throws IOException, InterruptedException {
     cluster.fill(group, 1);
     ServerProcess spare = cluster.nodes().getLast();
     awaitRows(cluster, group, 1, PAUSE, RESPONSE_TIMEOUT);
@@ -39,7 +39,7 @@ record Restart() implements ComparisonBenchmark {
   }
 
   /// Waits until the spare node has `rows` rows of a group.
-  static void awaitRows(Cluster cluster, int group, int rows, Duration pause, Duration limit)
+  static void awaitRows(Deployment cluster, int group, int rows, Duration pause, Duration limit)
       throws InterruptedException {
     ServerProcess spare = cluster.nodes().getLast();
     boolean caughtUp =

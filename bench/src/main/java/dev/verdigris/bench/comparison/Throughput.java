@@ -27,7 +27,7 @@ record Throughput(String name, String description, Kind kind, int callers, Durat
   }
 
   @Override
-  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Deployment cluster, int group) throws IOException, InterruptedException {
     if (kind == Kind.TRANSACT && !cluster.hasTransactions()) {
       return new double[] {Double.NaN};
     }

@@ -1,8 +1,9 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.bench.harness.TempDirectory;
-import dev.verdigris.cli.nodes.Polling;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.LiveEvent;
 import dev.verdigris.client.RowSink;
@@ -24,55 +25,38 @@ import org.jspecify.annotations.Nullable;
 /// Three nodes of Verdigris, or of a build with a compatible API.
 ///
 /// A row's key combines its group and its number, so each group is a key range.
-final class VerdigrisCluster implements Cluster {
+final class VerdigrisCluster implements Deployment {
   static final String WATCH_THREAD = "watch";
 
   private static final int ROWS_PER_TRANSACTION = 10_000;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /// One node.
-  ///
-  /// @param port the HTTP API port
-  /// @param data the database directory
-  record Node(ServerProcess process, int port, Path data) {
-    VerdigrisClient client() {
-      return new VerdigrisClient(URI.create("http://127.0.0.1:" + port), null);
-    }
-  }
-
   private final BuildInfo build;
-  private final List<Node> nodes;
+  private final List<Agent> nodes;
+  private final Path spareData;
 
-  private VerdigrisCluster(BuildInfo build, List<Node> nodes) {
+  private VerdigrisCluster(BuildInfo build, List<Agent> nodes, Path spareData) {
     this.build = build;
     this.nodes = nodes;
+    this.spareData = spareData;
   }
 
-  static VerdigrisCluster start(BuildInfo build, List<Node> nodes)
+  /// @param spareData the database directory of the last agent
+  static VerdigrisCluster start(BuildInfo build, Cluster agents, Path spareData)
       throws IOException, InterruptedException {
-    var cluster = new VerdigrisCluster(build, List.copyOf(nodes));
-    for (Node node : nodes) {
-      Files.createDirectory(node.data());
-      node.process().start();
+    agents.start();
+    for (Agent node : agents.agents()) {
+      node.await("respond", () -> count(client(node), 0) == 0);
     }
-    boolean responds =
-        Polling.until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        node -> {
-                          node.process().requireRunning();
-                          return count(node.client(), 0) == 0;
-                        }),
-            PAUSE,
-            START_TIMEOUT);
-    if (!responds) {
-      throw nodes.getFirst().process().failed("does not respond");
-    }
+    var cluster = new VerdigrisCluster(build, agents.agents(), spareData);
     cluster.fill(0, 1);
     Restart.awaitRows(cluster, 0, 1, PAUSE, START_TIMEOUT);
     return cluster;
+  }
+
+  private static VerdigrisClient client(Agent node) {
+    return new VerdigrisClient(URI.create("http://127.0.0.1:" + node.own()), null);
   }
 
   private static long key(int group, int number) {
@@ -91,12 +75,12 @@ final class VerdigrisCluster implements Cluster {
 
   @Override
   public List<ServerProcess> nodes() {
-    return nodes.stream().map(Node::process).toList();
+    return nodes.stream().map(Agent::process).toList();
   }
 
   @Override
   public Session connect() {
-    return new VerdigrisSession(nodes.getFirst().client());
+    return new VerdigrisSession(client(nodes.getFirst()));
   }
 
   private record VerdigrisSession(VerdigrisClient client) implements Session {
@@ -161,9 +145,7 @@ final class VerdigrisCluster implements Cluster {
   private Watch watch(int group, IntConsumer onRow, Thread.Builder thread)
       throws InterruptedException {
     Subscription rows =
-        nodes
-            .get(1)
-            .client()
+        client(nodes.get(1))
             .subscribe(
                 Statement.of(
                     "SELECT id, value FROM items WHERE id BETWEEN ? AND ?",
@@ -191,7 +173,7 @@ final class VerdigrisCluster implements Cluster {
 
   @Override
   public void fill(int group, int rows) {
-    VerdigrisClient client = nodes.getFirst().client();
+    VerdigrisClient client = client(nodes.getFirst());
     for (int from = 0; from < rows; from += ROWS_PER_TRANSACTION) {
       client.transact(
           List.of(
@@ -207,7 +189,7 @@ final class VerdigrisCluster implements Cluster {
 
   @Override
   public boolean spareHasRows(int group, int rows) {
-    return count(nodes.getLast().client(), group) == rows;
+    return count(client(nodes.getLast()), group) == rows;
   }
 
   /// Returns the number of rows of a group on one node, or -1 if the node does not respond.
@@ -229,10 +211,9 @@ final class VerdigrisCluster implements Cluster {
 
   @Override
   public void replaceSpare() throws IOException {
-    Node spare = nodes.getLast();
-    TempDirectory.delete(spare.data());
-    Files.createDirectory(spare.data());
-    spare.process().start();
+    TempDirectory.delete(spareData);
+    Files.createDirectory(spareData);
+    nodes.getLast().process().start();
   }
 
   @Override

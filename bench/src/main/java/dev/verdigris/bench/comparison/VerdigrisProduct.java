@@ -1,15 +1,14 @@
 package dev.verdigris.bench.comparison;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.Programs;
-import dev.verdigris.cli.nodes.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Verdigris or a compatible build, started the way users start it.
@@ -50,40 +49,40 @@ public final class VerdigrisProduct implements Product {
   }
 
   @Override
-  public Cluster start(ProductSandbox sandbox) throws IOException, InterruptedException {
+  public Deployment start(ProductSandbox sandbox) throws IOException, InterruptedException {
     Path schema = Files.writeString(sandbox.directory().resolve("schema.sql"), SCHEMA);
-    List<Ports> ports = Ports.reserve(Cluster.NODES);
-    var nodes = new ArrayList<VerdigrisCluster.Node>();
-    for (int i = 0; i < Cluster.NODES; i++) {
-      Path directory = Files.createDirectory(sandbox.directory().resolve("node" + i));
-      Path config = directory.resolve("config.toml");
-      Files.writeString(config, config(directory, schema, ports, i));
-      nodes.add(
-          new VerdigrisCluster.Node(
-              sandbox.server("node" + i + ".log", "TERM", command(config)),
-              ports.get(i).api(),
-              directory.resolve("data")));
+    IntFunction<Path> directories = i -> sandbox.directory().resolve("node" + i);
+    Cluster cluster =
+        Cluster.of(
+            Deployment.NODES,
+            i ->
+                sandbox.server(
+                    "node" + i + ".log",
+                    "TERM",
+                    command(directories.apply(i).resolve("config.toml"))));
+    for (int i = 0; i < Deployment.NODES; i++) {
+      Path directory = directories.apply(i);
+      Files.createDirectories(directory.resolve("data"));
+      Files.writeString(
+          directory.resolve("config.toml"),
+          config(directory, schema, cluster, cluster.agents().get(i)));
     }
-    return VerdigrisCluster.start(buildInfo(sandbox), nodes);
+    return VerdigrisCluster.start(
+        buildInfo(sandbox), cluster, directories.apply(Deployment.NODES - 1).resolve("data"));
   }
 
   BuildInfo buildInfo(ProductSandbox sandbox) throws InterruptedException {
     return launcher == null ? BuildInfo.current() : BuildInfo.query(sandbox, launcher);
   }
 
-  private static String config(Path directory, Path schema, List<Ports> ports, int node) {
-    String peers =
-        Stream.of(0, 1, 2)
-            .filter(other -> other != node)
-            .map(other -> "\"" + HOST + ":" + ports.get(other).gossip() + "\"")
-            .collect(Collectors.joining(", "));
+  private static String config(Path directory, Path schema, Cluster cluster, Agent node) {
     return """
     db = { path = "%1$s/data/db", schema_paths = ["%2$s"] }
     admin = { path = "%1$s/admin.sock" }
     api = { addr = "%3$s:%4$d" }
     gossip = { addr = "%3$s:%5$d", plaintext = true, bootstrap = [%6$s] }
     """
-        .formatted(directory, schema, HOST, ports.get(node).api(), ports.get(node).gossip(), peers);
+        .formatted(directory, schema, HOST, node.own(), node.gossip(), cluster.peersOf(node));
   }
 
   private List<String> command(Path config) {

@@ -28,9 +28,9 @@ record Watchers(int count, int rows) implements ComparisonBenchmark {
   }
 
   @Override
-  public double[] run(Cluster cluster, int group) throws IOException, InterruptedException {
+  public double[] run(Deployment cluster, int group) throws IOException, InterruptedException {
     var events = new Semaphore(0);
-    var watches = new ArrayList<Cluster.Watch>();
+    var watches = new ArrayList<Deployment.Watch>();
     try (Session session = cluster.connect()) {
       for (int i = 0; i < count; i++) {
         watches.add(cluster.watchAmongMany(group, _ -> events.release()));
@@ -55,7 +55,7 @@ record Watchers(int count, int rows) implements ComparisonBenchmark {
       }
       return new double[] {new Latencies(nanos).millis(0.5)};
     } finally {
-      watches.forEach(Cluster.Watch::close);
+      watches.forEach(Deployment.Watch::close);
     }
   }
 }

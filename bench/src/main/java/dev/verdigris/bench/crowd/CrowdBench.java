@@ -53,20 +53,20 @@ public final class CrowdBench {
     String name = RunResult.nameOf(size, isBaseline);
     try (var sandbox = new ProductSandbox(progress)) {
       Runtime.getRuntime().addShutdownHook(new Thread(sandbox::close));
-      var agent = new Agent(sandbox, program, settings.memoryLimitMib());
-      try (var crowd = new Crowd(size, agent.gossipAddress())) {
+      var installation = new Installation(sandbox, program, settings.memoryLimitMib());
+      try (var crowd = new Crowd(size, installation.gossipAddress())) {
         progress.accept("starting " + size + " members");
-        crowd.start(agent.authority());
-        agent.setBootstrap(crowd.bootstrap());
+        crowd.start(installation.authority());
+        installation.setBootstrap(crowd.bootstrap());
         Consumer<PhaseResult> onResult =
             result -> {
               phases.add(result);
               progress.accept(CrowdReport.line(name, result));
             };
         runPhases(
-            new CrowdRun(settings, size, agent, crowd, onResult, notes::add),
+            new CrowdRun(settings, size, installation, crowd, onResult, notes::add),
             selected,
-            agent,
+            installation,
             name);
       }
       return new RunResult(size, isBaseline, phases, notes, null);
@@ -76,7 +76,7 @@ public final class CrowdBench {
   }
 
   /// Stops the agent before the members release their ports.
-  private void runPhases(CrowdRun run, Set<Phase> selected, Agent agent, String name)
+  private void runPhases(CrowdRun run, Set<Phase> selected, Installation installation, String name)
       throws IOException, InterruptedException {
     try {
       for (Phase phase : Phase.values()) {
@@ -85,10 +85,10 @@ public final class CrowdBench {
         }
       }
     } finally {
-      agent.process.close();
+      installation.agent.process().close();
       Files.write(
           Files.createDirectories(logs).resolve(name + ".log"),
-          Files.readAllBytes(agent.logFile()));
+          Files.readAllBytes(installation.logFile()));
     }
   }
 }

@@ -22,7 +22,7 @@ final class CrowdRun {
   private final CrowdSettings settings;
   private final CrowdSettings.Durations durations;
   private final int size;
-  private final Agent agent;
+  private final Installation installation;
   private final Crowd crowd;
   private final Consumer<PhaseResult> onResult;
   private final Consumer<String> onNote;
@@ -35,13 +35,13 @@ final class CrowdRun {
   CrowdRun(
       CrowdSettings settings,
       int size,
-      Agent agent,
+      Installation installation,
       Crowd crowd,
       Consumer<PhaseResult> onResult,
       Consumer<String> onNote) {
     this.settings = settings;
     this.size = size;
-    this.agent = agent;
+    this.installation = installation;
     this.crowd = crowd;
     this.onResult = onResult;
     this.onNote = onNote;
@@ -60,12 +60,12 @@ final class CrowdRun {
 
   private void meet() throws IOException, InterruptedException {
     awaitCrowd();
-    agent.process.start();
+    installation.agent.process().start();
     var measurement = new Measurement(Phase.MEET);
     if (!measurement.sampleUntil(this::knowsAllMembers, durations.search())) {
       onNote.accept(
           "the agent found %d members in %d s, and was then sent the whole list"
-              .formatted(agent.log.members(), durations.search().toSeconds()));
+              .formatted(installation.log.members(), durations.search().toSeconds()));
       do {
         crowd.introduceAll();
       } while (!measurement.sampleUntil(this::knowsAllMembers, INTRODUCTION_INTERVAL)
@@ -98,15 +98,15 @@ final class CrowdRun {
     Crowd.Written written = crowd.written();
     Condition hasArrived =
         () ->
-            agent.failingMembers().equals(written.failing())
-                && agent.storedWrites() == written.writes();
+            installation.failingMembers().equals(written.failing())
+                && installation.storedWrites() == written.writes();
     if (!await(hasArrived)) {
       throw new IOException(
           "the agent has %d of %d writes, and shows %d members as failing where %d are"
               .formatted(
-                  agent.storedWrites(),
+                  installation.storedWrites(),
                   written.writes(),
-                  agent.failingMembers().size(),
+                  installation.failingMembers().size(),
                   written.failing().size()));
     }
     onNote.accept(
@@ -121,11 +121,11 @@ final class CrowdRun {
 
   private void restart() throws IOException, InterruptedException {
     awaitCrowd();
-    agent.process.stop();
-    agent.log.forgetMembers();
+    installation.agent.process().stop();
+    installation.log.forgetMembers();
     Timestamp now = Crowd.now();
     crowd.loop.execute(() -> crowd.verdicts.onAgentStarting(now));
-    agent.process.start();
+    installation.agent.process().start();
     new Measurement(Phase.RESTART).sampleFor(durations.recovery()).finish();
     requireConverged(await(this::hasConverged), "its restart");
   }
@@ -141,11 +141,11 @@ final class CrowdRun {
   }
 
   private boolean knowsAllMembers() throws IOException {
-    return agent.log.members() == size;
+    return installation.log.members() == size;
   }
 
   private boolean hasConverged() throws IOException {
-    return knowsAllMembers() && agent.passingInstances() == passingInstances();
+    return knowsAllMembers() && installation.passingInstances() == passingInstances();
   }
 
   private int passingInstances() {
@@ -157,7 +157,11 @@ final class CrowdRun {
       throw new IOException(
           "after %s, the agent has %d of %d members and %d of %d passing instances"
               .formatted(
-                  after, agent.log.members(), size, agent.passingInstances(), passingInstances()));
+                  after,
+                  installation.log.members(),
+                  size,
+                  installation.passingInstances(),
+                  passingInstances()));
     }
   }
 
@@ -196,7 +200,7 @@ final class CrowdRun {
 
     Measurement(Phase phase) throws IOException {
       this.phase = phase;
-      Verdicts byAgent = agent.log.takeVerdicts();
+      Verdicts byAgent = installation.log.takeVerdicts();
       Verdicts onAgent = crowd.loop.call(crowd.verdicts::take);
       Lag lag = crowd.loop.takeLag();
       if (phase != Phase.PARTITION
@@ -216,9 +220,9 @@ final class CrowdRun {
         throws IOException, InterruptedException {
       return await(
           () -> {
-            agent.process.requireRunning();
+            installation.agent.process().requireRunning();
             connections.accept(crowd.connections());
-            residentBytes.accept(ResourceUsage.memoryBytes(List.of(agent.process)));
+            residentBytes.accept(ResourceUsage.memoryBytes(List.of(installation.agent.process())));
             return condition.holds();
           },
           timeout);
@@ -237,7 +241,7 @@ final class CrowdRun {
               connections,
               residentBytes,
               crowd.loop.call(crowd.verdicts::take),
-              agent.log.takeVerdicts(),
+              installation.log.takeVerdicts(),
               crowd.loop.takeLag(),
               ownCpuSeconds() - ownCpuSecondsBefore));
     }
@@ -247,7 +251,7 @@ final class CrowdRun {
     }
 
     private double cpuSeconds() {
-      return ResourceUsage.cpuSeconds(List.of(agent.process));
+      return installation.agent.cpuSeconds();
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
+import dev.verdigris.bench.harness.HttpConnection;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
@@ -60,8 +63,8 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
   /// Lookups cycle through all services, so the large catalog also has the larger working set. HTTP is
   /// measured again with the same services in both, whose responses fit in the cache.
   List<Row> lookups() throws IOException, InterruptedException {
-    Cluster small = Cluster.startVerdigris(sandbox, "small", 2);
-    Cluster large = Cluster.startVerdigris(sandbox, "large", 2);
+    Cluster small = Products.startVerdigris(sandbox, "small", 2);
+    Cluster large = Products.startVerdigris(sandbox, "large", 2);
     load(small, SMALL);
     load(large, instances());
     awaitCatalog(small, SMALL);
@@ -100,7 +103,7 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
 
   /// Registers each instance, with a TTL check, in a request of its own.
   List<Row> register() throws IOException, InterruptedException {
-    Cluster cluster = Cluster.startVerdigris(sandbox, "owner", 1);
+    Cluster cluster = Products.startVerdigris(sandbox, "owner", 1);
     registerAll(cluster, services(instances()));
     List<Row> rows = memory(awaitCatalog(cluster, instances()), "registered", 260);
     cluster.kill();
@@ -119,7 +122,7 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
   }
 
   private List<Double> join(int instances) throws IOException, InterruptedException {
-    Cluster cluster = Cluster.startVerdigris(sandbox, "join" + instances + "-", 2, 1);
+    Cluster cluster = Products.startVerdigris(sandbox, "join" + instances + "-", 2, 1);
     load(cluster, instances);
     long start = System.nanoTime();
     cluster.agents().getLast().process().start();
@@ -133,7 +136,7 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
 
   /// Flips the checks of five instances of a large service, and of a service that has only five.
   List<Row> statusChanges() throws IOException, InterruptedException {
-    Cluster cluster = Cluster.startVerdigris(sandbox, "flipping", 2);
+    Cluster cluster = Products.startVerdigris(sandbox, "flipping", 2);
     var large = new Service("large", 0, settings.scaled(5_000));
     var small = new Service("small", 0, 5);
     registerAll(cluster, List.of(large, small));

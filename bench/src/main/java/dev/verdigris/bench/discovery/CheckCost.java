@@ -1,6 +1,8 @@
 package dev.verdigris.bench.discovery;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -60,8 +62,8 @@ final class CheckCost implements AutoCloseable {
       Thread.sleep(settings.scaled(INTERVAL));
       subject.register(INTERVAL);
       Thread.sleep(INTERVAL);
-      subject.agent.awaitListed(subject.service);
-      baseline.agent.awaitListed(baseline.service);
+      subject.service.awaitListedBy(subject.agent);
+      baseline.service.awaitListedBy(baseline.agent);
       for (int round = 0; round < settings.rounds(); round++) {
         Sample subjectBefore = subject.totals();
         Sample baselineBefore = baseline.totals();

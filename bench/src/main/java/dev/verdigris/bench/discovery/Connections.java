@@ -1,5 +1,6 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.HttpConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

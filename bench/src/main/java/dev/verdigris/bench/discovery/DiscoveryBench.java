@@ -1,5 +1,6 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ReportHeader;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class DiscoveryBench {
   public static Path installConsul(Consumer<String> progress)
       throws IOException, InterruptedException {
     try (var sandbox = new ProductSandbox(cacheDirectory(), progress)) {
-      return Cluster.installConsul(sandbox);
+      return Products.installConsul(sandbox);
     }
   }
 
@@ -90,7 +91,7 @@ public final class DiscoveryBench {
       case COLD ->
           ColdLatency.compare(
               settings,
-              round -> Cluster.startVerdigris(sandbox, "cold" + round + "-", 3),
+              round -> Products.startVerdigris(sandbox, "cold" + round + "-", 3),
               _ -> startConsul(3));
       case DNS -> dns();
       case HEALTH_3 -> health(3);
@@ -135,13 +136,13 @@ public final class DiscoveryBench {
 
   private static Lookups lookups(Cluster cluster, Service service)
       throws IOException, InterruptedException {
-    cluster.register(service);
+    service.registerWith(cluster);
     return new Lookups(cluster.leaderFirst().getFirst(), List.of(service));
   }
 
   private Cluster verdigris() throws IOException, InterruptedException {
     if (verdigris == null) {
-      verdigris = Cluster.startVerdigris(sandbox, "node", 3);
+      verdigris = Products.startVerdigris(sandbox, "node", 3);
     }
     return verdigris;
   }
@@ -154,10 +155,10 @@ public final class DiscoveryBench {
   }
 
   private Cluster startConsul(int size) throws IOException, InterruptedException {
-    Path program = settings.consul() == null ? Cluster.installConsul(sandbox) : settings.consul();
+    Path program = settings.consul() == null ? Products.installConsul(sandbox) : settings.consul();
     consulVersion =
         sandbox.run(new ProcessBuilder(program.toString(), "version")).split("\n", 2)[0];
-    return Cluster.startConsul(sandbox, program, size);
+    return Products.startConsul(sandbox, program, size);
   }
 
   private Footprint footprint() throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,7 +26,7 @@ final class Failover {
 
   private Failover(Cluster cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
-    cluster.register(SERVICE);
+    SERVICE.registerWith(cluster);
   }
 
   static List<Row> compare(DiscoverySettings settings, Cluster verdigris, Cluster consul)

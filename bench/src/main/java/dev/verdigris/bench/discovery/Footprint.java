@@ -1,5 +1,7 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
@@ -26,7 +28,7 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
 
   /// Compares a node in a cluster of five with the last of five Consul agents, which is a client.
   List<Row> idle(Cluster consul) throws IOException, InterruptedException {
-    Cluster verdigris = Cluster.startVerdigris(sandbox, "idle", 5);
+    Cluster verdigris = Products.startVerdigris(sandbox, "idle", 5);
     Agent node = verdigris.agents().getLast();
     Agent client = consul.agents().getLast();
     Thread.sleep(settings.scaled(WARM_UP));
@@ -51,7 +53,7 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
   /// Runs a node with a catalog, checks and abusive clients in a cgroup or, if none is delegated,
   /// with the same limit as its setting. Fails if the node exits, or DNS misses or errs in an answer.
   List<Row> confined() throws IOException, InterruptedException {
-    Cluster cluster = Cluster.startVerdigris(sandbox, "confined", 2, 1);
+    Cluster cluster = Products.startVerdigris(sandbox, "confined", 2, 1);
     int instances = 10_000;
     CatalogSize.load(cluster, instances);
     Path cgroup = createCgroup();
@@ -70,7 +72,7 @@ record Footprint(DiscoverySettings settings, ProductSandbox sandbox) {
       do {
         rates.add(lookups.dns(settings.window()).perSecond());
       } while (abuser.isAlive());
-      node.awaitListed(checked);
+      checked.awaitListedBy(node);
       String how = cgroup == null ? "Limit of 192 MiB, no cgroup" : "Cgroup of 192 MiB";
       var rows = new ArrayList<Row>();
       rows.add(new Row(how + ": DNS queries per second", rates, List.of(), null));

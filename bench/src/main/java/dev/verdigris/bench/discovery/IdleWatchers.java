@@ -1,5 +1,8 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
+import dev.verdigris.bench.harness.HttpConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +52,7 @@ final class IdleWatchers {
       for (int i = 0; i < watchedServices; i++) {
         var service = new Service("watched-" + i, i, 1);
         agent.register(service.definition(0));
-        agent.awaitListed(service);
+        service.awaitListedBy(agent);
         connection.call("GET", service.healthPath(), "");
         String path = service.healthPath() + "&wait=10m&index=" + connection.index();
         watchRequests.add(HttpConnection.request("GET", path, ""));

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.HttpConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,9 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +30,7 @@ final class PolicyCost {
   static List<Row> measure(DiscoverySettings settings, ProductSandbox sandbox)
       throws IOException, InterruptedException {
     Cluster cluster =
-        Cluster.startVerdigris(
+        Products.startVerdigris(
             sandbox, NAME, 1, 1, "consul_api_anonymous = \"write\"\n[access]\nrequired = true\n");
     try {
       Path rules = Files.writeString(sandbox.directory().resolve("rules.hcl"), RULES);
@@ -37,7 +40,7 @@ final class PolicyCost {
       for (boolean isCached : List.of(true, false)) {
         int instances = isCached ? 3 : 100;
         var service = new Service("listed-" + instances, 0, instances);
-        cluster.register(service);
+        service.registerWith(cluster);
         String parameters = (isCached ? "" : "&near=_agent") + "&token=";
         Agent agent = cluster.agents().getFirst();
         var subject = new Lookups(agent, List.of(service), parameters + limited);
@@ -62,17 +65,16 @@ final class PolicyCost {
     String config = sandbox.directory().resolve(NAME + 0).resolve("config.toml").toString();
     sandbox.run(
         new ProcessBuilder(
-            Cluster.verdigris(
-                List.of(
-                    "--config",
-                    config,
-                    "user",
-                    "add",
-                    user,
-                    option,
-                    value,
-                    "--token-file",
-                    file.toString()))));
+            Programs.verdigris(
+                "--config",
+                config,
+                "user",
+                "add",
+                user,
+                option,
+                value,
+                "--token-file",
+                file.toString())));
     return token;
   }
 }

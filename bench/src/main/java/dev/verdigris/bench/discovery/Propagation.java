@@ -1,5 +1,6 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.Latencies;
 import java.io.IOException;
 import java.time.Duration;

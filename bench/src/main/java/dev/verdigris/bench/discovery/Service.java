@@ -1,5 +1,8 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
+import dev.verdigris.bench.harness.HttpConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +51,22 @@ record Service(String name, int first, int instances) {
   byte[] statusRequest(int instance, boolean isPassing) {
     String path = "/v1/agent/check/" + (isPassing ? "pass" : "fail") + "/service:" + id(instance);
     return HttpConnection.request("PUT", path, "");
+  }
+
+  /// Registers the instances with the agents in turn, and waits until all list them.
+  void registerWith(Cluster cluster) throws IOException, InterruptedException {
+    List<Agent> agents = cluster.agents();
+    for (int i = 0; i < instances; i++) {
+      agents.get(i % agents.size()).register(definition(i));
+    }
+    for (Agent agent : agents) {
+      awaitListedBy(agent);
+    }
+  }
+
+  /// Waits until an agent lists all instances as passing.
+  void awaitListedBy(Agent agent) throws InterruptedException {
+    agent.await("list " + this, () -> isListedIn(agent.get(healthPath())));
   }
 
   /// Alternates the status of the first `count` instances, with one connection each.

@@ -1,5 +1,7 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
@@ -46,7 +48,7 @@ final class StaleReturn {
       throws IOException, InterruptedException {
     var bench =
         new StaleReturn(
-            sandbox, Cluster.startVerdigris(sandbox, "stale", 2, 1), settings.scaled(ROWS));
+            sandbox, Products.startVerdigris(sandbox, "stale", 2, 1), settings.scaled(ROWS));
     var joins = new ArrayList<Result>();
     var resumed = new ArrayList<Result>();
     var restarted = new ArrayList<Result>();

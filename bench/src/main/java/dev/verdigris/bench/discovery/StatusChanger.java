@@ -1,5 +1,8 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
+import dev.verdigris.bench.harness.HttpConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +22,7 @@ final class StatusChanger implements AutoCloseable {
     List<Agent> agents = cluster.leaderFirst();
     watcher = agents.get(0);
     agents.get(1).register(SERVICE.definition(0));
-    watcher.awaitListed(SERVICE);
+    SERVICE.awaitListedBy(watcher);
     report = new HttpConnection(agents.get(1).http());
     watch = new HttpConnection(watcher.http());
     watch.call("GET", SERVICE.healthPath(), "");

@@ -21,7 +21,7 @@ class PeersBenchTest {
   /// A product that is not installed.
   private record MissingProduct(String name) implements Product {
     @Override
-    public Cluster start(ProductSandbox sandbox) throws NotInstalledException {
+    public Deployment start(ProductSandbox sandbox) throws NotInstalledException {
       throw new NotInstalledException("apt install it");
     }
   }
@@ -29,9 +29,9 @@ class PeersBenchTest {
   /// A product that starts but rejects every request.
   private record RejectingProduct(
       String name, String version, String writeGuarantee, List<ServerProcess> nodes)
-      implements Product, Cluster {
+      implements Product, Deployment {
     @Override
-    public Cluster start(ProductSandbox sandbox) {
+    public Deployment start(ProductSandbox sandbox) {
       return this;
     }
 

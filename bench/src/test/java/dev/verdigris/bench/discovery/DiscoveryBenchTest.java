@@ -3,6 +3,8 @@ package dev.verdigris.bench.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.bench.harness.Agent;
+import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,16 +23,16 @@ class DiscoveryBenchTest {
   void lookupsCountOnlyCorrectAnswers(@TempDir Path programs)
       throws IOException, InterruptedException {
     try (var sandbox = new ProductSandbox(programs, _ -> {})) {
-      Cluster cluster = Cluster.startVerdigris(sandbox, "node", 1);
+      Cluster cluster = Products.startVerdigris(sandbox, "node", 1);
       Agent agent = cluster.agents().getFirst();
       var service = new Service("web", 0, 3);
-      cluster.register(service);
+      service.registerWith(cluster);
       var lookups = new Lookups(agent, List.of(service));
       assertThat(lookups.dns(WINDOW).perSecond()).isPositive();
       assertThat(lookups.http(WINDOW).perSecond()).isPositive();
 
       agent.put("/v1/agent/check/fail/service:" + service.id(2), "");
-      agent.awaitListed(new Service("web", 0, 2));
+      new Service("web", 0, 2).awaitListedBy(agent);
       assertThatThrownBy(() -> lookups.dns(WINDOW)).hasMessageContaining("wrong DNS answer");
       assertThatThrownBy(() -> lookups.http(WINDOW)).hasMessageContaining("wrong answer");
     }

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.Deployment;
 import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
 import dev.verdigris.bench.harness.ProductSandbox;
@@ -21,7 +21,7 @@ final class Etcd implements Product {
   }
 
   @Override
-  public Cluster start(ProductSandbox sandbox)
+  public Deployment start(ProductSandbox sandbox)
       throws IOException, InterruptedException, NotInstalledException {
     Path program = program(sandbox);
     String version =
@@ -31,9 +31,9 @@ final class Etcd implements Product {
             .findFirst()
             .orElse("")
             .replace("etcd Version: ", "");
-    List<Integer> ports = ProductSandbox.reservePorts(2 * Cluster.NODES);
+    List<Integer> ports = ProductSandbox.reservePorts(2 * Deployment.NODES);
     var nodes = new ArrayList<EtcdCluster.Node>();
-    for (int i = 0; i < Cluster.NODES; i++) {
+    for (int i = 0; i < Deployment.NODES; i++) {
       Path config = sandbox.directory().resolve("node" + i + ".yaml");
       nodes.add(
           new EtcdCluster.Node(

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.Deployment;
 import dev.verdigris.bench.comparison.Session;
 import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.bench.harness.TempDirectory;
@@ -33,7 +33,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 
 /// A three-node etcd cluster whose first node is the leader. Row keys have the form `group/number`.
-final class EtcdCluster implements Cluster {
+final class EtcdCluster implements Deployment {
   /// The default limit that etcd sets on operations per transaction.
   private static final int ROWS_PER_TRANSACTION = 128;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.Deployment;
 import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
 import dev.verdigris.bench.harness.ProductSandbox;
@@ -22,7 +22,7 @@ final class Nats implements Product {
   }
 
   @Override
-  public Cluster start(ProductSandbox sandbox)
+  public Deployment start(ProductSandbox sandbox)
       throws IOException, InterruptedException, NotInstalledException {
     Path program = program(sandbox);
     String version =
@@ -30,10 +30,10 @@ final class Nats implements Product {
             .run(new ProcessBuilder(program.toString(), "--version"))
             .strip()
             .replace("nats-server: v", "");
-    List<Integer> ports = ProductSandbox.reservePorts(3 * Cluster.NODES);
-    List<Integer> routes = ports.subList(2 * Cluster.NODES, 3 * Cluster.NODES);
+    List<Integer> ports = ProductSandbox.reservePorts(3 * Deployment.NODES);
+    List<Integer> routes = ports.subList(2 * Deployment.NODES, 3 * Deployment.NODES);
     var nodes = new ArrayList<NatsCluster.Node>();
-    for (int i = 0; i < Cluster.NODES; i++) {
+    for (int i = 0; i < Deployment.NODES; i++) {
       String name = "node" + i;
       Path data = sandbox.directory().resolve(name);
       Path config = sandbox.directory().resolve(name + ".conf");

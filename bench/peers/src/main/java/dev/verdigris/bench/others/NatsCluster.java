@@ -1,6 +1,6 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.Deployment;
 import dev.verdigris.bench.comparison.Session;
 import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.bench.harness.TempDirectory;
@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
 
 /// A three-node NATS cluster with one bucket, replicated to all nodes and led by the first. Row
 /// keys have the form `group.number`.
-final class NatsCluster implements Cluster {
+final class NatsCluster implements Deployment {
   private static final String BUCKET = "items";
   private static final int WRITES_IN_FLIGHT = 2_000;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.Deployment;
 import dev.verdigris.bench.comparison.NotInstalledException;
 import dev.verdigris.bench.comparison.Product;
 import dev.verdigris.bench.harness.ProductSandbox;
@@ -22,7 +22,7 @@ final class Postgres implements Product {
   }
 
   @Override
-  public Cluster start(ProductSandbox sandbox)
+  public Deployment start(ProductSandbox sandbox)
       throws IOException, InterruptedException, NotInstalledException {
     PostgresBinaries programs = programs(sandbox);
     String version =
@@ -31,9 +31,9 @@ final class Postgres implements Product {
             .strip()
             .replaceAll(".*\\(PostgreSQL\\) ([\\d.]+).*", "$1");
     List<String> asUser = PostgresBinaries.asUser(sandbox.directory());
-    List<Integer> ports = ProductSandbox.reservePorts(Cluster.NODES);
+    List<Integer> ports = ProductSandbox.reservePorts(Deployment.NODES);
     var nodes = new ArrayList<PostgresCluster.Node>();
-    for (int i = 0; i < Cluster.NODES; i++) {
+    for (int i = 0; i < Deployment.NODES; i++) {
       Path data = sandbox.directory().resolve("node" + i);
       List<String> command =
           programs.serverCommand(

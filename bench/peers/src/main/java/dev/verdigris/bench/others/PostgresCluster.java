@@ -1,6 +1,6 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.Deployment;
 import dev.verdigris.bench.comparison.Session;
 import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.bench.harness.TempDirectory;
@@ -26,7 +26,7 @@ import org.postgresql.PGNotification;
 ///
 /// Replicas do not deliver notifications. Watchers therefore `LISTEN` on the primary, as they would
 /// from another machine, and the statement that writes a watched row also notifies them.
-final class PostgresCluster implements Cluster {
+final class PostgresCluster implements Deployment {
   private static final String USER = PostgresBinaries.USER;
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(20);

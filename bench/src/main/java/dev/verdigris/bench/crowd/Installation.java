@@ -3,10 +3,8 @@ package dev.verdigris.bench.crowd;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import dev.verdigris.bench.discovery.HttpConnection;
+import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.ProductSandbox;
-import dev.verdigris.bench.harness.ServerProcess;
-import dev.verdigris.cli.nodes.Ports;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsException;
@@ -19,17 +17,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The real agent: a process that `init` has set up, with its defaults and on free loopback ports.
-final class Agent {
+/// The files that `init` creates for the real agent, and the queries that need its credentials.
+final class Installation {
   private static final String LOG = "agent.log";
   private static final Pattern MEMBER = Pattern.compile("\"Node\": ?\"(member\\d+)\"");
 
-  final ServerProcess process;
+  final Agent agent;
   final AgentLog log;
 
   private final ProductSandbox sandbox;
   private final List<String> program;
-  private final Ports ports;
   private final Path config;
   private final Path pki;
 
@@ -37,32 +34,32 @@ final class Agent {
   ///
   /// @param program the command line that runs `verdigris`
   /// @param memoryLimitMib 0 for the memory of the host
-  Agent(ProductSandbox sandbox, List<String> program, int memoryLimitMib)
+  Installation(ProductSandbox sandbox, List<String> program, int memoryLimitMib)
       throws IOException, InterruptedException {
     this.sandbox = sandbox;
     this.program = program;
-    ports = Ports.reserve(1).getFirst();
     config = sandbox.directory().resolve("config.toml");
     pki = sandbox.directory().resolve("data/pki");
-    run(
-        "init",
-        "--no-start",
-        "--name=agent",
-        "--advertise=" + Crowd.HOST + ":" + ports.gossip(),
-        "--api-addr=" + Crowd.HOST + ":" + ports.api());
-    configure(
-        "[discovery]\n",
-        "[discovery]\ndns_addr = \"%1$s:%2$d\"\nconsul_api_addr = \"%1$s:%3$d\"\n"
-            .formatted(Crowd.HOST, ports.dns(), ports.consulApi()));
-    Files.writeString(sandbox.directory().resolve("schema/writes.sql"), Rows.SCHEMA);
     // bench/run sets this variable for the members.
     var command = new ArrayList<>(List.of("env", "-u", "SSL_CERT_FILE"));
     if (memoryLimitMib > 0) {
       command.add("VERDIGRIS_MEMORY_LIMIT_MIB=" + memoryLimitMib);
     }
     command.addAll(command("agent"));
-    process = sandbox.server(LOG, "TERM", command);
+    agent = Agent.withReservedPorts(sandbox.server(LOG, "TERM", command));
     log = new AgentLog(logFile());
+
+    run(
+        "init",
+        "--no-start",
+        "--name=agent",
+        "--advertise=" + Crowd.HOST + ":" + agent.gossip(),
+        "--api-addr=" + Crowd.HOST + ":" + agent.own());
+    configure(
+        "[discovery]\n",
+        "[discovery]\ndns_addr = \"%1$s:%2$d\"\nconsul_api_addr = \"%1$s:%3$d\"\n"
+            .formatted(Crowd.HOST, agent.dns(), agent.http()));
+    Files.writeString(sandbox.directory().resolve("schema/writes.sql"), Rows.SCHEMA);
   }
 
   Path logFile() {
@@ -70,7 +67,7 @@ final class Agent {
   }
 
   InetSocketAddress gossipAddress() {
-    return new InetSocketAddress(Crowd.LOOPBACK, ports.gossip());
+    return new InetSocketAddress(Crowd.LOOPBACK, agent.gossip());
   }
 
   CertificateAuthority authority() throws IOException {
@@ -114,10 +111,8 @@ final class Agent {
 
   private Set<String> membersIn(String path) throws IOException {
     String token = Files.readString(pki.resolve("admin-token")).strip();
-    try (var connection = new HttpConnection(ports.consulApi())) {
-      String body = connection.call("GET", path + "token=" + token, "");
-      return MEMBER.matcher(body).results().map(match -> match.group(1)).collect(toSet());
-    }
+    String body = agent.get(path + "token=" + token);
+    return MEMBER.matcher(body).results().map(match -> match.group(1)).collect(toSet());
   }
 
   /// Returns the number of the members' writes in the database.

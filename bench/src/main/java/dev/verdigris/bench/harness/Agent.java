@@ -1,8 +1,5 @@
-package dev.verdigris.bench.discovery;
+package dev.verdigris.bench.harness;
 
-import dev.verdigris.bench.harness.ProductSandbox;
-import dev.verdigris.bench.harness.ResourceUsage;
-import dev.verdigris.bench.harness.ServerProcess;
 import dev.verdigris.cli.nodes.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,62 +13,63 @@ import java.util.List;
 /// @param http the port of the Consul API
 /// @param own the port of Verdigris's own API, or of Consul's RPC server
 /// @param metrics the port of Verdigris's metrics
-record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
-  static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+public record Agent(ServerProcess process, int http, int dns, int own, int metrics, int gossip) {
+  public static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /// A condition that may fail while an agent starts.
-  interface Condition {
+  public interface Condition {
     boolean isMet() throws IOException;
+  }
+
+  /// Reserves the ports for a process that has not started.
+  public static Agent withReservedPorts(ServerProcess process) {
+    List<Integer> ports = ProductSandbox.reservePorts(5);
+    return new Agent(process, ports.get(0), ports.get(1), ports.get(2), ports.get(3), ports.get(4));
   }
 
   /// Returns this unstarted Verdigris node with a memory limit as its setting.
   ///
   /// @param directory contains the node's configuration
-  Agent withMemoryLimit(ProductSandbox sandbox, Path directory, long mebibytes) {
+  public Agent withMemoryLimit(ProductSandbox sandbox, Path directory, long mebibytes) {
     return startedBy(sandbox, directory, List.of("env", "VERDIGRIS_MEMORY_LIMIT_MIB=" + mebibytes));
   }
 
   /// Returns this unstarted Verdigris node with a wrapper command, which must execute its arguments.
-  Agent startedBy(ProductSandbox sandbox, Path directory, List<String> wrapper) {
+  public Agent startedBy(ProductSandbox sandbox, Path directory, List<String> wrapper) {
     var command = new ArrayList<>(wrapper);
     command.addAll(
-        Cluster.verdigris(
-            List.of("agent", "--config", directory.resolve("config.toml").toString())));
+        Programs.verdigris("agent", "--config", directory.resolve("config.toml").toString()));
     return new Agent(
         sandbox.server(directory.getFileName() + "-wrapped.log", "TERM", command),
         http,
         dns,
         own,
-        metrics);
+        metrics,
+        gossip);
   }
 
-  String get(String path) throws IOException {
+  public String get(String path) throws IOException {
     try (var connection = new HttpConnection(http)) {
       return connection.call("GET", path, "");
     }
   }
 
-  void put(String path, String body) throws IOException {
+  public void put(String path, String body) throws IOException {
     try (var connection = new HttpConnection(http)) {
       connection.call("PUT", path, body);
     }
   }
 
-  void register(String definition) throws IOException {
+  public void register(String definition) throws IOException {
     put("/v1/agent/service/register", definition);
-  }
-
-  /// Waits until this agent lists all instances of a service as passing.
-  void awaitListed(Service service) throws InterruptedException {
-    await("list " + service, () -> service.isListedIn(get(service.healthPath())));
   }
 
   /// @param goal what the agent should do, phrased to follow "did not"
   /// @throws IllegalStateException if the agent exits or the wait times out
-  void await(String goal, Condition condition) throws InterruptedException {
+  public void await(String goal, Condition condition) throws InterruptedException {
     boolean isMet =
         Polling.until(
             () -> {
@@ -90,7 +88,7 @@ record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
   }
 
   /// Returns a metric of a Verdigris node.
-  double metric(String name) throws IOException {
+  public double metric(String name) throws IOException {
     try (var connection = new HttpConnection(metrics)) {
       return connection
           .call("GET", "/metrics", "")
@@ -102,19 +100,19 @@ record Agent(ServerProcess process, int http, int dns, int own, int metrics) {
     }
   }
 
-  double cpuSeconds() {
+  public double cpuSeconds() {
     return ResourceUsage.cpuSeconds(List.of(process));
   }
 
-  double memoryMebibytes() {
+  public double memoryMebibytes() {
     return ResourceUsage.memoryBytes(List.of(process)) / (1024.0 * 1024);
   }
 
-  double peakMebibytes() throws IOException {
+  public double peakMebibytes() throws IOException {
     return ResourceUsage.peakMemoryBytes(process) / (1024.0 * 1024);
   }
 
-  double fileMebibytes() throws IOException {
+  public double fileMebibytes() throws IOException {
     return ResourceUsage.fileMemoryBytes(process) / (1024.0 * 1024);
   }
 }

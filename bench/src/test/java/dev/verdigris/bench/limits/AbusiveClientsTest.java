@@ -1,8 +1,13 @@
+package dev.verdigris.bench.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.bench.harness.Programs;
+import dev.verdigris.cli.nodes.Polling;
+import dev.verdigris.net.ReservedPort;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -20,7 +25,6 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,16 +33,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Starts two nodes on loopback that are sized for 512 MiB, and runs abusive clients against one.
 /// Each must get a clear error, while another user and replication continue and the node's peak
-/// resident memory stays below the cap. Exits with 1 otherwise. Needs Linux.
-///
-/// The arguments are the command that starts Verdigris. `VERDIGRIS_MEMORY_LIMIT_MIB` sets another
-/// cap. For the kernel to enforce the cap too, start the command with `systemd-run --user --scope
-/// -p MemoryMax=512M`.
-public final class AbusiveClients {
+/// resident memory stays below the cap. `VERDIGRIS_MEMORY_LIMIT_MIB` sets another cap.
+@Tag("long")
+@Tag("extended")
+@Isolated("the limits include time limits")
+@EnabledOnOs(OS.LINUX)
+class AbusiveClientsTest {
   private static final int CAP_MIB =
       Integer.parseInt(System.getenv().getOrDefault("VERDIGRIS_MEMORY_LIMIT_MIB", "512"));
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -51,41 +61,26 @@ public final class AbusiveClients {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  private final Node target;
-  private final Node peer;
+  private Node target;
+  private Node peer;
   private int lastRow;
-  private boolean hasFailed;
+  private final List<String> failures = new ArrayList<>();
 
-  private AbusiveClients(Node target, Node peer) {
-    this.target = target;
-    this.peer = peer;
-  }
-
-  public static void main(String[] command) throws Exception {
-    if (command.length == 0) {
-      System.err.println("usage: java AbusiveClients.java COMMAND... (for example ./verdigris)");
-      System.exit(2);
-    }
-    Path directory = Files.createTempDirectory("verdigris-limits");
-    boolean hasFailed;
-    try (var target = new Node(List.of(command), directory.resolve("a"), 0);
-        var peer = new Node(List.of(command), directory.resolve("b"), target.gossipPort)) {
+  @Test
+  void abusiveClientsGetErrorsWhileOthersAreServed(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+    try (var first = new Node(Programs.verdigris(), directory.resolve("a"), 0);
+        var second = new Node(Programs.verdigris(), directory.resolve("b"), first.gossipPort)) {
+      target = first;
+      peer = second;
       target.awaitReady();
       peer.awaitReady();
-      var run = new AbusiveClients(target, peer);
-      run.all();
-      hasFailed = run.hasFailed;
+      checkAll();
     }
-    if (hasFailed) {
-      System.out.println("The logs are in " + directory);
-      System.exit(1);
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-    }
+    assertThat(failures).as("failures; the logs are in %s", directory).isEmpty();
   }
 
-  private void all() throws IOException {
+  private void checkAll() throws IOException {
     check("endless write", "time limit of 5 s", this::endlessWrite);
     check("eight endless reads", "time limit of 10 s", this::endlessReads);
     check("canceled read", "canceled by an administrator", this::canceledRead);
@@ -134,10 +129,9 @@ public final class AbusiveClients {
     }
     long peakMib = target.peakMib();
     isGood &= peakMib > 0 && peakMib < CAP_MIB;
-    hasFailed |= !isGood;
-    System.out.printf(
-        "%s %-25s peak %3d MiB  %.170s%n",
-        isGood ? "PASS" : "FAIL", name, peakMib, outcome.strip().replace('\n', ' '));
+    if (!isGood) {
+      failures.add(name + ", peak " + peakMib + " MiB: " + outcome);
+    }
   }
 
   /// Requires that another user can write and read on both nodes, and that the rows replicate.
@@ -176,7 +170,10 @@ public final class AbusiveClients {
       throw new IllegalStateException("another user's query waited for the endless ones");
     }
     requireService();
-    return reads.stream().map(AbusiveClients::error).distinct().collect(Collectors.joining("; "));
+    return reads.stream()
+        .map(AbusiveClientsTest::error)
+        .distinct()
+        .collect(Collectors.joining("; "));
   }
 
   private String canceledRead() throws Exception {
@@ -243,12 +240,16 @@ public final class AbusiveClients {
   }
 
   private static void await(String subject, Callable<Boolean> condition) throws Exception {
-    long start = System.nanoTime();
-    while (!condition.call()) {
-      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-        throw new IllegalStateException("timed out waiting for " + subject);
-      }
-      Thread.sleep(100);
+    if (!Polling.until(() -> isMet(condition), Duration.ofMillis(100), TIMEOUT)) {
+      throw new IllegalStateException("timed out waiting for " + subject);
+    }
+  }
+
+  private static boolean isMet(Callable<Boolean> condition) {
+    try {
+      return condition.call();
+    } catch (Exception failure) {
+      throw new IllegalStateException(failure);
     }
   }
 
@@ -263,11 +264,8 @@ public final class AbusiveClients {
     Node(List<String> command, Path directory, int peerPort) throws Exception {
       this.command = command;
       this.directory = Files.createDirectories(directory);
-      try (var tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-          var udp = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-        apiPort = tcp.getLocalPort();
-        gossipPort = udp.getLocalPort();
-      }
+      apiPort = ReservedPort.reserve().number();
+      gossipPort = ReservedPort.reserve().number();
       Files.writeString(directory.resolve("t.rhai"), "empty");
       Files.writeString(
           directory.resolve("schema.sql"),

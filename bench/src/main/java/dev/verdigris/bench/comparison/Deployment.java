@@ -10,7 +10,7 @@ import java.util.function.IntConsumer;
 ///
 /// A row is identified by a group, which is new for each run, and a number within it. All rows have
 /// the same [#VALUE].
-public interface Cluster extends AutoCloseable {
+public interface Deployment extends AutoCloseable {
   int NODES = 3;
 
   /// A subscription to new rows, active until closed.

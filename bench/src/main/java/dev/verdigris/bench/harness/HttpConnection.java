@@ -1,4 +1,4 @@
-package dev.verdigris.bench.discovery;
+package dev.verdigris.bench.harness;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /// @param body ASCII text
-  static byte[] request(String method, String path, String body) {
+  public static byte[] request(String method, String path, String body) {
     return "%s %s HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: %d\r\n\r\n%s"
         .formatted(method, path, body.length(), body)
         .getBytes(StandardCharsets.US_ASCII);
@@ -46,14 +46,14 @@ public final class HttpConnection implements AutoCloseable {
     return text();
   }
 
-  void send(byte[] request) throws IOException {
+  public void send(byte[] request) throws IOException {
     socket.getOutputStream().write(request);
   }
 
   /// Reads the next response.
   ///
   /// @throws IOException if its status is not 200
-  void receive() throws IOException {
+  public void receive() throws IOException {
     int status = Integer.parseInt(readLine(), 9, 12, 10);
     int length = -1;
     for (String header = readLine(); !header.isEmpty(); header = readLine()) {
@@ -79,24 +79,24 @@ public final class HttpConnection implements AutoCloseable {
     }
   }
 
-  boolean hasResponse() throws IOException {
+  public boolean hasResponse() throws IOException {
     return position < limit || in.available() > 0;
   }
 
   /// Returns the body of the last response.
-  String text() {
+  public String text() {
     return new String(body, 0, bodyLength, StandardCharsets.UTF_8);
   }
 
   /// Returns the checksum of the body of the last response.
-  long checksum() {
+  public long checksum() {
     var checksum = new CRC32C();
     checksum.update(body, 0, bodyLength);
     return checksum.getValue();
   }
 
   /// Returns the last `X-Consul-Index`.
-  String index() {
+  public String index() {
     return index;
   }
 
