@@ -20,6 +20,7 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.time.Moment;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,8 @@ final class DiscoveryAgent implements Environment, CatalogStore {
 
   /// No sync ends before this moment, although writes reach the page cache.
   long syncStalledUntilNanos;
+
+  boolean isSyncFailing;
 
   private final DiscoveryCluster cluster;
   private final DiscoveryHost host;
@@ -313,7 +316,10 @@ final class DiscoveryAgent implements Environment, CatalogStore {
   }
 
   @Override
-  public void syncRegistrations() {
+  public void syncRegistrations() throws IOException {
+    if (isSyncFailing) {
+      throw new IOException("Input/output error");
+    }
     host.syncedRegistrationFile = registrations.serialize();
   }
 

@@ -265,6 +265,25 @@ class DiscoveryScenarioTest {
     assertAnswersWithin(0, only, false);
   }
 
+  @Test
+  void registrationFailsWhileFsyncFailsAndItsRetryIsDurable() {
+    DiscoveryAgent agent = Objects.requireNonNull(owner.agent);
+    agent.isSyncFailing = true;
+    DiscoveryInstance added = add(owner, web.service, "added", 82);
+    clients.register(added, null, this::restartWithSyncedFile);
+    observe(5);
+    assertThat(added.isPending).as("no attempt is acknowledged").isTrue();
+    var repeated = agent.registry.register(new Definitions(added.definitions(), List.of()), true);
+    observe(1);
+    assertThat(repeated.exceptionNow()).hasMessageContaining("fsync failed: Input/output error");
+
+    agent.isSyncFailing = false;
+    observe(20);
+
+    assertThat(added.isRegistered).isTrue();
+    assertAnswersWithin(0, added, true);
+  }
+
   private void restartWithSyncedFile() {
     cluster.powerOff(owner);
     owner.registrationFile = owner.syncedRegistrationFile;

@@ -3,14 +3,18 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sim.FleetConfig.Load;
+import dev.verdigris.sim.stats.MembershipStats.Report;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class ScenarioTest {
-  private static final int SEEDS_MAX = 30;
+  private static final int SEEDS = 4;
 
   private static FleetConfig small(Scenario scenario, int nodes, Load load) {
     FleetConfig defaults = scenario.config();
@@ -21,20 +25,26 @@ class ScenarioTest {
   @Test
   void plainSwimDeclaresFarMoreLiveNodesDown() {
     FleetConfig config =
-        small(Scenario.FALSE_ALARMS, 60, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)));
+        small(Scenario.FALSE_ALARMS, 60, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)))
+            .with(FleetConfig.FaultConfig.loss(0.05).withStarved(0.3));
     FleetConfig baseline = Objects.requireNonNull(Scenario.FALSE_ALARMS.baselineFor(config));
-    // With two seeds of three, plain SWIM declares only slow nodes down.
-    int seed = 0;
-    FleetReport plain;
-    do {
-      plain = Fleet.run(baseline, ++seed);
-    } while (plain.members().falseDownsOfHealthy() == 0 && seed < SEEDS_MAX);
+    List<Report> plain = runSeeds(baseline);
+    List<Report> lifeguard = runSeeds(config);
 
-    FleetReport lifeguard = Fleet.run(config, seed);
+    assertThat(sum(plain, Report::falseDowns))
+        .isGreaterThan(2 * sum(lifeguard, Report::falseDowns));
+    assertThat(sum(plain, Report::falseDownsOfHealthy)).isPositive();
+    assertThat(sum(lifeguard, Report::falseDownsOfHealthy)).isZero();
+  }
 
-    assertThat(plain.members().falseDowns()).isGreaterThan(2 * lifeguard.members().falseDowns());
-    assertThat(plain.members().falseDownsOfHealthy()).isPositive();
-    assertThat(lifeguard.members().falseDownsOfHealthy()).isZero();
+  private static List<Report> runSeeds(FleetConfig config) {
+    return LongStream.rangeClosed(1, SEEDS)
+        .mapToObj(seed -> Fleet.run(config, seed).members())
+        .toList();
+  }
+
+  private static long sum(List<Report> reports, ToLongFunction<Report> count) {
+    return reports.stream().mapToLong(count).sum();
   }
 
   @Test

@@ -16,15 +16,20 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @EnabledOnOs(OS.LINUX)
 @Timeout(60)
+@Isolated("one test occupies all carriers of virtual threads")
 class ServiceManagerTest {
   @Test
   void sendsKeepAliveOnlyAfterCheckCompletes(@TempDir Path directory) throws Throwable {
@@ -48,6 +53,40 @@ class ServiceManagerTest {
       assertThat(systemd.receive())
           .as("no keep-alive is sent while the check is blocked")
           .isEqualTo("STOPPING=1\nSTATUS=closing");
+    }
+  }
+
+  @Test
+  void sendsKeepAliveWhileNoVirtualThreadCanRun(@TempDir Path directory) throws Throwable {
+    Path socket = directory.resolve("notify");
+    var isLoaded = new AtomicBoolean(true);
+    try (var systemd = new Systemd(socket)) {
+      occupyCarriers(isLoaded);
+      var manager =
+          ServiceManager.fromEnvironment(
+              Map.of("NOTIFY_SOCKET", socket.toString(), "WATCHDOG_USEC", "4000"));
+      var statuses = new SynchronousQueue<String>();
+      manager.notifyReady(statuses::take);
+      assertThat(systemd.receive()).isEqualTo("READY=1");
+
+      assertThat(statuses.offer("busy", 30, TimeUnit.SECONDS)).as("the check runs").isTrue();
+      assertThat(systemd.receive()).isEqualTo("WATCHDOG=1\nSTATUS=busy");
+    } finally {
+      isLoaded.set(false);
+    }
+  }
+
+  private static void occupyCarriers(AtomicBoolean isLoaded) throws InterruptedException {
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+      var started = new CountDownLatch(1);
+      Thread.startVirtualThread(
+          () -> {
+            started.countDown();
+            while (isLoaded.get()) {
+              Thread.onSpinWait();
+            }
+          });
+      var _ = started.await(5, TimeUnit.SECONDS); // times out if no carrier is left
     }
   }
 

@@ -10,10 +10,13 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.loop.Inbox;
 import dev.verdigris.node.loop.InboxReader;
+import dev.verdigris.node.transport.Certificates;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Tests the log output when nodes reject each other's certificates.
 @Isolated // a concurrent test could reconfigure logging and remove the appender
 class CertificateRejectionLogTest {
-  private final Logger logger = (Logger) LoggerFactory.getLogger("dev.verdigris.net");
+  private final Logger logger = (Logger) LoggerFactory.getLogger("dev.verdigris");
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
@@ -97,6 +100,23 @@ class CertificateRejectionLogTest {
         trusted,
         "certificate-refused direction=inbound",
         "aborted the handshake: it rejected this node's certificate");
+  }
+
+  @Test
+  void nodeLogsItsOwnWrongCertificateShortlyAfterTheStart() throws Exception {
+    TlsIdentity wrong = identity(authority, "127.0.0.2");
+    long startNanos = System.nanoTime();
+    try (var scheduler = new Scheduler();
+        var _ =
+            new Certificates(scheduler, null, wrong, InetAddress.ofLiteral("127.0.0.1"), _ -> {})) {
+      String expected = "will reject gossip.tls.cert_file: peers connect to 127.0.0.1";
+      await()
+          .atMost(InboxReader.TIMEOUT)
+          .untilAsserted(() -> assertThat(lines).anyMatch(line -> line.contains(expected)));
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .as("the check does not compete with the start")
+          .isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+    }
   }
 
   @Test
