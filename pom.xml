@@ -685,8 +685,42 @@
       </build>
     </profile>
     <profile>
-      <!-- `mvn verify -Plong-tests`: only the tests that `mvn verify` omits. -->
+      <!-- `mvn verify -Plong-tests`: the tests that `mvn verify` omits, with fewer seeds and steps than
+           their defaults, and without the expensive variants that also have the tag `extended`. -->
       <id>long-tests</id>
+      <properties>
+        <groups>long</groups>
+        <excludedGroups>extended</excludedGroups>
+        <dist.cache.skip>false</dist.cache.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <verdigris.core.model-steps>4</verdigris.core.model-steps>
+                  <verdigris.live.seeds>6</verdigris.live.seeds>
+                  <verdigris.order.seeds>1</verdigris.order.seeds>
+                  <verdigris.sim.ageing-steps>2</verdigris.sim.ageing-steps>
+                  <verdigris.sim.concurrent-seeds>10</verdigris.sim.concurrent-seeds>
+                  <verdigris.sim.reaper-seeds>5</verdigris.sim.reaper-seeds>
+                  <verdigris.sim.schema-seeds>1</verdigris.sim.schema-seeds>
+                  <verdigris.sim.sequential-seeds>12</verdigris.sim.sequential-seeds>
+                  <verdigris.sim.table-seeds>20</verdigris.sim.table-seeds>
+                  <verdigris.store.seeds>5</verdigris.store.seeds>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn verify -Pextended-tests`: all tests that `mvn verify` omits, in full. -->
+      <id>extended-tests</id>
       <properties>
         <groups>long</groups>
         <excludedGroups/>

@@ -29,6 +29,7 @@ class AbsenceSimulationTest {
       };
 
   private static final int SEEDS = 12;
+  private static final int SEEDS_TO_CROSS_THRESHOLDS = 5;
   private static final List<AbsenceRun.Result> RESULTS = new ArrayList<>();
 
   static LongStream seeds() {
@@ -51,7 +52,7 @@ class AbsenceSimulationTest {
     }
     Threshold.assertCrossed(
         results.stream().map(AbsenceRun.Result::crossed).toList(),
-        SEEDS,
+        SEEDS_TO_CROSS_THRESHOLDS,
         Threshold::needsCollection);
     long removed = results.stream().mapToLong(AbsenceRun.Result::removed).sum();
     long untouched = results.stream().mapToLong(each -> each.revivals().untouched()).sum();
@@ -66,6 +67,7 @@ class AbsenceSimulationTest {
   }
 
   @Test
+  @Tag("extended")
   void oracleRejectsCollectionByAgeAlone() {
     assertThatThrownBy(
             () ->

@@ -84,6 +84,7 @@ class FleetTest {
   /// (p99), 26.2 duplicates and 16.2 % long-haul sends.
   @Test
   @Tag("long")
+  @Tag("extended")
   void gossipModelMatchesPublishedResults() {
     FleetReport report =
         Fleet.run(
@@ -102,6 +103,7 @@ class FleetTest {
   /// median of 122 ms to reach all nodes, and 3.7 to 5.1 duplicates.
   @Test
   @Tag("long")
+  @Tag("extended")
   void plumtreeModelMatchesPublishedResults() {
     FleetReport report =
         Fleet.run(

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Verifies that the runs of [DdlSimulationTest] fail when any replication rule is broken.
 @Tag("long")
+@Tag("extended")
 class ReplicationRulesTest {
   private static final int SEEDS_MAX = 200;
 

@@ -69,6 +69,7 @@ class PeersBenchTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void runsVerdigrisAndSkipsMissingProductWithAdvice() throws Exception {
     var only = List.of("one", "join", "transactions", "reads", "events-50", "watchers");
     var progress = new ArrayList<String>();
@@ -87,6 +88,7 @@ class PeersBenchTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void reportsProductFailureAndKeepsOtherResults() throws Exception {
     var settings = new PeersSettings(List.of("join"), 0.001, 1, programs);
     String table =

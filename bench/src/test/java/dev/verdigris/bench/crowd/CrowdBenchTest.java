@@ -31,6 +31,7 @@ class CrowdBenchTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void agentMeetsTheCrowdAndReceivesItsWrites(@TempDir Path logs) {
     RunResult run =
         new CrowdBench(SETTINGS, logs, _ -> {}).run(Programs.verdigris(), null).runs().getFirst();

@@ -77,6 +77,7 @@ class SimCommandTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void crashScenarioIsComparedWithARunWithoutCrashes() {
     String options = "--scenario crash --nodes 10 --duration 15";
     Map<Object, Object> report = report(options);

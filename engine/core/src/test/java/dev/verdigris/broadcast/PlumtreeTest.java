@@ -523,6 +523,7 @@ class PlumtreeTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void nodesOfALargeClusterExchangeMessagesWithFewPeersWhileAllWrite() {
     var oneRegion = new BroadcastCluster.Topology(new int[600], new double[][] {{1}}, false);
     for (var topology : List.of(GeoTopology.create(600), oneRegion)) {

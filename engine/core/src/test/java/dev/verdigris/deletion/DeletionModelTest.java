@@ -17,6 +17,7 @@ class DeletionModelTest {
 
   /// A peer can have received the insert as a cleared version, and not yet the update that cleared it.
   @Test
+  @Tag("extended")
   void comparisonByTheCreatingVersionLosesAWrite() {
     assertThat(new DeletionModel(Design.BY_CREATING_VERSION).findViolation(STEPS).orElseThrow())
         .startsWith("a write is lost");

@@ -51,6 +51,7 @@ class CorrosionImportVectorsTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("extended")
   void importPreservesRowsAndClocks() throws IOException {
     Set<String> listed =
         DEVIATIONS.values().stream()

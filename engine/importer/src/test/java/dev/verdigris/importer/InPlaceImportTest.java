@@ -193,8 +193,20 @@ class InPlaceImportTest {
 
   @Tag("long")
   @ParameterizedTest
-  @CsvSource({"rows, false", "rows, true", "versions, false", "check, true"})
-  void killedImportContinuesAndHasTheSameResult(String stage, boolean isLegacy) throws IOException {
+  @Tag("extended")
+  @CsvSource({"rows, true", "versions, false", "check, true"})
+  void killedImportContinuesInOtherStagesAndFormats(String stage, boolean isLegacy)
+      throws IOException {
+    assertKilledImportContinues(stage, isLegacy);
+  }
+
+  @Tag("long")
+  @Test
+  void killedImportContinuesAndHasTheSameResult() throws IOException {
+    assertKilledImportContinues("rows", false);
+  }
+
+  private void assertKilledImportContinues(String stage, boolean isLegacy) throws IOException {
     try (CorrosionFile file = create(database(), ONE, MANY_ROWS, "printf('%01000d', value)")) {
       file.exec(isLegacy ? LEGACY : "SELECT 1");
     }

@@ -340,6 +340,7 @@ class TransportTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void case20AcceptsBodyOf64Mebibytes() {
     String row = "(x'" + "00".repeat(1 << 20) + "')"; // Each row is 2 MiB of text.
     var sql = new StringBuilder("[\"INSERT INTO big VALUES").append(row);

@@ -40,6 +40,7 @@ class DroppedTablesLimitTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void unknownTablesCountTowardsTheLimitOnlyUntilTheirDropArrives() {
     try (Replica replica =
         Replica.open(ReplicaConfig.memory(new ActorId(1, 1)), new HybridClock(() -> 1))) {
