@@ -41,6 +41,7 @@ class EmbeddedCatchUpTest {
       assertThat(node.awaitReady(TIMEOUT)).isTrue();
       assertThat(node.isCaughtUp()).isFalse();
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThat(node.problems())

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class ScenarioTest {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = 6;
 
   private static FleetConfig small(Scenario scenario, int nodes, Load load) {
     FleetConfig defaults = scenario.config();
@@ -22,11 +22,12 @@ class ScenarioTest {
         nodes, defaults.map(), defaults.protocol(), defaults.node(), load, defaults.faultConfig());
   }
 
+  /// With half of the nodes starved, plain SWIM declares a healthy one down in most runs.
   @Test
   void plainSwimDeclaresFarMoreLiveNodesDown() {
     FleetConfig config =
-        small(Scenario.FALSE_ALARMS, 60, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)))
-            .with(FleetConfig.FaultConfig.loss(0.05).withStarved(0.3));
+        small(Scenario.FALSE_ALARMS, 24, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)))
+            .with(FleetConfig.FaultConfig.loss(0.05).withStarved(0.5));
     FleetConfig baseline = Objects.requireNonNull(Scenario.FALSE_ALARMS.baselineFor(config));
     List<Report> plain = runSeeds(baseline);
     List<Report> lifeguard = runSeeds(config);

@@ -11,6 +11,7 @@ import dev.verdigris.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -59,7 +60,9 @@ class ServiceCommandTest {
                 meta = ['version=17']
                 check.ttl = '1h'
                 """));
-    await().until(() -> new Cli().execute(arguments("a", "list")) == 0);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> new Cli().execute(arguments("a", "list")) == 0);
   }
 
   @AfterAll

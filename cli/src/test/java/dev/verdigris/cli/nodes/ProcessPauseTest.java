@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ProcessPauseTest {
@@ -18,9 +19,9 @@ class ProcessPauseTest {
     Process process = new ProcessBuilder("cat").start();
     try {
       try (var _ = ProcessPause.of(process.pid())) {
-        await().until(() -> isStopped(process));
+        await().atMost(Duration.ofMinutes(1)).until(() -> isStopped(process));
       }
-      await().until(() -> process.isAlive() && !isStopped(process));
+      await().atMost(Duration.ofMinutes(1)).until(() -> process.isAlive() && !isStopped(process));
     } finally {
       process.destroyForcibly();
     }

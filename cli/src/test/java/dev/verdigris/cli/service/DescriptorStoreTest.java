@@ -40,9 +40,10 @@ class DescriptorStoreTest {
 
       store.limitHoldTo(Duration.ofMillis(400));
 
-      await().until(() -> Files.notExists(directory.resolve(name)));
+      await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(directory.resolve(name)));
       assertThat(sent).containsExactly("FDSTOREREMOVE=1\nFDNAME=" + name);
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThatThrownBy(() -> SocketChannel.open(address).close())

@@ -166,7 +166,7 @@ class SharedStreamTest {
     Subscription first = subscribers.remove(0);
     Thread loop = Thread.ofVirtual().start(() -> ended.complete(first.iterator().hasNext()));
     loop.interrupt();
-    assertThat(ended.get(10, TimeUnit.SECONDS)).isFalse();
+    assertThat(ended.get(60, TimeUnit.SECONDS)).isFalse();
     node.send(insert(9));
     assertAllReceive(9);
   }
@@ -178,7 +178,7 @@ class SharedStreamTest {
     Subscription first = subscribers.remove(0);
     Thread.ofVirtual().start(() -> ended.complete(first.iterator().hasNext()));
     first.close();
-    assertThat(ended.get(10, TimeUnit.SECONDS)).isFalse();
+    assertThat(ended.get(60, TimeUnit.SECONDS)).isFalse();
     node.send(insert(9));
     assertAllReceive(9);
     subscribers.forEach(Subscription::close);

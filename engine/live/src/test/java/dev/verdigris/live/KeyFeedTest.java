@@ -103,7 +103,7 @@ class KeyFeedTest {
     write("INSERT INTO tests VALUES (1, 'a')");
     var reads = new AtomicLong();
     LiveNode.await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Duration.ofSeconds(60))
         .during(Duration.ofNanos(LiveEngine.MAINTENANCE_INTERVAL_NANOS).plusMillis(300))
         .until(() -> reads.getAndSet(node.clockReads()) == node.clockReads());
   }

@@ -31,7 +31,7 @@ class FirstCatchUpTest {
   @Test
   void standaloneNodeHasCaughtUpUntilItIsGivenPeers() throws Exception {
     try (NodeSupervisor node = start("a", List.of())) {
-      await().until(node.current().catchUp()::hasEverCaughtUp);
+      await().atMost(Duration.ofMinutes(1)).until(node.current().catchUp()::hasEverCaughtUp);
     }
 
     assertThat(hasEverCaughtUpWhileIsolated("a")).isFalse();

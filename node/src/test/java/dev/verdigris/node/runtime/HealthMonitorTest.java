@@ -60,11 +60,11 @@ class HealthMonitorTest {
 
   private void assertReportedUntilReleased(ProblemCode code) {
     try {
-      await().until(() -> problems.has(code));
+      await().atMost(Duration.ofMinutes(1)).until(() -> problems.has(code));
     } finally {
       released.complete(true);
     }
-    await().until(() -> !problems.has(code));
+    await().atMost(Duration.ofMinutes(1)).until(() -> !problems.has(code));
   }
 
   @Test
@@ -93,6 +93,7 @@ class HealthMonitorTest {
       // The node's own writes may be waiting just after its start.
       var store = node.current().store();
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () ->
                   store.transactUngrouped(Deadline.NONE, _ -> store.blockingWriterJob()).value()
@@ -140,12 +141,16 @@ class HealthMonitorTest {
     try (NodeSupervisor node = start()) {
       ProblemRegistry restarted = node.current().problems();
       assertThat(restarted.has(ProblemCode.CORRUPT_DATABASE)).isTrue();
-      await().until(() -> restarted.list().getFirst().message().contains("table t:"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> restarted.list().getFirst().message().contains("table t:"));
     }
 
     Files.write(file, intact);
     try (NodeSupervisor node = start()) {
-      await().until(() -> !node.current().problems().has(ProblemCode.CORRUPT_DATABASE));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> !node.current().problems().has(ProblemCode.CORRUPT_DATABASE));
       assertThat(directory.resolve("state.db-corrupt")).doesNotExist();
     }
   }

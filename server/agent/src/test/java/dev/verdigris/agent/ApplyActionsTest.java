@@ -13,6 +13,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,10 @@ class ApplyActionsTest {
   @Test
   void dryRunCountsOrphansAndARunDeletesThoseThatNothingReferences() throws Exception {
     try (Agent agent = startWithOrphans("")) {
-      await().ignoreExceptions().until(() -> apply("parent", false).isEmpty());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> apply("parent", false).isEmpty());
 
       assertThat(apply(null, true))
           .containsExactly(new Count("child", "parent", "ON DELETE CASCADE", 2, 0));

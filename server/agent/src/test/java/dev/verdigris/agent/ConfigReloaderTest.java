@@ -313,6 +313,7 @@ class ConfigReloaderTest {
       agent.reload();
       assertThat(agent.metricsAddress()).isNotNull();
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThat(backups)

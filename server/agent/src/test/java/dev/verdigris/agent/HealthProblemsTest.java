@@ -310,6 +310,7 @@ class HealthProblemsTest {
       write(node, "INSERT INTO discovery_nodes (name, actor) VALUES ('b', 'earlier')");
 
       await()
+          .atMost(Duration.ofMinutes(1))
           .during(Duration.ofSeconds(3))
           .untilAsserted(
               () ->

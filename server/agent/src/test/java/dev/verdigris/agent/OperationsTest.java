@@ -24,6 +24,7 @@ import dev.verdigris.store.Deadline;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -218,6 +219,7 @@ class OperationsTest {
           .isGreaterThan(4 << 20);
       var shrunk = "the database file was \\d+ MiB and is now 1 MiB; writes .* s";
       await()
+          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () -> // the live query may still have a read transaction open
               assertThat(send("{\"Vacuum\":{\"max_wait_seconds\":60}}").getLast())

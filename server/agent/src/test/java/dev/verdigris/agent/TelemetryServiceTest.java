@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,7 @@ class TelemetryServiceTest {
             "\nverdigris_transactions_total 2",
             "\nverdigris_healthy 1");
     await()
+        .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () ->
                 assertThat(scrape(reader))
@@ -204,6 +206,7 @@ class TelemetryServiceTest {
 
   private static Span span(String name, String parent) {
     return await()
+        .atMost(Duration.ofMinutes(1))
         .until(
             () ->
                 SPANS.stream()

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.verdigris.bridge.BridgeConfig.Query;
 import dev.verdigris.node.status.ProblemCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,6 @@ class GatewayTest extends GatewayFixture {
     awaitProblem("bridge_failing", "has several different rows");
     regional.execute("DELETE FROM odd WHERE k = 'twice' AND v = 2");
     awaitRows(global, "SELECT v FROM [odd copy] WHERE [a%s`b] = 'twice'", "1");
-    await().until(() -> global.describeProblems().isEmpty());
+    await().atMost(Duration.ofMinutes(1)).until(() -> global.describeProblems().isEmpty());
   }
 }

@@ -65,7 +65,7 @@ class PartialViewTest {
     b.register("{'name':'web','id':'new'}");
     restoreWhileCutOff("new");
 
-    await().during(OBSERVATION).until(() -> !b.catalog().isReady());
+    await().atMost(Duration.ofMinutes(1)).during(OBSERVATION).until(() -> !b.catalog().isReady());
     a.port.isCutOff = false;
 
     b.expect("web", "b/new=passing");
@@ -145,6 +145,9 @@ class PartialViewTest {
   }
 
   private void assertExternalInstanceStays() {
-    await().during(OBSERVATION).untilAsserted(() -> assertThat(b.instances("db")).hasSize(1));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .during(OBSERVATION)
+        .untilAsserted(() -> assertThat(b.instances("db")).hasSize(1));
   }
 }

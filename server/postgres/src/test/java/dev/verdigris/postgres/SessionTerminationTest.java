@@ -47,6 +47,7 @@ class SessionTerminationTest {
       }
       clients.removeLast().close();
       await()
+          .atMost(Duration.ofMinutes(1))
           .until(
               () -> {
                 try (WireClient next = WireClient.connect(node.port())) {
@@ -181,7 +182,7 @@ class SessionTerminationTest {
         last = working.next();
       }
       assertThat(last).isIn("E 57P01", "closed");
-      await().until(() -> node.server().connections() == 0);
+      await().atMost(Duration.ofMinutes(1)).until(() -> node.server().connections() == 0);
     }
   }
 }

@@ -1,9 +1,12 @@
 package dev.verdigris.script;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,10 +69,13 @@ class ScriptFailureTest {
   }
 
   @Test
-  @Timeout(20)
   void columnOnVeryLongLineIsCountedInLinearTime() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long startNanos = threads.getCurrentThreadCpuTime();
     assertThatThrownBy(() -> Script.parse("😀<% " + ";".repeat(500_000) + "? %>"))
         .hasMessage("1:500005: unexpected character '?'");
+    assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - startNanos))
+        .isLessThan(Duration.ofSeconds(20));
   }
 
   @Test

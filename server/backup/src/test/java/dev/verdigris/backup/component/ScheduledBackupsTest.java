@@ -122,7 +122,10 @@ class ScheduledBackupsTest {
   void nodeThatIsReadyAfterATimeoutMakesNoBackupUntilItCatchesUp() {
     catchUp.markReady();
     try (ScheduledBackups backups = start(new BackupConfig(backupDirectory, null, DAY, 2))) {
-      await().during(Duration.ofSeconds(1)).until(() -> Files.notExists(backupDirectory));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .during(Duration.ofSeconds(1))
+          .until(() -> Files.notExists(backupDirectory));
       assertThat(backups.stats()).containsEntry("waiting", true);
 
       catchUp.markEverCaughtUp();

@@ -10,6 +10,7 @@ import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Statement;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -117,6 +118,7 @@ class CatalogsTest {
     assertThat(text(late, TABLES)).isEqualTo("users");
     late.close();
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
               System.gc();

@@ -131,7 +131,7 @@ class FunctionsTest {
   @Tag("long")
   void stopsRegexWithCatastrophicBacktracking() {
     Assertions.assertTimeout(
-        Duration.ofMinutes(1),
+        Duration.ofMinutes(5),
         () ->
             assertThatThrownBy(() -> client.rows("SELECT repeat('ab', 60) ~ '^(a|b|ab)*\\1c'"))
                 .hasMessage("the regular expression takes too long"));

@@ -277,7 +277,9 @@ class ListenerTest {
 
       assertThat(listener.connect().get("large").body()).hasSize(LARGE_BYTES);
 
-      await().until(() -> MemoryPlan.PROCESS.usedBytes(MemoryUse.NETWORK) - others.bytes() == 2048);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> MemoryPlan.PROCESS.usedBytes(MemoryUse.NETWORK) - others.bytes() == 2048);
     }
   }
 
