@@ -704,10 +704,7 @@
                   <verdigris.core.model-steps>4</verdigris.core.model-steps>
                   <verdigris.live.seeds>6</verdigris.live.seeds>
                   <verdigris.order.seeds>1</verdigris.order.seeds>
-                  <verdigris.sim.ageing-steps>2</verdigris.sim.ageing-steps>
                   <verdigris.sim.concurrent-seeds>10</verdigris.sim.concurrent-seeds>
-                  <verdigris.sim.reaper-seeds>5</verdigris.sim.reaper-seeds>
-                  <verdigris.sim.schema-seeds>1</verdigris.sim.schema-seeds>
                   <verdigris.sim.sequential-seeds>12</verdigris.sim.sequential-seeds>
                   <verdigris.sim.table-seeds>20</verdigris.sim.table-seeds>
                   <verdigris.store.seeds>5</verdigris.store.seeds>

@@ -29,7 +29,6 @@ class AbsenceSimulationTest {
       };
 
   private static final int SEEDS = 12;
-  private static final int SEEDS_TO_CROSS_THRESHOLDS = 5;
   private static final List<AbsenceRun.Result> RESULTS = new ArrayList<>();
 
   static LongStream seeds() {
@@ -52,7 +51,7 @@ class AbsenceSimulationTest {
     }
     Threshold.assertCrossed(
         results.stream().map(AbsenceRun.Result::crossed).toList(),
-        SEEDS_TO_CROSS_THRESHOLDS,
+        SEEDS,
         Threshold::needsCollection);
     long removed = results.stream().mapToLong(AbsenceRun.Result::removed).sum();
     long untouched = results.stream().mapToLong(each -> each.revivals().untouched()).sum();

@@ -9,8 +9,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The short version of `verdigris sim --scenario ageing`: one cycle of its faults, in fewer steps.
 @Tag("long")
 class AgeingSimulationTest {
-  private static final int STEPS_PER_DAY = Integer.getInteger("verdigris.sim.ageing-steps", 4);
-
   private static final AgeingReport.Meter NO_METER =
       new AgeingReport.Meter() {
         @Override
@@ -27,12 +25,12 @@ class AgeingSimulationTest {
   @ParameterizedTest
   @ValueSource(longs = 1)
   void fleetKeepsItsRowsAndCollectsTombstonesThroughAllFaults(long seed) {
-    AgeingReport report = AgeingFleet.run(104, STEPS_PER_DAY, seed, NO_METER);
+    AgeingReport report = AgeingFleet.run(104, 4, seed, NO_METER);
     assertThat(report.missedDeletions()).as("rows of the hosts that returned stale").isPositive();
     assertThat(report.late().tombstones()).isLessThan(report.early().tombstones() * 6 / 5);
     assertThat(report.early().tombstones())
         .as("at most 12 days of deletions")
-        .isLessThan(12L * STEPS_PER_DAY * 10 * 3);
+        .isLessThan(12 * 4 * 10 * 3);
     assertThat(report.late().databaseBytes() - report.early().databaseBytes())
         .as("a past host leaves its versions, its epochs and its entry in the GC horizon")
         .isLessThan(320L * (report.late().pastHosts() - report.early().pastHosts()));

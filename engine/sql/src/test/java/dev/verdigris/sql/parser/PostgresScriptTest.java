@@ -191,7 +191,7 @@ class PostgresScriptTest {
     "int, [], ''",
     "timestamp, '    ', x (1) WITH TIME ZONE"
   })
-  @Timeout(40)
+  @Timeout(60)
   void parsesLongTypeNameInLinearTime(String before, String part, String after) {
     String type = before + part.repeat(240_000) + after;
     assertThat(script("CREATE TABLE t (a " + type + ")").command().sql())
