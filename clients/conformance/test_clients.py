@@ -21,6 +21,7 @@ import yaml
 
 from cluster import WAIT_SECONDS, Cluster
 from driver import Driver, encode_statement
+from harness.workspaces import workspace
 from proxy import Proxy
 
 SUITE = Path(__file__).parent
@@ -46,8 +47,11 @@ COUNTER = itertools.count(1)
 
 
 @pytest.fixture(scope="session")
-def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    with closing(Cluster(tmp_path_factory.mktemp("nodes"), map(table, DRIVERS))) as nodes:
+def cluster() -> Iterator[Cluster]:
+    with (
+        workspace("conformance") as directory,
+        closing(Cluster(directory, map(table, DRIVERS))) as nodes,
+    ):
         nodes.start()
         yield nodes
 

@@ -1,34 +1,14 @@
-// Starts three nodes with service discovery on loopback, and fills them with sample data.
+// Controls the three nodes of serve_nodes.py, and fills them with sample data.
 
-import { execFileSync, spawn } from "node:child_process";
-import { createHash } from "node:crypto";
-import { createSocket } from "node:dgram";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { request as httpRequest } from "node:http";
-import { request as httpsRequest } from "node:https";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 
-export const TIMEOUT_MS = 90_000;
-export const TOKENS = { admin: "admin-".repeat(6), shop: "shop-".repeat(7) };
+/** @type {{ control: string, tokens: { admin: string, shop: string }, nodes: Record<"ams" | "fra" | "lon", NodeDescription> }} */
+const CLUSTER = JSON.parse(String(process.env.CLUSTER));
 
-const SCHEMA = `
-CREATE TABLE customers (id INTEGER NOT NULL PRIMARY KEY, name TEXT NOT NULL DEFAULT '', email TEXT UNIQUE);
-CREATE TABLE orders (
-  id INTEGER NOT NULL PRIMARY KEY,
-  customer TEXT NOT NULL DEFAULT '',
-  item TEXT NOT NULL DEFAULT '',
-  total REAL NOT NULL DEFAULT 0,
-  status TEXT NOT NULL DEFAULT 'open'
-);
-CREATE INDEX orders_by_status ON orders (status);
-CREATE TABLE notes (topic TEXT NOT NULL, code BLOB NOT NULL, body, PRIMARY KEY (topic, code));
-CREATE TABLE events (id INTEGER NOT NULL PRIMARY KEY, kind TEXT);
-`;
+/** @typedef {{ name: string, url: string, directory: string, isOpen: boolean }} NodeDescription */
+
+export const TIMEOUT_MS = 90_000;
+export const TOKENS = CLUSTER.tokens;
 
 /**
  * Polls until `condition` returns a true value. An exception counts as false until the timeout.
@@ -46,42 +26,13 @@ export async function until(condition) {
   }
 }
 
-/** Finds distinct free ports. They are released together, just before the nodes start. */
-async function freePorts() {
-  const tcp = Array.from({ length: 6 }, () => createServer().listen(0, "127.0.0.1"));
-  const udp = Array.from({ length: 3 }, () => createSocket("udp4").bind(0, "127.0.0.1"));
-  const sockets = [...tcp, ...udp];
-  await Promise.all(sockets.map((socket) => once(socket, "listening")));
-  const ports = sockets.map((socket) => /** @type {import("node:net").AddressInfo} */ (socket.address()).port);
-  await Promise.all(sockets.map((socket) => once(socket.close(), "close")));
-  return ports;
-}
-
 export class TestNode {
-  /** @type {import("node:child_process").ChildProcess | undefined} */
-  #process;
-
-  /**
-   * @param {string} root
-   * @param {string} name
-   * @param {(number | undefined)[]} ports of the API, the Consul API and gossip
-   * @param {{ isOpen?: boolean, usesTls?: boolean }} options
-   */
-  constructor(root, name, [api, consul, gossip], { isOpen = false, usesTls = false }) {
+  /** @param {NodeDescription} description */
+  constructor({ name, url, directory, isOpen }) {
     this.name = name;
-    this.directory = join(root, name);
-    this.url = `${usesTls ? "https" : "http"}://127.0.0.1:${api}`;
-    this.consulUrl = `http://127.0.0.1:${consul}`;
-    this.gossip = `127.0.0.1:${gossip}`;
+    this.url = url;
+    this.directory = directory;
     this.isOpen = isOpen;
-    this.usesTls = usesTls;
-    mkdirSync(join(this.directory, "services"), { recursive: true });
-    writeFileSync(join(this.directory, "schema.sql"), SCHEMA);
-    if (usesTls) {
-      const command = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout api.key -out api.pem";
-      const subject = "-subj /CN=test -addext subjectAltName=IP:127.0.0.1";
-      execFileSync("openssl", `${command} ${subject}`.split(" "), { cwd: this.directory, stdio: "pipe" });
-    }
   }
 
   /**
@@ -89,70 +40,38 @@ export class TestNode {
    * @param {{ peer?: TestNode, tokens?: Record<string, string> }} options
    */
   configure({ peer, tokens = TOKENS }) {
-    const users = Object.entries(tokens).map(
-      ([name, token]) => `[[access.users]]
-        name = "${name}"
-        tokens = ["sha256:${createHash("sha256").update(token).digest("hex")}"]
-        ${name === "admin" ? 'role = "admin"' : 'role = "read"\nread = ["orders"]'}`,
-    );
-    writeFileSync(
-      join(this.directory, "config.toml"),
-      `paths.relative_to = "file"
-      db = { path = "state.db", schema_paths = ["schema.sql"] }
-      admin.uds_path = "admin.sock"
-      api.bind_addr = "${new URL(this.url).host}"
-      ${this.usesTls ? 'api.tls = { cert_file = "api.pem", key_file = "api.key" }' : ""}
-      gossip = { bind_addr = "${this.gossip}", plaintext = true, bootstrap = [${peer ? `"${peer.gossip}"` : ""}] }
-      discovery = { node_name = "${this.name}", dns_addr = [], service_paths = ["services"], consul_api_addr = "${new URL(this.consulUrl).host}" }
-      ${this.isOpen ? "" : users.join("\n")}`,
-    );
+    return this.#call("configure", peer ? [peer.name] : [], this.isOpen ? {} : tokens);
   }
 
   async start() {
-    const log = join(this.directory, "node.log");
-    const output = openSync(log, "a");
-    this.#process = spawn(String(process.env.VERDIGRIS), ["agent", "--config", "config.toml"], {
-      cwd: this.directory,
-      stdio: ["ignore", output, output],
-    });
-    const hasExited = () => this.#process?.exitCode !== null;
-    await until(async () => hasExited() || ((await this.query("SELECT 1")) && this.consul("GET", "status/leader")));
-    if (hasExited()) throw new Error(`${this.name} did not start:\n${readFileSync(log, "utf8")}`);
+    await this.#call("start");
+    await until(async () => (await this.query("SELECT 1")) && this.consul("GET", "status/leader"));
   }
 
-  async kill() {
-    const running = this.#process;
-    this.#process = undefined;
-    if (running?.kill("SIGKILL")) await once(running, "exit");
+  kill() {
+    return this.#call("kill");
   }
 
   /**
-   * @param {string} method
-   * @param {string} url
-   * @param {unknown} body
+   * @param {string} action
+   * @param {unknown[]} parameters
    */
-  async #send(method, url, body) {
-    const headers = {
-      "content-type": "application/json",
-      ...(this.isOpen ? {} : { authorization: `Bearer ${TOKENS.admin}` }),
-    };
-    const request = url.startsWith("https")
-      ? httpsRequest(url, { method, headers, agent: false, ca: readFileSync(join(this.directory, "api.pem")) })
-      : httpRequest(url, { method, headers, agent: false });
-    const [response] = await once(request.end(JSON.stringify(body)), "response");
-    const content = await text(response);
-    if (response.statusCode !== 200) throw new Error(`${url}: ${response.statusCode} ${content}`);
+  async #call(action, ...parameters) {
+    const url = `${CLUSTER.control}/${this.name}/${action}`;
+    const response = await fetch(url, { method: "POST", body: JSON.stringify(parameters) });
+    const content = await response.text();
+    if (!response.ok) throw new Error(`${action} on ${this.name}: ${content}`);
     return content || "OK";
   }
 
   /** @param {string} sql */
   query(sql) {
-    return this.#send("POST", `${this.url}/v1/queries`, sql);
+    return this.#call("post", "/v1/queries", sql);
   }
 
   /** @param {(string | [string, unknown[]])[]} statements */
   write(...statements) {
-    return this.#send("POST", `${this.url}/v1/transactions`, statements);
+    return this.#call("post", "/v1/transactions", statements);
   }
 
   /**
@@ -161,7 +80,7 @@ export class TestNode {
    * @param {unknown} [body]
    */
   consul(method, path, body) {
-    return this.#send(method, `${this.consulUrl}/v1/${path}`, body);
+    return this.#call("consul", method, `/v1/${path}`, body);
   }
 
   /**
@@ -194,26 +113,21 @@ export class TestNode {
   }
 }
 
-/** The node `ams` requires a token, `fra` requires none, and `lon` requires a token and TLS. */
-export async function createCluster() {
-  const root = mkdtempSync(join(tmpdir(), "console-"));
-  const ports = await freePorts();
-  /** @param {number} i */
-  const portsOf = (i) => [ports[i], ports[3 + i], ports[6 + i]];
-  const ams = new TestNode(root, "ams", portsOf(0), {});
-  const fra = new TestNode(root, "fra", portsOf(1), { isOpen: true });
-  const lon = new TestNode(root, "lon", portsOf(2), { usesTls: true });
+export function createCluster() {
+  const ams = new TestNode(CLUSTER.nodes.ams);
+  const fra = new TestNode(CLUSTER.nodes.fra);
+  const lon = new TestNode(CLUSTER.nodes.lon);
   const nodes = [ams, fra, lon];
 
   /** Starts `lon` apart from the others, so that their writes conflict. */
   const start = async () => {
-    ams.configure({});
-    fra.configure({ peer: ams });
-    lon.configure({});
+    await ams.configure({});
+    await fra.configure({ peer: ams });
+    await lon.configure({});
     await Promise.all(nodes.map((node) => node.start()));
     await ams.write("INSERT INTO customers VALUES (1, 'Ada', 'ada@example.com')");
     await lon.write("INSERT INTO customers VALUES (2, 'Ada L.', 'ada@example.com')");
-    lon.configure({ peer: ams });
+    await lon.configure({ peer: ams });
     await ams.write(`INSERT INTO orders
       SELECT value, json_array('Ada', 'Grace', 'Edsger', 'Barbara', 'Leslie') ->> (value % 5),
         json_array('Copper kettle', 'Brass lamp', 'Bronze bell') ->> (value % 3), value * 7.5, 'open'
@@ -230,9 +144,5 @@ export async function createCluster() {
       await until(async () => (await node.query(counts)).includes("[7,2,120]"));
     }
   };
-  const stop = async () => {
-    await Promise.all(nodes.map((node) => node.kill()));
-    rmSync(root, { recursive: true });
-  };
-  return { ams, fra, lon, start, stop };
+  return { ams, fra, lon, start };
 }

@@ -15,13 +15,13 @@ import { TIMEOUT_MS, TOKENS, createCluster, until } from "./cluster.js";
 const MARKUP = `<img src="x" onerror="document.title='injected'"><script>document.title='injected'</script>`;
 const ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
-const { ams, fra, lon, start, stop } = await createCluster();
+const { ams, fra, lon, start } = createCluster();
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM,
   args: ["--host-resolver-rules=MAP console.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
 });
 before(start);
-after(() => Promise.all([browser.close(), stop()]));
+after(() => browser.close());
 
 /**
  * Defines a test with its own browser profile. It also fails on an exception in the page, a
@@ -462,7 +462,7 @@ browserTest("a user with grants sees only what they allow, until the token is re
   await follow(page, "Activity");
   await see(page, "For admins only");
   await screenshot(page, "activity-restricted");
-  lon.configure({ peer: ams, tokens: { admin: TOKENS.admin } });
+  await lon.configure({ peer: ams, tokens: { admin: TOKENS.admin } });
   await see(page, "does not accept this token");
 });
 

@@ -6,8 +6,8 @@ import time
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-from harness.database import CorrosionDatabase, Write
-from harness.host import Host
+from corrosion.support.database import CorrosionDatabase, Write
+from corrosion.support.host import Host
 from harness.network import Network
 
 ROUNDS = 3
@@ -18,7 +18,7 @@ def measure(rows: int) -> str:
     with ExitStack() as cleanup:
         root = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         host = Host(cleanup.enter_context(closing(Network())), root, 1, [], None)
-        cleanup.callback(host.kill)
+        cleanup.callback(host.node.kill)
         with closing(CorrosionDatabase(host.database, 1, {})) as corrosion:
             corrosion.apply(
                 # An odd multiplier scatters the keys, as random IDs are.

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from harness.database import CorrosionDatabase, Write
+from corrosion.support.database import CorrosionDatabase, Write
+from corrosion.support.host import Host
 from harness.disk import Disk
-from harness.host import Host
 from harness.network import Network
-from harness.waiting import await_equal
+from harness.waiting import POLL_SECONDS, await_true
 
 ROWS = 70_000  # The conversion commits after about 40,000 of these, and reports at 50,000.
 AMPLE_MEGABYTES = 500
@@ -29,7 +29,7 @@ def disk(tmp_path: Path) -> Iterator[Disk]:
 def host(network: Network, disk: Disk, tmp_path: Path) -> Iterator[Host]:
     created = Host(network, tmp_path, 1, [], None)
     yield created
-    created.kill()
+    created.node.kill()
 
 
 def create_database(host: Host, rows: int) -> list[list[int]]:
@@ -54,9 +54,10 @@ def assert_complete(host: Host, totals: list[list[int]]) -> None:
 def test_killed_conversion_continues(host: Host) -> None:
     totals = create_database(host, ROWS)
 
-    host.launch()
-    await_equal(lambda: "conversion continues stage=rows done=50000" in host.log(), True)
-    host.kill()
+    host.node.launch()
+    progress = "conversion continues stage=rows done=50000"
+    await_true(progress, lambda: progress in host.log(), POLL_SECONDS)
+    host.node.kill()
     assert "converted the" not in host.log(), "the kill came too late"
     host.start()
 

@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from harness.database import SCHEMA, CorrosionDatabase, Write, site_id
-from harness.host import LAUNCHER, Host, gossip_address
+from corrosion.support.database import SCHEMA, CorrosionDatabase, Write, site_id
+from corrosion.support.host import Host, gossip_address
+from corrosion.support.subscribers import DaemonSubscriber, RustSubscriber, Subscriber
+from harness import launchers
 from harness.network import Network
-from harness.subscribers import DaemonSubscriber, RustSubscriber, Subscriber
 from harness.waiting import await_equal
 
 TOKEN = "generated-token"
@@ -40,7 +41,7 @@ class Cluster:
 
     def add_host(self, number: int, bootstrap: list[int], token: str | None = None) -> Host:
         host = Host(self.network, self._root, number, bootstrap, token)
-        self._cleanup.callback(host.kill)
+        self._cleanup.callback(host.node.kill)
         return host
 
     def start(self, host: Host, *kinds: Callable[[Host], Subscriber]) -> None:
@@ -169,9 +170,9 @@ def test_refusal_under_own_name_gives_the_command(cluster: Cluster) -> None:
     with closing(CorrosionDatabase(host.database, 1, {})) as corrosion:
         corrosion.apply([Write(1, 1, "web", "one")])
 
-    refusal = host.run(LAUNCHER, "agent", "-c", host.config)
+    refusal = host.run(launchers.current(), "agent", "-c", host.config)
     [command] = re.findall(r"`verdigris (.*)`", refusal.stdout)
-    conversion = host.run(LAUNCHER, *shlex.split(command))
+    conversion = host.run(launchers.current(), *shlex.split(command))
 
     assert conversion.returncode == 0, conversion.stdout
     host.start()

@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from harness import tools
-from harness.cluster import Agent, Cluster
-from harness.processes import Process, await_equal, await_true, output, run
+from discovery.support import tools
+from discovery.support.cluster import Agent, Cluster
+from harness.processes import Process, output, run
+from harness.waiting import await_equal, await_true
 
 
 def consul(agent: Agent, *arguments: str | Path) -> str:
@@ -67,7 +68,9 @@ def test_watch_runs_its_handler_after_a_change(cluster: Cluster, tmp_path: Path)
         "-service=web",
         "cat",
     ]
-    with Process(command, tmp_path / "log", {"CONSUL_HTTP_ADDR": cluster.second.address}) as watch:
+    with Process(
+        command, tmp_path / "client.log", {"CONSUL_HTTP_ADDR": cluster.second.address}
+    ) as watch:
         await_true("the first result", lambda: "[]" in watch.log.read_text())
         cluster.first.register("web", ID="watched")
         await_true("the change", lambda: '"watched"' in watch.log.read_text())

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from harness.moving import NODE_HTTP_PORT, Host, datacenter
-from harness.processes import await_equal
+from discovery.support.moving import NODE_HTTP_PORT, Host, datacenter
+from harness.waiting import await_equal
 from harness.web import Response
 
 pytestmark = pytest.mark.verdigris_only

@@ -2,9 +2,10 @@
 
 from pathlib import Path
 
-from harness import tools
-from harness.cluster import Cluster
-from harness.processes import Process, await_equal
+from discovery.support import tools
+from discovery.support.cluster import Cluster
+from harness.processes import Process
+from harness.waiting import await_equal
 
 TEMPLATE = """\
 {{ range service "blue.web~_agent" }}{{ .ID }}@{{ .Node }} {{ .Address }}:{{ .Port }}; {{ end }}
@@ -29,7 +30,7 @@ def test_file_follows_services_and_keys(cluster: Cluster, tmp_path: Path) -> Non
         return [line.strip() for line in target.read_text().splitlines()]
 
     nodes = "first second second [dc1]"
-    with Process(command, tmp_path / "log"):
+    with Process(command, tmp_path / "client.log"):
         await_equal(lines, ["", "", nodes, "none"])
         cluster.first.register(
             "web", Port=80, Tags=["blue"], Check={"TTL": "10m", "Status": "passing"}

@@ -1,21 +1,20 @@
 """Sends the same generated requests and definitions to Verdigris and to Consul."""
 
 import os
-import tempfile
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import pytest
 
-from differential.cases import RARE_CASES, Case, Generator
-from differential.compare import compare
-from differential.known import Known
-from harness.cluster import Agent, Cluster, ConsulAgent
-from harness.processes import await_equal
-from harness.tools import REPOSITORY
+from discovery.differential.cases import RARE_CASES, Case, Generator
+from discovery.differential.compare import compare
+from discovery.differential.known import Known
+from discovery.support.cluster import Agent, Cluster, ConsulAgent
+from harness.launchers import REPOSITORY
+from harness.waiting import await_equal
 from harness.web import Backend, Response, request
+from harness.workspaces import workspace
 
 SEED = int(os.environ.get("VERDIGRIS_DISCOVERY_SEED", "1"))
 READS = 4000
@@ -66,8 +65,8 @@ def test_every_difference_from_consul_is_documented(own_cluster: Cluster) -> Non
     known: Counter[Known] = Counter()
     unknown: dict[str, str] = {}
     with (
-        tempfile.TemporaryDirectory() as directory,
-        Cluster(ConsulAgent, Path(directory)) as consul,
+        workspace("consul") as directory,
+        Cluster(ConsulAgent, directory) as consul,
         Backend("target") as target,
     ):
         for cluster in (own_cluster, consul):

@@ -4,10 +4,13 @@ from pathlib import Path
 
 import pytest
 
-from harness import debian, manual, tools
-from harness.cluster import Cluster, VerdigrisAgent
-from harness.dig import dig
-from harness.processes import Process, await_equal, free_port, output
+from discovery.support import debian, tools
+from discovery.support.cluster import Cluster, VerdigrisAgent
+from discovery.support.dig import dig
+from harness import launchers, manual
+from harness.addresses import reserve_port
+from harness.processes import Process, output
+from harness.waiting import await_equal
 from harness.web import Backend
 
 
@@ -123,7 +126,7 @@ def test_sql_zone_of_the_manual_follows_writes_at_another_node(own_cluster: Clus
     assert isinstance(reader, VerdigrisAgent)
 
     def execute(sql: str) -> None:
-        output([tools.verdigris(), "exec", "--config", writer.config, sql])
+        output([launchers.current(), "exec", "--config", writer.config, sql])
 
     with reader.config.open("a") as config:
         config.write(manual.example("guides/dns.md", "toml", {}))
@@ -143,7 +146,7 @@ def test_sql_zone_of_the_manual_follows_writes_at_another_node(own_cluster: Clus
 
 
 def test_coredns_forwards_the_current_answer(cluster: Cluster, tmp_path: Path) -> None:
-    port = free_port()
+    port = reserve_port()
     corefile = tmp_path / "Corefile"
     replacements = {
         ":53": f":{port}",
@@ -152,7 +155,10 @@ def test_coredns_forwards_the_current_answer(cluster: Cluster, tmp_path: Path) -
     }
     corefile.write_text(manual.example("guides/dns.md", "corefile", replacements))
 
-    with Backend("a") as a, Process([tools.conda("coredns"), "-conf", corefile], tmp_path / "log"):
+    with (
+        Backend("a") as a,
+        Process([tools.conda("coredns"), "-conf", corefile], tmp_path / "client.log"),
+    ):
         cluster.first.register("web", Address="127.0.0.2", Check=a.check())
         cluster.second.register("web", Address="127.0.0.3")
         await_answers(port, ["A 127.0.0.2", "A 127.0.0.3"], "web.service.consul")
@@ -165,13 +171,13 @@ def test_large_answer_reaches_a_client_without_edns_or_tcp_through_dnsmasq(
 ) -> None:
     """This is how musl asks before version 1.2.4."""
     answers = register_many(cluster, 40)
-    port = free_port()
+    port = reserve_port()
     config = tmp_path / "dnsmasq.conf"
     config.write_text(manual.example("guides/dns.md", "dnsmasq", {"8600": cluster.second.dns_port}))
     options = ["--no-daemon", "--no-resolv", "--no-hosts", "--bind-interfaces", f"--port={port}"]
     options += ["--listen-address=127.0.0.1", f"--conf-file={config}"]
 
-    with Process([debian.program("dnsmasq"), *options], tmp_path / "log"):
+    with Process([debian.program("dnsmasq"), *options], tmp_path / "client.log"):
         await_equal(lambda: dig(port, "+noedns", "+ignore", "big.service.consul").status, "NOERROR")
         reply = dig(port, "+noedns", "+ignore", "big.service.consul")
 

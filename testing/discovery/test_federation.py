@@ -1,7 +1,6 @@
 """Two regions answer as two federated Consul datacenters do, and clients follow a failover."""
 
 import json
-import tempfile
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
@@ -9,13 +8,16 @@ from typing import Any
 
 import pytest
 
-from harness import tools
-from harness.cluster import Agent, Cluster, ConsulAgent, VerdigrisAgent
-from harness.dig import dig
-from harness.federation import federation
-from harness.processes import Process, await_equal, free_port
+from discovery.support import tools
+from discovery.support.cluster import Agent, Cluster, ConsulAgent, VerdigrisAgent
+from discovery.support.dig import dig
+from discovery.support.federation import federation
+from discovery.test_prometheus import Prometheus
+from harness.addresses import reserve_port
+from harness.processes import Process
+from harness.waiting import await_equal
 from harness.web import Backend, Response, request
-from test_prometheus import Prometheus
+from harness.workspaces import workspace
 
 PREFIX = {"Type": "name_prefix_match"}
 QUERIES: list[dict[str, Any]] = [
@@ -50,10 +52,9 @@ NAMES = ["local", "NEAR", "listed", "meta", "none", "home", "geo-web", "geo-db",
 @pytest.fixture(scope="module")
 def regions(server: str) -> Iterator[list[Agent]]:
     assert server == "verdigris"
-    # pytest's own temporary paths are too long for a Unix socket.
     with (
-        tempfile.TemporaryDirectory(prefix="regions-") as directory,
-        federation(VerdigrisAgent, Path(directory)) as agents,
+        workspace("regions") as directory,
+        federation(VerdigrisAgent, directory) as agents,
     ):
         yield agents
 
@@ -166,7 +167,7 @@ def test_answers_equal_those_of_federated_consul(regions: list[Agent], tmp_path:
 @pytest.mark.verdigris_only
 def test_traefik_and_prometheus_follow_a_failover(regions: list[Agent], tmp_path: Path) -> None:
     eu, us = regions
-    port = free_port()
+    port = reserve_port()
     command: list[str | Path] = [
         tools.conda("traefik"),
         "--global.checkNewVersion=false",

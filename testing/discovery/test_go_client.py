@@ -2,8 +2,8 @@
 
 import pytest
 
-from harness import tools
-from harness.cluster import Cluster
+from discovery.support import tools
+from discovery.support.cluster import Cluster
 from harness.processes import output
 
 

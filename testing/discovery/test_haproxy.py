@@ -2,14 +2,17 @@
 
 from pathlib import Path
 
-from harness import debian, manual
-from harness.cluster import Cluster
-from harness.processes import Process, await_equal, free_port
+from discovery.support import debian
+from discovery.support.cluster import Cluster
+from harness import manual
+from harness.addresses import reserve_port
+from harness.processes import Process
+from harness.waiting import await_equal
 from harness.web import Backend, request
 
 
 def test_traffic_moves_when_an_instance_fails(cluster: Cluster, tmp_path: Path) -> None:
-    port = free_port()
+    port = reserve_port()
     config = tmp_path / "haproxy.cfg"
     ports = {"10000": port, "8600": cluster.second.dns_port}
     config.write_text(manual.example("guides/dns.md", "haproxy", ports))
@@ -18,7 +21,7 @@ def test_traffic_moves_when_an_instance_fails(cluster: Cluster, tmp_path: Path) 
     def responders() -> set[str]:
         return {request(port, "GET", "/").text for _ in range(6)}
 
-    with Backend("a") as a, Backend("b") as b, Process(command, tmp_path / "log"):
+    with Backend("a") as a, Backend("b") as b, Process(command, tmp_path / "client.log"):
         cluster.first.register("web", Port=a.port, Check=a.check())
         cluster.second.register("web", Port=b.port, Check=b.check())
         await_equal(responders, {"a", "b"})

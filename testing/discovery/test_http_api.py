@@ -10,8 +10,8 @@ from urllib.parse import quote
 
 import pytest
 
-from harness.cluster import Agent, Cluster, VerdigrisAgent
-from harness.processes import await_equal, await_true
+from discovery.support.cluster import Agent, Cluster, VerdigrisAgent
+from harness.waiting import await_equal, await_true
 from harness.web import Backend
 
 

@@ -2,9 +2,10 @@
 
 import consul  # type: ignore[import-untyped]
 
-from harness import tools
-from harness.cluster import Cluster
-from harness.processes import Command, await_equal, output
+from discovery.support import tools
+from discovery.support.cluster import Cluster
+from harness.processes import Command, output
+from harness.waiting import await_equal
 
 
 def test_py_consul(cluster: Cluster) -> None:

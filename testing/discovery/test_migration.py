@@ -5,9 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from harness import tools
-from harness.cluster import Cluster, ConsulAgent, VerdigrisAgent
-from harness.processes import await_equal, output
+from discovery.support import tools
+from discovery.support.cluster import Cluster, ConsulAgent, VerdigrisAgent
+from harness import launchers
+from harness.processes import output
+from harness.waiting import await_equal
 
 pytestmark = pytest.mark.verdigris_only
 
@@ -19,7 +21,7 @@ def test_host_moves_without_losing_an_instance(own_cluster: Cluster) -> None:
     consul = ConsulAgent("first", node.directory / "consul", None)
 
     def sql(statement: str) -> None:
-        output([tools.verdigris(), "exec", "--config", node.config, statement])
+        output([launchers.current(), "exec", "--config", node.config, statement])
 
     def ports() -> dict[str, int]:
         entries = node.get("health/service/web?passing").json()
@@ -31,7 +33,7 @@ def test_host_moves_without_losing_an_instance(own_cluster: Cluster) -> None:
         consul.register("web", ID="b", Port=81, Check={"TTL": "10m"})
         consul.write("kv/app/port", b"80")
 
-        guide = (tools.REPOSITORY / "docs/guides/consul.md").read_text()
+        guide = (launchers.REPOSITORY / "docs/guides/consul.md").read_text()
         for table in re.findall(r"CREATE TABLE consul_.*?\);", guide, re.DOTALL):
             sql(table)
         own_config = node.config.read_text()

@@ -8,9 +8,12 @@ from typing import Any
 
 import pytest
 
-from harness import manual, tools
-from harness.cluster import Cluster, VerdigrisAgent
-from harness.processes import Command, Process, await_equal, await_true, free_port
+from discovery.support import tools
+from discovery.support.cluster import Cluster, VerdigrisAgent
+from harness import manual
+from harness.addresses import reserve_port
+from harness.processes import Command, Process
+from harness.waiting import await_equal, await_true
 from harness.web import Backend, request
 
 # Unless a job says otherwise, Nomad needs Consul 1.8 or later.
@@ -25,7 +28,7 @@ def configuration(directory: Path, port: int, consul: str, token: str) -> dict[s
         "data_dir": str(directory / "data"),
         "bind_addr": "127.0.0.1",
         "advertise": dict.fromkeys(("http", "rpc", "serf"), "127.0.0.1"),
-        "ports": {"http": port, "rpc": free_port(), "serf": free_port()},
+        "ports": {"http": port, "rpc": reserve_port(), "serf": reserve_port()},
         "disable_update_check": True,
         "consul": {"address": consul, "token": token},
         # On a loaded machine, a late heartbeat would otherwise replace the tasks.
@@ -101,7 +104,7 @@ def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: P
     cluster.first.add_user(
         "anonymous", manual.example(PAGE, "hcl", {"nomad/": "greeting"}, index=2)
     )
-    port = free_port()
+    port = reserve_port()
     file = tmp_path / "nomad.json"
     file.write_text(json.dumps(configuration(tmp_path, port, cluster.first.address, token)))
     cluster.second.write("kv/greeting", b"hello")
@@ -117,7 +120,7 @@ def test_job_is_placed_registered_and_deployed(own_cluster: Cluster, tmp_path: P
         return [each.read_text() for each in tmp_path.glob("data/alloc/*/web/local/settings")]
 
     command: Command = [tools.conda("nomad"), "agent", "-config", file]
-    with Backend("web") as backend, Process(command, tmp_path / "log") as process:
+    with Backend("web") as backend, Process(command, tmp_path / "client.log") as process:
         backend.health = 500
         with running(job(backend.port), port, tmp_path):
             await_true("the check to fail", lambda: "500 Internal" in outputs())

@@ -2,21 +2,20 @@
 
 import json
 import os
-import tempfile
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from random import Random
 
 import pytest
 
-from differential import policies
-from differential.policies import EXTERNAL, KEYS, LOCAL, Known, Write
-from harness.cluster import Agent, Cluster, ConsulAgent
-from harness.processes import await_equal
-from harness.tools import REPOSITORY
+from discovery.differential import policies
+from discovery.differential.policies import EXTERNAL, KEYS, LOCAL, Known, Write
+from discovery.support.cluster import Agent, Cluster, ConsulAgent
+from harness.launchers import REPOSITORY
+from harness.waiting import await_equal
 from harness.web import Response, request
+from harness.workspaces import workspace
 
 SEED = int(os.environ.get("VERDIGRIS_DISCOVERY_SEED", "1"))
 POLICIES = int(os.environ.get("VERDIGRIS_DISCOVERY_POLICIES", "12"))
@@ -30,8 +29,8 @@ pytestmark = pytest.mark.verdigris_only
 def agents(own_cluster: Cluster) -> Iterator[tuple[Agent, Agent]]:
     """A Verdigris node and a Consul agent with ACLs, and with the same data."""
     with (
-        tempfile.TemporaryDirectory() as directory,
-        Cluster(ConsulAgent, Path(directory)) as consul,
+        workspace("consul") as directory,
+        Cluster(ConsulAgent, directory) as consul,
     ):
         for cluster in (own_cluster, consul):
             cluster.start(("first",), requires_tokens=True)

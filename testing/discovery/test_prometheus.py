@@ -6,20 +6,22 @@ from typing import Any
 
 import pytest
 
-from harness import tools
-from harness.cluster import Cluster
-from harness.processes import Process, await_equal, await_true, free_port
+from discovery.support import tools
+from discovery.support.cluster import Cluster
+from harness.addresses import reserve_port
+from harness.processes import Process
+from harness.waiting import await_equal, await_true
 from harness.web import Backend, request
 
 
 class Prometheus(Process):
     def __init__(self, directory: Path, jobs: dict[str, dict[str, Any]]) -> None:
-        self.port = free_port()
+        self.port = reserve_port()
         config = directory / "prometheus.yml"
         scrapes = [{"job_name": name, **job} for name, job in jobs.items()]
         config.write_text(json.dumps({"scrape_configs": scrapes}))
         options = [f"--config.file={config}", f"--web.listen-address=127.0.0.1:{self.port}"]
-        super().__init__([tools.conda("prometheus"), *options], directory / "log")
+        super().__init__([tools.conda("prometheus"), *options], directory / "client.log")
 
     def targets(self, job: str) -> list[dict[str, str]]:
         """Returns the discovered labels of the targets of a job."""

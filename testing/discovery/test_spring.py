@@ -4,9 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from harness import tools
-from harness.cluster import Cluster
-from harness.processes import Process, await_equal, free_port
+from discovery.support import tools
+from discovery.support.cluster import Cluster
+from harness.addresses import reserve_port
+from harness.processes import Process
+from harness.waiting import await_equal
 from harness.web import request
 
 
@@ -14,7 +16,7 @@ from harness.web import request
 def test_application_registers_discovers_and_reads_its_configuration(
     cluster: Cluster, tmp_path: Path, heartbeat: str
 ) -> None:
-    port = free_port()
+    port = reserve_port()
     settings = {
         "server.address": "127.0.0.1",
         "server.port": port,
@@ -37,7 +39,7 @@ def test_application_registers_discovers_and_reads_its_configuration(
     cluster.second.register("db", Port=5432)
     cluster.second.register("db", ID="down", Port=5433, Check={"TTL": "10m"})
 
-    with Process(command, tmp_path / "log") as application:
+    with Process(command, tmp_path / "client.log") as application:
 
         def get(path: str) -> str:
             application.require_running()

@@ -10,11 +10,12 @@ from typing import Any
 
 import pytest
 
-import test_nomad as nomad
-from harness import tools
-from harness.moving import DNS_PORT, HTTP_PORT, Host, datacenter
-from harness.observer import Observer, resolve
-from harness.processes import await_equal, await_true, free_port
+from discovery import test_nomad as nomad
+from discovery.support import tools
+from discovery.support.moving import DNS_PORT, HTTP_PORT, Host, datacenter
+from discovery.support.observer import Observer, resolve
+from harness.addresses import reserve_port
+from harness.waiting import await_equal, await_true
 from harness.web import Backend, request
 
 pytestmark = pytest.mark.verdigris_only
@@ -66,7 +67,7 @@ def register(hosts: list[Host], backend: Backend) -> None:
 @contextmanager
 def nomad_job(host: Host, backend: Backend) -> Iterator[Callable[[], object]]:
     """Runs a job with the service `shop`, and yields a function that returns its tasks' states."""
-    port = free_port()
+    port = reserve_port()
     token = host.add_token(NOMAD_RULES)["SecretID"]
     settings = nomad.configuration(host.directory, port, f"{host.ip}:{HTTP_PORT}", token)
     file = host.directory / "nomad.json"
@@ -91,7 +92,7 @@ def nomad_job(host: Host, backend: Backend) -> Iterator[Callable[[], object]]:
 
 
 def start_traefik(host: Host) -> int:
-    port = free_port()
+    port = reserve_port()
     options = [
         "--global.checkNewVersion=false",
         "--global.sendAnonymousUsage=false",

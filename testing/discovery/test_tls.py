@@ -7,23 +7,26 @@ from pathlib import Path
 
 import pytest
 
-from harness import manual, tools
-from harness.cluster import Cluster, VerdigrisAgent
-from harness.processes import Command, await_equal, free_port, run
+from discovery.support import tools
+from discovery.support.cluster import Cluster, VerdigrisAgent
+from discovery.test_xds import GUIDE, envoy
+from harness import launchers, manual
+from harness.addresses import reserve_port
+from harness.processes import Command, run
+from harness.waiting import await_equal
 from harness.web import Backend, request
-from test_xds import GUIDE, envoy
 
 pytestmark = pytest.mark.verdigris_only
 
 
 def with_tls_command(directory: Path) -> None:
     for command in "ca generate", "server generate 127.0.0.1", "client generate":
-        subprocess.run([tools.verdigris(), "tls", *command.split()], cwd=directory, check=True)
+        subprocess.run([launchers.current(), "tls", *command.split()], cwd=directory, check=True)
 
 
 def with_init_command(directory: Path) -> None:
     options = ["--config", "config.toml", "--no-start", "--name", "a", "--advertise", "127.0.0.1"]
-    subprocess.run([tools.verdigris(), "init", *options], cwd=directory, check=True)
+    subprocess.run([launchers.current(), "init", *options], cwd=directory, check=True)
     shutil.copy(directory / "data/pki/ca.pem", directory / "ca_cert.pem")
     for name in "server_cert", "server_key", "client_cert", "client_key":
         shutil.copy(directory / "data/pki/node.pem", directory / f"{name}.pem")
@@ -37,7 +40,7 @@ def test_envoy_and_the_consul_command_connect(
     own_cluster.start(("first",))
     agent = own_cluster.first
     assert isinstance(agent, VerdigrisAgent)
-    https, front = free_port(), free_port()
+    https, front = reserve_port(), reserve_port()
     files = {
         "/etc/verdigris/consul-cert.pem": tmp_path / "server_cert.pem",
         "/etc/verdigris/consul-key.pem": tmp_path / "server_key.pem",

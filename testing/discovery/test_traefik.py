@@ -4,15 +4,18 @@ from pathlib import Path
 
 import pytest
 
-from harness import manual, tools
-from harness.cluster import Cluster
-from harness.processes import Process, await_equal, free_port
+from discovery.support import tools
+from discovery.support.cluster import Cluster
+from harness import manual
+from harness.addresses import reserve_port
+from harness.processes import Process
+from harness.waiting import await_equal
 from harness.web import Backend, request
 
 
 @pytest.mark.parametrize("mode", ["refreshInterval=1s", "watch=true"])
 def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, mode: str) -> None:
-    port = free_port()
+    port = reserve_port()
     command: list[str | Path] = [
         tools.conda("traefik"),
         "--global.checkNewVersion=false",
@@ -27,7 +30,7 @@ def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, 
     def responders() -> set[str]:
         return {request(port, "GET", "/", headers={"Host": "web"}).text for _ in range(6)}
 
-    with Backend("a") as a, Backend("b") as b, Process(command, tmp_path / "log"):
+    with Backend("a") as a, Backend("b") as b, Process(command, tmp_path / "client.log"):
         # Both instances have the same ID, so Traefik must tell them apart by node.
         for agent, backend in [(cluster.first, a), (cluster.second, b)]:
             agent.register(
@@ -43,7 +46,7 @@ def test_policy_limits_the_services_that_get_traffic(own_cluster: Cluster, tmp_p
     agent = own_cluster.first
     rules = manual.example("guides/moving-from-consul.md", "hcl", {}, index=3)
     token = agent.add_token(rules + 'service "db" { policy = "deny" }')
-    port = free_port()
+    port = reserve_port()
     command: list[str | Path] = [
         tools.conda("traefik"),
         "--global.checkNewVersion=false",
@@ -55,7 +58,7 @@ def test_policy_limits_the_services_that_get_traffic(own_cluster: Cluster, tmp_p
         "--providers.consulCatalog.watch=true",
     ]
 
-    with Backend("a") as a, Process(command, tmp_path / "log"):
+    with Backend("a") as a, Process(command, tmp_path / "client.log"):
         for name in ("db", "web"):
             agent.register(name, Port=a.port)
         await_equal(lambda: request(port, "GET", "/", headers={"Host": "web"}).text, "a")
@@ -63,7 +66,7 @@ def test_policy_limits_the_services_that_get_traffic(own_cluster: Cluster, tmp_p
 
 
 def test_kv_provider_follows_its_keys(cluster: Cluster, tmp_path: Path) -> None:
-    port = free_port()
+    port = reserve_port()
     command: list[str | Path] = [
         tools.conda("traefik"),
         "--global.checkNewVersion=false",
@@ -78,7 +81,7 @@ def test_kv_provider_follows_its_keys(cluster: Cluster, tmp_path: Path) -> None:
         cluster.first.write(url, f"http://127.0.0.1:{a.port}".encode())
         cluster.first.write("kv/traefik/http/routers/web/rule", b"PathPrefix(`/`)")
         cluster.first.write("kv/traefik/http/routers/web/service", b"web")
-        with Process(command, tmp_path / "log"):
+        with Process(command, tmp_path / "client.log"):
             await_equal(lambda: request(port, "GET", "/").text, "a")
             cluster.first.write(url, f"http://127.0.0.1:{b.port}".encode())
             await_equal(lambda: request(port, "GET", "/").text, "b")

@@ -1,1 +1,1 @@
-"""Creates clusters with `verdigris init` and `verdigris join`, and controls their hosts."""
+"""Starts real nodes for all suites. See ../README.md, and read `node` first."""

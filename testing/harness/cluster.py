@@ -1,17 +1,17 @@
 """A cluster of hosts on loopback addresses."""
 
 import re
-import secrets
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from harness import launchers
+from harness.addresses import reserve_subnet
 from harness.host import Host
 from harness.waiting import await_equal
+from harness.workspaces import workspace
 
 SERVICE = "web"
 
@@ -24,14 +24,14 @@ def join_token(output: str) -> str:
 
 
 class Cluster:
-    """Hosts in a random /24 of the loopback range, so that several clusters can run at once."""
+    """Hosts in a reserved /24 of the loopback range, so that several clusters can run at once."""
 
     token: str  # The join token that `init` has printed.
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
         self.hosts: list[Host] = []
-        self._network = f"127.{1 + secrets.randbelow(250)}.{secrets.randbelow(256)}"
+        self._network = reserve_subnet()
 
     @property
     def running(self) -> list[Host]:
@@ -107,13 +107,11 @@ def _peers_and_problems(host: Host) -> tuple[int, list[str]]:
 
 @contextmanager
 def temporary_cluster() -> Iterator[Cluster]:
-    """Provides a cluster without hosts. At the end, kills its nodes and prints their logs."""
-    # pytest's own temporary paths are too long for a Unix socket.
-    with TemporaryDirectory(prefix="runbooks-") as directory:
-        cluster = Cluster(Path(directory))
+    """Provides a cluster without hosts, and kills its nodes at the end."""
+    with workspace("cluster") as directory:
+        cluster = Cluster(directory)
         try:
             yield cluster
         finally:
             for host in cluster.hosts:
                 host.kill()
-                print(f"--- {host.directory.name}\n{host.log_tail()}")

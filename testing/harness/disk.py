@@ -6,7 +6,7 @@ from pathlib import Path
 
 
 class Disk:
-    """A tmpfs over a directory. `run` gives the suite a mount namespace of its own."""
+    """A tmpfs over a directory. The suite must run in a mount namespace of its own."""
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory

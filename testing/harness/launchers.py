@@ -5,7 +5,8 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
-REPOSITORY = Path(__file__).resolve().parents[3]
+REPOSITORY = Path(__file__).resolve().parents[2]
+CACHE = Path(os.getenv("XDG_CACHE_HOME") or Path.home() / ".cache")
 COMMITS = {
     "0.1.0": "88a1a334",
     "0.2.0": "f242e8e4",
@@ -13,6 +14,7 @@ COMMITS = {
     "0.4.0": "fdd6cdf7",
     "0.5.0": "8120124e",
 }
+PREVIOUS_VERSION = list(COMMITS)[-1]
 
 
 def current() -> Path:
@@ -22,16 +24,17 @@ def current() -> Path:
     )
     if not launcher.is_file():
         raise FileNotFoundError(f"{launcher} does not exist: run `mvn package`, or set VERDIGRIS")
-    return launcher
+    return launcher.absolute()
 
 
 def previous() -> Path:
-    """Returns the launcher that VERDIGRIS_PREVIOUS specifies, or that of the previous release."""
-    return Path(os.environ.get("VERDIGRIS_PREVIOUS") or release("0.4.0"))
+    return release(PREVIOUS_VERSION)
 
 
 @cache
 def release(version: str) -> Path:
-    """Builds a release from the Git history, and returns its launcher."""
+    """Builds a release from the Git history, unless VERDIGRIS_PREVIOUS specifies its launcher."""
+    if version == PREVIOUS_VERSION and (specified := os.getenv("VERDIGRIS_PREVIOUS")):
+        return Path(specified)
     build = REPOSITORY / "testing/upgrade/build-release"
     return Path(subprocess.check_output([build, COMMITS[version]], text=True).strip())

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 
-from harness.tools import REPOSITORY
+from harness.launchers import REPOSITORY
 
 
 def example(page: str, language: str, replacements: Mapping[str, object], index: int = 0) -> str:

@@ -9,6 +9,7 @@ import threading
 from pathlib import Path
 
 from harness.launchers import REPOSITORY
+from harness.processes import Command, Process
 from harness.waiting import TIMEOUT_SECONDS
 
 # Moves the descriptors to 3 and up, and replaces itself with the service, as systemd's child does.
@@ -37,12 +38,12 @@ class Service:
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self._socket.bind(str(self._path))
         self._ready = threading.Event()
-        self._process: subprocess.Popen[bytes] | None = None
+        self._process: Process | None = None
         self._receiver = threading.Thread(target=self._receive)
         self._receiver.start()
 
     @property
-    def process(self) -> subprocess.Popen[bytes]:
+    def process(self) -> Process:
         assert self._process
         return self._process
 
@@ -51,7 +52,7 @@ class Service:
         stored = dict(self.stored)
         # An overloaded machine may take longer to start a node than the node keeps its sockets.
         java_options += f" -Dverdigris.socket-hold-seconds={TIMEOUT_SECONDS:.0f}"
-        environment = os.environ | {
+        environment = {
             "NOTIFY_SOCKET": str(self._path),
             "RUNTIME_DIRECTORY": str(self._runtime),
             "VERDIGRIS_JAVA_OPTS": f"{os.getenv('VERDIGRIS_JAVA_OPTS', '')} {java_options}",
@@ -59,15 +60,8 @@ class Service:
             "LISTEN_FDNAMES": ":".join(stored),
         }
         numbers = " ".join(map(str, stored.values()))
-        with self.log.open("ab") as log:
-            self._process = subprocess.Popen(
-                [sys.executable, "-S", "-c", _EXECUTE, numbers, *self._command],
-                env=environment,
-                pass_fds=list(stored.values()),
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-            )
+        command: Command = [sys.executable, "-S", "-c", _EXECUTE, numbers, *self._command]
+        self._process = Process(command, self.log, environment, pass_fds=list(stored.values()))
 
     def start(self) -> None:
         self.launch()
@@ -76,7 +70,7 @@ class Service:
     def stop(self, signal: int) -> None:
         """Ends the process, and keeps the store, as during a restart."""
         self.process.send_signal(signal)
-        self.process.wait(TIMEOUT_SECONDS)
+        self.process.wait()
 
     def run_stop_post(self, unit: str) -> set[str]:
         """Runs a unit's `ExecStopPost=`, and returns its notifications instead of sending them."""
@@ -89,7 +83,6 @@ class Service:
     def close(self) -> None:
         if self._process:
             self._process.kill()
-            self._process.wait()
         self._socket.shutdown(socket.SHUT_RDWR)
         self._receiver.join()
         self._socket.close()

@@ -10,14 +10,14 @@ from dns.exception import Timeout
 T = TypeVar("T")
 
 TIMEOUT_SECONDS = 300  # On an overloaded machine, a node has taken 35 s to start.
-_POLL_SECONDS = 0.1
-_POLL_SECONDS_MAX = 1.0
+POLL_SECONDS = 0.05
 
 
-def await_true(what: str, probe: Callable[[], T | None]) -> T:
+def await_true(what: str, probe: Callable[[], T | None], pause_seconds_max: float = 2) -> T:
     """Returns the first true result of `probe`. A failed request counts as false."""
     start = time.monotonic()
     while True:
+        probe_start = time.monotonic()
         last: object
         try:
             last = result = probe()
@@ -25,11 +25,11 @@ def await_true(what: str, probe: Callable[[], T | None]) -> T:
                 return result
         except (OSError, HTTPException, Timeout) as error:
             last = error
-        elapsed = time.monotonic() - start
-        if elapsed > TIMEOUT_SECONDS:
+        now = time.monotonic()
+        if now - start > TIMEOUT_SECONDS:
             raise AssertionError(f"timed out waiting for {what}; last result: {last!r}")
-        # Each probe takes CPU time from the nodes that it waits for.
-        time.sleep(min(_POLL_SECONDS + elapsed / 10, _POLL_SECONDS_MAX))
+        # Each probe takes CPU time from the nodes that it waits for, above all if it starts a JVM.
+        time.sleep(min(POLL_SECONDS + (now - start) / 20 + now - probe_start, pause_seconds_max))
 
 
 def await_equal(probe: Callable[[], object], expected: object) -> None:
@@ -41,6 +41,7 @@ def await_equal(probe: Callable[[], object], expected: object) -> None:
         return results[0] == expected
 
     try:
-        await_true(repr(expected), matches)
-    except AssertionError as timeout:
-        raise AssertionError(f"{timeout}; last value: {results}") from None
+        await_true(f"{expected!r:.2000}", matches)
+    except AssertionError as failure:
+        failure.add_note(f"last value: {results!r:.2000}")
+        raise

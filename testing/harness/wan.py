@@ -37,9 +37,9 @@ class Wan:
         self._thread = Thread(target=self._run)
         self._thread.start()
 
-    def attach(self, host: Host, region: str) -> None:
-        """Puts a node that has not started behind the relay."""
-        self._regions[host.ip] = region
+    def attach(self, host: Host, region: str = "") -> None:
+        """Puts a node that has not started behind the relay. Its region defaults to its name."""
+        self._regions[host.ip] = region or host.name
         host.settings |= {
             "gossip.bind_addr": f"{host.ip}:{_HIDDEN_PORT}",
             "gossip.external_addr": host.address,

@@ -1,16 +1,22 @@
 """An HTTP client, and a small HTTP service to register."""
 
 import json
+import ssl
 import threading
 from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import dataclass
 from email.message import Message
-from http.client import HTTPConnection
+from http.client import HTTPConnection, HTTPSConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 from typing import Any, Self
 
-from harness.processes import TIMEOUT_SECONDS
+REQUEST_TIMEOUT_SECONDS = 90
+
+
+class StatusError(OSError):
+    """An HTTP response whose status is not 200."""
 
 
 @dataclass(frozen=True)
@@ -27,6 +33,12 @@ class Response:
     def index(self) -> int:
         return int(self.headers["X-Consul-Index"])
 
+    def ok(self) -> str:
+        """Returns the body of a successful response. A wait continues after any other."""
+        if self.status != 200:
+            raise StatusError(f"status {self.status}: {self.text}")
+        return self.text
+
     def json(self) -> Any:
         assert self.status == 200, f"status {self.status}: {self.text}"
         return json.loads(self.body)
@@ -39,13 +51,26 @@ def request(
     body: object = None,
     headers: Mapping[str, str] | None = None,
     host: str = "127.0.0.1",
+    tls: ssl.SSLContext | None = None,
 ) -> Response:
     """Sends a request to a loopback port. A body that is not `bytes` is sent as JSON."""
     content = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-    with closing(HTTPConnection(host, port, timeout=TIMEOUT_SECONDS)) as connection:
+    connection = (
+        HTTPSConnection(host, port, timeout=REQUEST_TIMEOUT_SECONDS, context=tls)
+        if tls
+        else HTTPConnection(host, port, timeout=REQUEST_TIMEOUT_SECONDS)
+    )
+    with closing(connection):
         connection.request(method, path, content, dict(headers or {}))
         response = connection.getresponse()
         return Response(response.status, response.headers, response.read())
+
+
+def tls_context(ca_file: Path) -> ssl.SSLContext:
+    """Returns a client's context that trusts only the certificates in this file."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(ca_file)
+    return context
 
 
 class Backend:

@@ -2,21 +2,21 @@
 
 from collections.abc import Iterator
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 import pytest
 
-from apiserver import ApiServer, running_api_server
-from containers import Image, ip
-from kubelet import Kubelet
+from harness.workspaces import workspace
+from kubernetes.apiserver import ApiServer, running_api_server
+from kubernetes.containers import Image, ip
+from kubernetes.kubelet import Kubelet
 
 
 @pytest.fixture(scope="session")
 def directory() -> Iterator[Path]:
-    """Unlike pytest's own directories, this one is open to the containers' user."""
-    with TemporaryDirectory(prefix="containers-") as name:
-        Path(name).chmod(0o755)
-        yield Path(name)
+    """This directory is open to the containers' user."""
+    with workspace("containers") as created:
+        created.chmod(0o755)
+        yield created
 
 
 @pytest.fixture(scope="session")
@@ -28,8 +28,8 @@ def image(directory: Path) -> Image:
 
 
 @pytest.fixture(scope="session")
-def api(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ApiServer]:
-    with running_api_server(tmp_path_factory.mktemp("api")) as server:
+def api() -> Iterator[ApiServer]:
+    with workspace("api") as directory, running_api_server(directory) as server:
         yield server
 
 
@@ -40,5 +40,3 @@ def kubelet(api: ApiServer, image: Image, directory: Path) -> Iterator[Kubelet]:
     yield created
     for pod in created.pods:
         pod.delete()
-        if pod.log.exists():
-            print(f"--- {pod.name} at {pod.ip}", *pod.log.read_text().splitlines()[-30:], sep="\n")

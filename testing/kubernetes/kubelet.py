@@ -15,9 +15,9 @@ from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from apiserver import ApiServer
-from containers import Image, Mount, add_host
 from harness.waiting import TIMEOUT_SECONDS, await_true
+from kubernetes.apiserver import ApiServer
+from kubernetes.containers import Image, Mount, add_host
 
 Json = dict[str, Any]
 
@@ -65,7 +65,7 @@ class Pod:
         self._namespace = f"pod{number}"
         self._directory = kubelet.directory / self._namespace
         self._directory.mkdir()
-        self.log = self._directory / "log"
+        self.log = self._directory / f"{name}.log"
         self._pending: list[Json] = [*self.spec.get("initContainers", []), self.main]
         self._process: subprocess.Popen[bytes] | None = None
         self.ip = f"192.0.2.{number}"

@@ -9,10 +9,10 @@ import dns.message
 import dns.query
 import pytest
 
-from apiserver import ApiServer
 from harness.launchers import REPOSITORY
 from harness.waiting import await_equal
-from kubelet import Kubelet, Pod
+from kubernetes.apiserver import ApiServer
+from kubernetes.kubelet import Kubelet, Pod
 
 CHART = REPOSITORY / "examples/kubernetes"
 IMAGE = "--set=image=verdigris:test"

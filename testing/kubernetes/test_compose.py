@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 import yaml
 
-from containers import Image, Mount, add_host
 from harness.launchers import REPOSITORY
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
+from kubernetes.containers import Image, Mount, add_host
 
 
 class Service:

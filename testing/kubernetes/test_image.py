@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from containers import Image, Mount, add_host
 from harness.waiting import TIMEOUT_SECONDS, await_true
+from kubernetes.containers import Image, Mount, add_host
 
 ADDRESS = "192.0.2.220"
 USER = 4321

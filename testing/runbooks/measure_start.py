@@ -2,19 +2,20 @@
 
 import os
 import socket
-import subprocess
 import sys
 import time
 from contextlib import ExitStack, suppress
 from pathlib import Path
 from statistics import median
-from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 import dns.message
 
+from harness.addresses import reserve_subnet
 from harness.host import API_PORT, CONSUL_PORT, DNS_PORT, GOSSIP_PORT
+from harness.node import Node
 from harness.waiting import TIMEOUT_SECONDS
+from harness.workspaces import workspace
 
 ROUNDS = int(os.getenv("ROUNDS", "5"))
 PLAINTEXT = bool(os.getenv("PLAINTEXT"))
@@ -29,46 +30,29 @@ class Start(NamedTuple):
     resident_mib: float
 
 
-class Node:
+class MeasuredNode(Node):
     """A node with one instance of the service `web`."""
 
     def __init__(self, launcher: str, directory: Path, ip: str) -> None:
         self.ip = ip
-        self._launcher = launcher
-        self._config = directory / "config.toml"
-        self._process: subprocess.Popen[bytes] | None = None
+        super().__init__(directory.name, directory, Path(launcher))
         self._discovery = f"""
             dns_addr = "{ip}:{DNS_PORT}"
             consul_api_addr = "{ip}:{CONSUL_PORT}"
             services = [{{ name = "web" }}]
         """
-        directory.mkdir()
 
     def set_up(self, *command: str) -> str:
         """Runs `init` or `join`, and returns the last word of its output."""
-        output = subprocess.run(
-            [
-                self._launcher,
-                *command,
-                "--no-start",
-                f"--config={self._config}",
-                f"--name={self._config.parent.name}",
-                f"--advertise={self.ip}",
-                f"--api-addr={self.ip}:{API_PORT}",
-            ],
-            capture_output=True,
-            text=True,
-            check=True,
-        ).stdout
+        addresses = [f"--advertise={self.ip}", f"--api-addr={self.ip}:{API_PORT}"]
+        output = self.run(*command, "--no-start", f"--name={self.name}", *addresses)
         section = "[discovery]\n"
-        self._config.write_text(
-            self._config.read_text().replace(section, section + self._discovery)
-        )
+        self.config.write_text(self.config.read_text().replace(section, section + self._discovery))
         return output.rpartition(" ")[2].strip()
 
     def configure_plaintext(self, peer: str) -> None:
-        directory = self._config.parent
-        self._config.write_text(f"""
+        directory = self.config.parent
+        self.config.write_text(f"""
             db.path = "{directory}/state.db"
             admin.uds_path = "{directory}/admin.sock"
             api.bind_addr = "{self.ip}:{API_PORT}"
@@ -79,19 +63,6 @@ class Node:
             node_name = "{directory.name}"
             {self._discovery}
         """)
-
-    def launch(self) -> int:
-        self._process = subprocess.Popen(
-            [self._launcher, "agent", "--config", self._config],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-        )
-        return self._process.pid
-
-    def stop(self) -> None:
-        if self._process:
-            self._process.terminate()
-            self._process.wait()
 
     def await_instances(self, count: int) -> None:
         deadline = time.monotonic() + TIMEOUT_SECONDS
@@ -107,11 +78,11 @@ class Node:
 
     def measure_start(self) -> Start:
         begin = time.monotonic()
-        pid = self.launch()
+        self.launch()
         self.await_instances(2)
         answer_seconds = time.monotonic() - begin
         time.sleep(max(0, CPU_SECONDS - answer_seconds))
-        fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
         cpu_seconds = sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
         return Start(
             answer_seconds, cpu_seconds, int(fields[21]) * os.sysconf("SC_PAGE_SIZE") / 2**20
@@ -119,11 +90,12 @@ class Node:
 
 
 def main(launchers: list[str]) -> None:
-    with TemporaryDirectory() as name, ExitStack() as running:
+    with workspace("start") as directory, ExitStack() as running:
         nodes = []
         for number, launcher in enumerate(launchers):
-            peer = Node(launcher, Path(name) / f"peer-{number}", f"127.0.{80 + number}.1")
-            node = Node(launcher, Path(name) / f"node-{number}", f"127.0.{80 + number}.2")
+            subnet = reserve_subnet()
+            peer = MeasuredNode(launcher, directory / f"peer-{number}", f"{subnet}.1")
+            node = MeasuredNode(launcher, directory / f"node-{number}", f"{subnet}.2")
             running.callback(peer.stop)
             running.callback(node.stop)
             if PLAINTEXT:

@@ -9,8 +9,9 @@ import pytest
 from pg8000.native import Connection, DatabaseError
 
 from harness.cluster import SERVICE, Cluster, join_token
-from harness.host import POSTGRES_PORT, Host, StatusError
+from harness.host import POSTGRES_PORT, Host
 from harness.waiting import await_equal, await_true
+from harness.web import StatusError
 
 COLUMNS = 300
 PASSWORD = "only-for-this-test"

@@ -16,10 +16,12 @@ from tempfile import TemporaryDirectory
 import pytest
 
 from harness import launchers
+from harness.node import Node
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
+from harness.workspaces import workspace
 
 PACKAGES = ["systemd-resolved", "libsystemd-shared"]
-CACHE = Path(os.getenv("XDG_CACHE_HOME") or Path.home() / ".cache") / "verdigris-runbooks/resolved"
+CACHE = launchers.CACHE / "verdigris-testing/resolved"
 UPSTREAM, EXTERNAL, INSTANCE = "192.0.2.53", "198.51.100.1", "192.0.2.80"
 SETUP = f"""
 mount -t tmpfs run /run && mkdir /run/dbus /run/systemd
@@ -74,18 +76,18 @@ class Namespace:
             "PATH": ":".join(map(str, [*programs, *libraries, os.environ["PATH"], "/usr/sbin"])),
         }
 
-    def _enter(self, command: str) -> list[str]:
+    def enter(self, command: str) -> list[str]:
         target = [f"--target={self._holder.pid}", "--net", "--mount", "--wd"]
         return ["nsenter", *target, *shlex.split(command)]
 
     def start(self, command: str) -> subprocess.Popen[bytes]:
-        self._processes.append(subprocess.Popen(self._enter(command), env=self._environment))
+        self._processes.append(subprocess.Popen(self.enter(command), env=self._environment))
         return self._processes[-1]
 
     def run(self, command: str) -> str:
         """Returns the output, or raises an OSError."""
         result = subprocess.run(
-            self._enter(command),
+            self.enter(command),
             env=self._environment,
             capture_output=True,
             text=True,
@@ -109,15 +111,15 @@ class Namespace:
 def host() -> Iterator[Namespace]:
     """A host with a node, and with an upstream DNS server that knows no `.consul` name."""
     unpack_packages()
-    with TemporaryDirectory(prefix="runbooks-") as name:
-        directory = Path(name)
+    with workspace("resolved") as directory, Node("a", directory) as node:
         users = "root:x:0:0::/:\nsystemd-resolve:x:998:998::/:\nnobody:x:65534:65534::/:\n"
         files = {"passwd": users, "resolv.conf": "", "bus.conf": BUS, "config.toml": NODE}
         for file, text in files.items():
             (directory / file).write_text(text)
         created = Namespace(directory)
         try:
-            created.start(f"{launchers.current()} agent --config config.toml")
+            node.wrapper = created.enter("")
+            node.launch()
             created.start("dbus-daemon --nofork --config-file bus.conf")
             created.start(
                 "dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --bind-interfaces"

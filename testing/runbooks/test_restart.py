@@ -18,11 +18,13 @@ import dns.message
 import pytest
 
 from harness import launchers
+from harness.addresses import reserve_subnet
 from harness.host import API_PORT, CONSUL_PORT, DNS_PORT, GOSSIP_PORT
 from harness.systemd import Service
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
 
-FIRST, SECOND, DEAD = "127.0.79.1", "127.0.79.2", "127.0.79.3"
+SUBNET = reserve_subnet()
+FIRST, SECOND, DEAD = (f"{SUBNET}.{number}" for number in (1, 2, 3))
 INSTANCE = "198.51.100.1"
 # A resolver waits for 5 s, but an overloaded CI machine may take longer than that to start a node.
 ANSWER_SECONDS = 60 if os.getenv("CI") else 5
@@ -54,7 +56,6 @@ def service(tmp_path: Path) -> Iterator[Service]:
     configure(tmp_path)
     with closing(Service(verdigris(tmp_path, "agent"), tmp_path)) as created:
         yield created
-        print(created.log.read_text())
 
 
 def lookup(ip: str = FIRST) -> bool:
@@ -208,7 +209,7 @@ def test_unit_releases_the_sockets_only_after_a_failed_start(service: Service, u
     assert not service.run_stop_post(unit)
 
     service.launch("-Xmx1k")
-    assert service.process.wait(TIMEOUT_SECONDS) != 0
+    assert service.process.wait() != 0
     assert service.stored
     removals = {f"FDSTOREREMOVE=1 FDNAME={name}" for name in service.stored}
     assert service.run_stop_post(unit) == removals
@@ -283,7 +284,7 @@ def test_kept_sockets_follow_the_configuration(service: Service, tmp_path: Path)
     service.stop(signal.SIGTERM)
     configure(tmp_path, more="not TOML")
     service.launch()
-    assert service.process.wait(TIMEOUT_SECONDS) != 0
+    assert service.process.wait() != 0
     await_equal(lambda: service.stored, {})
 
 

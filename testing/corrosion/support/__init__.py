@@ -1,1 +1,1 @@
-"""The hosts, clients and databases of the suite."""
+"""Imitates Corrosion's files, and the daemons that manage it."""

@@ -1,7 +1,6 @@
 """A daemon that generates Corrosion's configuration, starts it and talks to it."""
 
 import json
-import os
 import socket
 import subprocess
 import threading
@@ -9,16 +8,15 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-from harness.api import Connection, Response
-from harness.database import SCHEMA
+from corrosion.support.api import Connection, Response
+from corrosion.support.database import SCHEMA
+from harness import launchers
 from harness.network import Network, address
-from harness.waiting import TIMEOUT_SECONDS, await_equal
+from harness.node import Node
+from harness.processes import run
+from harness.waiting import POLL_SECONDS, await_true
 
 API_PORT = 51002
-_REPOSITORY = Path(__file__).resolve().parents[3]
-LAUNCHER = Path(
-    os.environ.get("VERDIGRIS") or _REPOSITORY / "cli/target/dist/verdigris/bin/verdigris"
-)
 
 _CONFIG = """
 [db]
@@ -48,15 +46,14 @@ class Host:
         self.namespace = network.add_host(number)
         self.home = root / str(number)
         self.database = self.home / "store.db"
-        self.config = self.home / "config.toml"
         self.binary = self.home / "daemon-corrosion"
+        self.node = Node(str(number), self.home, self.binary)
+        self.node.wrapper = self.namespace.command()
+        self.config = self.node.config
         self._token = token
-        self._boot_command: list[str | Path] = []
-        self._process: subprocess.Popen[bytes] | None = None
         self._connection: Connection | None = None
         self._connecting = threading.Lock()
-        self.home.mkdir()
-        self.binary.symlink_to(LAUNCHER)
+        self.binary.symlink_to(launchers.current())
         (self.home / "schema.sql").write_text(SCHEMA)
         self.config.write_text(
             _CONFIG.format(
@@ -70,56 +67,36 @@ class Host:
 
     def run(self, *command: str | Path) -> subprocess.CompletedProcess[str]:
         """Runs a command on this host, with both output streams merged."""
-        return subprocess.run(
-            self.namespace.command(*command),
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            timeout=TIMEOUT_SECONDS,
-        )
-
-    def launch(self) -> None:
-        with (self.home / "log").open("a") as log:
-            self._process = subprocess.Popen(
-                self.namespace.command(
-                    *self._boot_command, self.binary, "agent", "-c", self.config
-                ),
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-            )
+        return run(self.namespace.command(*command))
 
     def start(self) -> None:
         """Starts the binary, and waits until a query succeeds."""
 
         def query() -> object:
-            assert self._process and self._process.poll() is None, self.log()
+            self.node.process.require_running()
             return self.rows("SELECT count(*) <= 1 FROM (SELECT 1 FROM containers LIMIT 1)")
 
-        self.launch()
-        await_equal(query, [[1]])
+        self.node.launch()
+        await_true("a query", lambda: query() == [[1]], POLL_SECONDS)
 
     def log(self) -> str:
-        return (self.home / "log").read_text()
+        return self.node.log.read_text()
 
     def stop(self) -> None:
-        assert self._process
-        self._process.terminate()
-        assert self._process.wait(TIMEOUT_SECONDS) == 0, self.log()
-
-    def kill(self) -> None:
-        if self._process:
-            self._process.kill()
-            self._process.wait()
+        process = self.node.process
+        self.node.stop()
+        assert process.wait() == 0
 
     def lose_power(self) -> None:
         """Kills the node, and loses a file that it never syncs. It will see a new boot ID."""
-        self.kill()
+        self.node.kill()
         (self.home / "subscriptions/store.db/live.journal").unlink()
         boot_id = self.home / "boot_id"
         boot_id.write_text(f"{uuid.uuid4()}\n")
         script = 'mount --bind "$0" /proc/sys/kernel/random/boot_id; exec "$@"'
-        self._boot_command = ["unshare", "--mount", "sh", "-ec", script, boot_id]
+        self.node.wrapper = self.namespace.command(
+            "unshare", "--mount", "sh", "-ec", script, boot_id
+        )
 
     def request(self, path: str, body: Any = None) -> Response:
         with self._connecting:

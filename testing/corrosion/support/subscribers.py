@@ -7,7 +7,7 @@ import threading
 from abc import ABC, abstractmethod
 from typing import Any
 
-from harness.host import API_PORT, Host
+from corrosion.support.host import API_PORT, Host
 from harness.waiting import POLL_SECONDS, await_equal
 
 QUERY = "SELECT id, host FROM containers WHERE host <> 'bulk'"

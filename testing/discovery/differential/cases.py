@@ -8,7 +8,7 @@ from random import Random
 from typing import Any
 from urllib.parse import quote
 
-from differential.known import Known
+from discovery.differential.known import Known
 
 
 @dataclass(frozen=True)

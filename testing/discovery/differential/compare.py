@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from differential.known import ACCEPTED, MISSING_FIELDS, REJECTED, Known
+from discovery.differential.known import ACCEPTED, MISSING_FIELDS, REJECTED, Known
 from harness.web import Response
 
 # These describe Consul's own agent, or have keys that it adds, so only their types are compared.

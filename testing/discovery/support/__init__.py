@@ -1,1 +1,1 @@
-"""Installs the clients, and starts servers and clients on loopback."""
+"""Installs and drives the programs that only this suite needs, including Consul."""

@@ -6,13 +6,18 @@ from abc import ABC, abstractmethod
 from pathlib import Path
 from typing import Any, Self
 
-from harness import tools
-from harness.processes import Command, Process, await_equal, await_true, free_port, output
+from discovery.support import tools
+from harness.addresses import reserve_port
+from harness.plain import PlainNode
+from harness.processes import Command, Process
+from harness.waiting import await_equal, await_true
 from harness.web import Response, request
 
 
 class Agent(ABC):
     """One member of a cluster. All of its ports are on 127.0.0.1."""
+
+    gossip_address: str
 
     def __init__(
         self, name: str, directory: Path, seed: "Agent | None", admin_token: str = ""
@@ -22,26 +27,28 @@ class Agent(ABC):
         self.admin_token = admin_token
         self._headers = {"X-Consul-Token": admin_token} if admin_token else {}
         self.directory = directory
-        self.gossip_port = free_port()
-        self.http_port = free_port()
-        self.dns_port = free_port()
+        self.http_port = reserve_port()
+        self.dns_port = reserve_port()
         self.address = f"127.0.0.1:{self.http_port}"
-        self.bootstrap: list[str] = [f"127.0.0.1:{seed.gossip_port}"] if seed else []
+        self.bootstrap: list[str] = [seed.gossip_address] if seed else []
         self.services = directory / "services"
         self.services.mkdir(parents=True)
-        self._command = self._configure()
+        self._configure()
         self.start()
 
     @abstractmethod
-    def _configure(self) -> Command:
-        """Writes the configuration, and returns the command that starts the agent."""
+    def _configure(self) -> None:
+        """Writes the configuration, and sets `gossip_address`."""
+
+    @abstractmethod
+    def _launch(self) -> Process: ...
 
     @abstractmethod
     def add_token(self, rules: str) -> str:
         """Returns a new token that has a policy with these rules."""
 
     def start(self) -> None:
-        self.process = Process(self._command, self.directory / "agent.log")
+        self.process = self._launch()
 
     def await_ready(self) -> None:
         def is_listed() -> bool:
@@ -77,23 +84,17 @@ class Agent(ABC):
 
 
 class VerdigrisAgent(Agent):
-    def _configure(self) -> Command:
-        self.api_port = free_port()
-        self.xds_port = free_port()
-        self.config = self.directory / "verdigris.toml"
+    def _configure(self) -> None:
+        self.node = PlainNode(self.directory)
+        self.gossip_address = self.node.address
+        self.api_port = self.node.api_port
+        self.config = self.node.config
+        self.xds_port = reserve_port()
         access = (
             f'api.authorization.bearer-token = "{self.admin_token}"' if self.admin_token else ""
         )
-        self.config.write_text(f"""
+        settings = f"""
 {access}
-db.path = "{self.directory}/state.db"
-admin.uds_path = "{self.directory}/admin.sock"
-api.bind_addr = "127.0.0.1:{self.api_port}"
-
-[gossip]
-bind_addr = "127.0.0.1:{self.gossip_port}"
-bootstrap = {json.dumps(self.bootstrap)}
-plaintext = true
 
 [discovery]
 node_name = "{self.name}"
@@ -102,8 +103,13 @@ consul_api_addr = "{self.address}"
 dns_addr = "127.0.0.1:{self.dns_port}"
 xds_addr = "127.0.0.1:{self.xds_port}"
 xds_nearest_first = false  # A busy host can make a loopback peer look distant.
-""")
-        return [tools.verdigris(), "agent", "--config", self.config]
+"""
+        self.node.configure(settings, self.bootstrap)
+
+    def _launch(self) -> Process:
+        self.node.kill()
+        self.node.launch()
+        return self.node.process
 
     def add_token(self, rules: str) -> str:
         token = str(uuid.uuid4())
@@ -114,14 +120,15 @@ xds_nearest_first = false  # A busy host can make a loopback peer look distant.
     def add_user(self, name: str, rules: str, *options: str | Path) -> None:
         file = self.directory / "policy"
         file.write_text(rules)
-        add: Command = ["user", "add", name, "--policy", file, *options]
-        output([tools.verdigris(), "--config", self.config, *add])
+        self.node.run("user", "add", name, "--policy", file, *options)
 
 
 class ConsulAgent(Agent):
     """The first agent of a cluster is its only server."""
 
-    def _configure(self) -> Command:
+    def _configure(self) -> None:
+        gossip_port = reserve_port()
+        self.gossip_address = f"127.0.0.1:{gossip_port}"
         is_server = not self.bootstrap
         config = {
             "node_name": self.name,
@@ -138,17 +145,19 @@ class ConsulAgent(Agent):
             "ports": {
                 "http": self.http_port,
                 "dns": self.dns_port,
-                "serf_lan": self.gossip_port,
+                "serf_lan": gossip_port,
                 "serf_wan": -1,
-                "server": free_port(),
+                "server": reserve_port(),
             },
         }
         if self.admin_token:
             tokens = dict.fromkeys(("master", "agent"), self.admin_token)
             config["acl"] = {"enabled": True, "default_policy": "deny", "tokens": tokens}
-        file = self.directory / "consul.json"
-        file.write_text(json.dumps(config))
-        return [tools.conda("consul"), "agent", "-config-file", file, "-config-dir", self.services]
+        (self.directory / "consul.json").write_text(json.dumps(config))
+
+    def _launch(self) -> Process:
+        options: Command = ["-config-file", "consul.json", "-config-dir", self.services]
+        return Process([tools.conda("consul"), "agent", *options], self.directory / "agent.log")
 
     def add_token(self, rules: str) -> str:
         name = f"policy-{uuid.uuid4()}"
@@ -205,11 +214,6 @@ class Cluster:
             return names - {"consul", "serfHealth"}
 
         await_equal(leftovers, set())
-
-    def print_logs(self) -> None:
-        """Prints the end of each log, which pytest shows if the case has failed."""
-        for agent in self.agents:
-            print(f"--- {agent.name}\n{agent.process.tail()}")
 
     def stop(self) -> None:
         for agent in self.agents:

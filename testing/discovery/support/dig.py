@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass
 
-from harness import debian
+from discovery.support import debian
 from harness.processes import run
 
 

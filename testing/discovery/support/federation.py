@@ -5,8 +5,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from harness.cluster import Agent, ConsulAgent, VerdigrisAgent
-from harness.processes import Command, await_equal, free_port
+from discovery.support.cluster import Agent, ConsulAgent, VerdigrisAgent
+from harness.addresses import reserve_port
+from harness.waiting import await_equal
 
 DATACENTERS = ["eu", "us"]
 
@@ -16,11 +17,10 @@ def _datacenter(agent: Agent) -> str:
 
 
 class _RegionalAgent(VerdigrisAgent):
-    def _configure(self) -> Command:
-        command = super()._configure()
+    def _configure(self) -> None:
+        super()._configure()
         keys = f'datacenter = "{_datacenter(self)}"\ntranslate_wan_addrs = true\n'
         self.config.write_text(self.config.read_text() + keys)
-        return command
 
 
 class _Gateway(VerdigrisAgent):
@@ -28,8 +28,8 @@ class _Gateway(VerdigrisAgent):
         self._regional = regional
         super().__init__(f"{_datacenter(regional)}-gateway", directory, seed)
 
-    def _configure(self) -> Command:
-        command = super()._configure()
+    def _configure(self) -> None:
+        super()._configure()
         bridge = f"""
 [bridge]
 region = "{_datacenter(self)}"
@@ -38,18 +38,16 @@ regional.url = "http://127.0.0.1:{self._regional.api_port}"
 global.url = "http://127.0.0.1:{self.api_port}"
 """
         self.config.write_text(self.config.read_text() + bridge)
-        return command
 
 
 class _FederatedAgent(ConsulAgent):
-    def _configure(self) -> Command:
-        command = super()._configure()
+    def _configure(self) -> None:
+        super()._configure()
         file = self.directory / "consul.json"
         config = json.loads(file.read_text())
-        self.wan_port = config["ports"]["serf_wan"] = free_port()
+        self.wan_port = config["ports"]["serf_wan"] = reserve_port()
         config |= {"datacenter": _datacenter(self), "translate_wan_addrs": True}
         file.write_text(json.dumps(config))
-        return command
 
 
 @contextmanager

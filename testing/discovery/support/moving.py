@@ -1,8 +1,6 @@
 """Hosts that run a Consul agent and a node, each on a loopback address of its own."""
 
 import json
-import os
-import random
 import re
 import subprocess
 import uuid
@@ -11,8 +9,12 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
-from harness import tools
-from harness.processes import Command, Process, await_true, environment, run
+from discovery.support import tools
+from harness import launchers
+from harness.addresses import reserve_subnet
+from harness.node import Node
+from harness.processes import Command, Process, environment, run
+from harness.waiting import await_true
 from harness.web import Response, request
 
 HTTP_PORT = 8500
@@ -42,6 +44,7 @@ class Host:
             "CONSUL_HTTP_ADDR": f"{ip}:{HTTP_PORT}",
             "CONSUL_HTTP_TOKEN": MANAGEMENT_TOKEN,
         }
+        self.node = Node(name, directory)
         self.processes: list[Process] = []
         tokens = {"agent": MANAGEMENT_TOKEN, "default": DEFAULT_TOKEN}
         settings = {
@@ -108,12 +111,9 @@ class Host:
         link = {"ID": self.write("acl/policy", policy)["ID"]}
         return self.write("acl/token", {"Policies": [link], **fields})
 
-    def command(self, *arguments: str | Path) -> Command:
-        return [tools.verdigris(), "--config", self.directory / "config.toml", *arguments]
-
     def verdigris(self, *arguments: str | Path, status: int = 0, **variables: str) -> str:
         """Runs a command that must exit with `status`, and must not print a secret."""
-        result = run(self.command(*arguments), {**self.variables, **variables})
+        result = run(self.node.command(*arguments), {**self.variables, **variables})
         assert result.returncode == status, result.stdout
         assert MANAGEMENT_TOKEN not in result.stdout
         assert DEFAULT_TOKEN not in result.stdout
@@ -130,15 +130,16 @@ class Host:
         return printed
 
     def _rules_of_node(self) -> str:
-        guide = (tools.REPOSITORY / "docs/guides/moving-from-consul.md").read_text()
+        guide = (launchers.REPOSITORY / "docs/guides/moving-from-consul.md").read_text()
         kind = "server" if self.is_server else "client agent"
         return str(re.findall(rf"\| a {kind} \| `(.*)` \|", guide)[0])
 
     def start_node(self, **variables: str) -> None:
-        self.node = self.start(self.command("agent"), "node", variables)
+        self.node.variables = variables
+        self.node.launch()
 
         def is_ready() -> bool:
-            self.node.require_running()
+            self.node.process.require_running()
             return bool(self.call("status/leader", port=NODE_HTTP_PORT).json())
 
         await_true("the node to start", is_ready)
@@ -150,7 +151,7 @@ class Host:
 
     def undo(self) -> None:
         """Starts the agent when the command asks for that."""
-        command = self.command("consul", "take-over", "--undo", "--consul-config")
+        command = self.node.command("consul", "take-over", "--undo", "--consul-config")
         with subprocess.Popen(
             [*command, self.consul_config],
             env=environment(self.variables),
@@ -174,7 +175,7 @@ def datacenter(
     directory: Path, names: str, configure: Callable[[Host], None] = lambda _: None
 ) -> Iterator[list[Host]]:
     """Yields a running Consul with one host per letter. The first is its server."""
-    network = f"127.{os.getpid() % 200 + 20}.{random.randrange(256)}"
+    network = reserve_subnet()
     hosts: list[Host] = []
     with ExitStack() as stack:
         for number, name in enumerate(names, 1):
@@ -192,5 +193,4 @@ def datacenter(
 def _stop(host: Host) -> None:
     for process in reversed(host.processes):
         process.kill()
-    for process in {each.log: each for each in host.processes}.values():
-        print(f"--- {process.log}\n{process.tail()}")
+    host.node.kill()

@@ -8,9 +8,11 @@ from collections.abc import Callable
 from functools import cache
 from pathlib import Path
 
+from harness import launchers
+from harness.launchers import REPOSITORY
+
 SUITE = Path(__file__).resolve().parent.parent
-REPOSITORY = SUITE.parent.parent
-CACHE = Path(os.environ["VERDIGRIS_DISCOVERY_CACHE"])
+CACHE = Path(os.getenv("VERDIGRIS_DISCOVERY_CACHE") or launchers.CACHE / "verdigris-discovery")
 
 CONDA_VERSIONS = {
     "consul": "1.7.3",
@@ -21,22 +23,13 @@ CONDA_VERSIONS = {
 }
 
 
-def verdigris() -> Path:
-    """Returns the launcher that VERDIGRIS names, or that of the built distribution."""
-    launcher = Path(
-        os.environ.get("VERDIGRIS") or REPOSITORY / "cli/target/dist/verdigris/bin/verdigris"
-    )
-    if not launcher.is_file():
-        raise FileNotFoundError(f"{launcher} does not exist: run `mvn package`, or set VERDIGRIS")
-    return launcher
-
-
 def installed(name: str, install: Callable[[Path], object]) -> Path:
     """Returns the cache directory `name`, after filling it with `install` if it is incomplete."""
     directory = CACHE / name
     marker = CACHE / f"{name}.installed"
     if not (marker.exists() and directory.exists()):
         shutil.rmtree(directory, ignore_errors=True)
+        CACHE.mkdir(parents=True, exist_ok=True)
         install(directory)
         marker.touch()
     return directory

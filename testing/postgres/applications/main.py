@@ -4,7 +4,6 @@ import argparse
 import os
 import signal
 import sys
-import tempfile
 import time
 import tomllib
 from collections.abc import Callable
@@ -14,6 +13,7 @@ from pathlib import Path
 
 import cluster
 import database
+from harness.workspaces import keep_logs, workspace
 from libpq import ProgramError, Server
 
 import clients
@@ -30,7 +30,7 @@ def main() -> int:
     arguments = _arguments(list(known))
     results: list[clients.Result] = []
     with ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="applications-")))
+        directory = stack.enter_context(workspace("applications"))
         directory.chmod(0o711)  # PostgreSQL does not run as root.
         # Installing mostly waits for the network, so it overlaps with the earlier applications.
         installers = stack.enter_context(ThreadPoolExecutor(INSTALLERS_MAX))
@@ -53,6 +53,8 @@ def main() -> int:
             installed[known[name].folder].result()
             results.append(_run(known[name], login, reference.variables(), directory))
             print(f"{time.monotonic() - start:4.0f} s  {matrix.line(results[-1])}", flush=True)
+        if any(result.has_failed for result in results):
+            print(keep_logs(directory))
     print(matrix.summary(results))
     return 1 if any(result.has_failed for result in results) else 0
 

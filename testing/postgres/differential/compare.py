@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 
 import servers
 from generator import OIDS, Generator, Statement, setup
+from harness.workspaces import keep_all_logs
 from wire import Connection, Result
 
 REJECTED_SHARE_MAX = 0.05
@@ -107,6 +108,8 @@ def main() -> int:
             if verdict in FAILURES or (verdict == "rejected" and options.verbose):
                 print(f"{verdict}: --seed {options.seed} --only {number} ({statement.zone})")
                 print(f"    {description}", flush=True)
+        if any(counts[verdict] for verdict in FAILURES):
+            print(keep_all_logs())
     rejected = counts["rejected"] / len(numbers)
     print(", ".join(f"{count} {verdict}" for verdict, count in counts.most_common()))
     print(f"{rejected:.2%} of {len(numbers)} statements were rejected")

@@ -16,9 +16,7 @@ from with_psycopg import Psycopg
 
 def main(mode: str) -> None:
     folder = Path(os.environ["SCRATCH"])
-    with socket.socket() as free:
-        free.bind(("127.0.0.1", 0))
-        port = free.getsockname()[1]
+    port = int(os.environ["SPARE_PORT"])
     (folder / "users").write_text(f'"{os.environ["PGUSER"]}" "{os.environ["PGPASSWORD"]}"\n')
     settings = {
         "listen_addr": "127.0.0.1",

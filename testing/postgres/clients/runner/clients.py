@@ -12,6 +12,7 @@ from functools import cache
 from pathlib import Path
 
 import matrix
+from harness.addresses import reserve_port
 from parts import Login, end_group
 
 PROGRAM_SECONDS_MAX = 300
@@ -57,6 +58,7 @@ def tried(
     scratch = tempfile.mkdtemp(prefix=f"{client.name}-", dir=folder)
     variables = {**os.environ, **login.variables(), "SCRATCH": scratch}
     variables["KEPT"] = str(_kept(client.folder))
+    variables["SPARE_PORT"] = str(reserve_port())
     program = subprocess.Popen(
         ["sh", "-c", client.command],
         cwd=client.folder,

@@ -3,7 +3,6 @@
 import argparse
 import signal
 import sys
-import tempfile
 from pathlib import Path
 
 import clients
@@ -11,6 +10,7 @@ import matrix
 import node
 import postgresql
 from clients import Result
+from harness.workspaces import keep_logs, workspace
 from parts import Failure
 
 HERE = Path(__file__).resolve().parent.parent
@@ -20,8 +20,7 @@ def main() -> int:
     known = clients.found(HERE)
     arguments = _arguments(list(known))
     chosen = {name: known[name] for name in arguments.clients or known}
-    with tempfile.TemporaryDirectory(prefix="clients-") as made:
-        folder = Path(made)
+    with workspace("clients") as folder:
         folder.chmod(0o711)  # PostgreSQL runs as another user than root
         server = postgresql.running if arguments.postgres else node.running
         results: list[Result] = []
@@ -30,6 +29,8 @@ def main() -> int:
             for client in chosen.values():
                 results.append(clients.tried(client, login, folder))
                 print(matrix.line(results[-1]), flush=True)
+        if any(result.has_failed for result in results):
+            print(keep_logs(folder))
     if arguments.write:
         matrix.write(HERE.parent.parent.parent / "docs/reference/postgres-clients.md", results)
     failed = sum(result.has_failed for result in results)

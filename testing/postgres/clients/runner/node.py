@@ -1,45 +1,38 @@
-"""A node of ours, from the sources, or by the command that VERDIGRIS names."""
+"""A node with a PostgreSQL endpoint that requires TLS and a password."""
 
-import os
-import signal
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from parts import PASSWORD, USER, Login, certificate, free_port, output, process, verifier
+from harness.addresses import reserve_port
+from harness.certificates import Certificate, generate_certificate
+from harness.plain import PlainNode
+from parts import PASSWORD, USER, Login, verifier
 
 TABLES = Path(__file__).parent.parent / "tables" / "node.sql"
-READY = " ready "
-SOURCES = Path(__file__).parents[4]
 
 
 @contextmanager
 def running(folder: Path) -> Iterator[Login]:
-    command = os.environ.get("VERDIGRIS") or str(SOURCES / "verdigris")
-    version = output(command, "--version").strip()  # builds it, too
-    home, port = folder / "node", free_port()
-    home.mkdir()
-    made = certificate(home)
-    file = home / "config.toml"
-    file.write_text(f"""
-db = {{ path = "{home}/db.sqlite", schema_paths = ["{TABLES}"], schema_strict = true }}
-admin = {{ path = "{home}/admin.sock" }}
+    tls = generate_certificate(folder)
+    with PlainNode(folder / "node", TABLES.read_text()) as node:
+        port = start(node, tls, "db.schema_strict = true")
+        yield Login(node.run("--version").strip(), port, tls.ca)
 
-[api]
-addr = "127.0.0.1:{free_port()}"
 
+def start(node: PlainNode, tls: Certificate, more: str = "", peers: Sequence[str] = ()) -> int:
+    """Configures and starts a node, and returns the port of its endpoint."""
+    port = reserve_port()
+    settings = f"""{more}
 [api.pg]
 addr = "127.0.0.1:{port}"
-tls = {{ cert_file = "{made.chain}", key_file = "{made.key}" }}
-
-[gossip]
-addr = "127.0.0.1:{free_port()}"
-plaintext = true
+tls = {{ cert_file = "{tls.chain}", key_file = "{tls.key}" }}
 
 [[access.users]]
 name = "{USER}"
 role = "admin"
 passwords = ["{verifier(PASSWORD)}"]
-""")
-    with process([command, "agent", "--config", str(file)], home / "log", READY, signal.SIGTERM):
-        yield Login(version, port, made.authority)
+"""
+    node.configure(settings, peers)
+    node.start()
+    return port

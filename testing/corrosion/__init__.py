@@ -1,0 +1,1 @@
+"""The replacement of Corrosion under a daemon. See README.md."""

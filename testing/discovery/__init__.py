@@ -1,0 +1,1 @@
+"""Service discovery clients, against Verdigris and Consul. See README.md."""

@@ -1,0 +1,1 @@
+"""The procedures of the operations manual. See README.md."""
