@@ -66,6 +66,7 @@ def test_killed_conversion_continues(host: Host) -> None:
     assert_complete(host, totals)
 
 
+@pytest.mark.slow
 def test_start_succeeds_once_a_full_disk_has_space(host: Host, disk: Disk) -> None:
     totals = create_database(host, ROWS)
 

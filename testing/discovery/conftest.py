@@ -28,7 +28,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     items[:] = filter(applies, items)
 
 
-@pytest.fixture(scope="session", params=list(AGENT_TYPES))
+@pytest.fixture(
+    scope="session", params=["verdigris", pytest.param("consul", marks=pytest.mark.slow)]
+)
 def server(request: pytest.FixtureRequest) -> str:
     """The server under test: "verdigris" or "consul"."""
     return str(request.param)

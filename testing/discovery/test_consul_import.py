@@ -67,6 +67,7 @@ def test_repeat_brings_changes_and_deletions_and_reports_conflicts(directory: Pa
         assert "no differences" in host.verdigris("consul", "compare")
 
 
+@pytest.mark.slow
 def test_many_keys_and_tokens_fit_the_memory_limit(directory: Path) -> None:
     limit = {"VERDIGRIS_MEMORY_LIMIT_MIB": "512", "VERDIGRIS_JAVA_OPTS": ""}
     value = base64.b64encode(bytes(200)).decode()

@@ -213,6 +213,7 @@ def test_traefik_and_prometheus_follow_a_failover(regions: list[Agent], tmp_path
         await_equal(partial(targets, prometheus), [("us-1", "passing")])
 
 
+@pytest.mark.slow
 def test_policy_limits_queries_and_their_results(own_cluster: Cluster) -> None:
     own_cluster.start(("first",), requires_tokens=True)
     agent = own_cluster.first

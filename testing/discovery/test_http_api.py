@@ -153,6 +153,7 @@ def test_external_node_is_registered_and_removed(cluster: Cluster) -> None:
 
 
 @pytest.mark.verdigris_only
+@pytest.mark.slow
 def test_external_check_runs_on_a_configured_node_and_moves_to_another(
     own_cluster: Cluster,
 ) -> None:
@@ -388,6 +389,7 @@ def test_killed_node_fails_and_returns(own_cluster: Cluster) -> None:
     await_equal(lambda: first.instances("web", "passing"), ["web"])
 
 
+@pytest.mark.slow
 def test_force_leave_removes_only_a_failed_node(own_cluster: Cluster) -> None:
     own_cluster.start()
     first, second = own_cluster.agents

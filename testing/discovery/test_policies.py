@@ -133,6 +133,7 @@ def test_every_decision_equals_consuls_or_is_documented(agents: tuple[Agent, Age
     assert min(statuses[200], statuses[403]) > len(cases) / 10, "the policies decide too little"
 
 
+@pytest.mark.slow
 def test_listed_differences_occur(agents: tuple[Agent, Agent]) -> None:
     rules = """
         service_prefix "" { policy = "write" }

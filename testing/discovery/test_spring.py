@@ -12,7 +12,11 @@ from harness.waiting import await_equal
 from harness.web import request
 
 
-@pytest.mark.parametrize("heartbeat", ["false", "true"], ids=["http-check", "ttl-check"])
+@pytest.mark.parametrize(
+    "heartbeat",
+    ["false", pytest.param("true", marks=pytest.mark.slow)],
+    ids=["http-check", "ttl-check"],
+)
 def test_application_registers_discovers_and_reads_its_configuration(
     cluster: Cluster, tmp_path: Path, heartbeat: str
 ) -> None:

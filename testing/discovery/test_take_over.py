@@ -219,6 +219,7 @@ def test_cluster_moves_and_one_host_returns_without_a_wrong_answer(directory: Pa
         await_equal(lambda: a.call("catalog/service/shop").json(), [])
 
 
+@pytest.mark.slow
 def test_host_moves_only_when_nothing_is_in_the_way(directory: Path) -> None:
     with datacenter(directory, "a", define) as [host]:
         host.write("agent/service/register", {"Name": "api", "Port": 84})

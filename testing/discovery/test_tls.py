@@ -32,7 +32,9 @@ def with_init_command(directory: Path) -> None:
         shutil.copy(directory / "data/pki/node.pem", directory / f"{name}.pem")
 
 
-@pytest.mark.parametrize("generate", [with_tls_command, with_init_command])
+@pytest.mark.parametrize(
+    "generate", [pytest.param(with_tls_command, marks=pytest.mark.slow), with_init_command]
+)
 def test_envoy_and_the_consul_command_connect(
     own_cluster: Cluster, tmp_path: Path, generate: Callable[[Path], None]
 ) -> None:

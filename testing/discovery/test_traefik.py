@@ -41,6 +41,7 @@ def test_traffic_moves_when_an_instance_stops(cluster: Cluster, tmp_path: Path, 
         await_equal(responders, {"b"})
 
 
+@pytest.mark.slow
 def test_policy_limits_the_services_that_get_traffic(own_cluster: Cluster, tmp_path: Path) -> None:
     own_cluster.start(("first",), requires_tokens=True)
     agent = own_cluster.first

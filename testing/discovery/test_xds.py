@@ -92,6 +92,7 @@ def test_envoy_cluster_of_its_own_selects_a_tag(cluster: Cluster, tmp_path: Path
         await_equal(lambda: {request(port, "GET", "/").text for _ in range(10)}, {"b"})
 
 
+@pytest.mark.slow
 def test_envoy_keeps_its_endpoints_while_its_node_restarts(
     own_cluster: Cluster, tmp_path: Path
 ) -> None:

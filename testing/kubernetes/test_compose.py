@@ -77,6 +77,7 @@ def services(image: Image, directory: Path) -> Iterator[list[Service]]:
         service.kill()
 
 
+@pytest.mark.slow
 def test_three_nodes_form_a_cluster_and_restart_without_a_token(services: list[Service]) -> None:
     first, second, third = services
     first.start()

@@ -102,6 +102,7 @@ def test_restored_node_catches_up_and_revives_no_user(cluster: Cluster) -> None:
     assert (b.accepts(kept), b.accepts(removed)) == (True, False)
 
 
+@pytest.mark.slow
 def test_reseed_discards_writes_but_revives_no_access(cluster: Cluster) -> None:
     a, b, revoked = cluster.create("a", "b", "revoked")
     kept, removed = a.add_user("ann"), a.add_user("bob")

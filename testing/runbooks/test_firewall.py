@@ -73,6 +73,7 @@ def test_cluster_is_set_up_without_udp_and_returns_to_it(cluster: Cluster) -> No
 
 
 @pytest.mark.usefixtures("_network_namespace")
+@pytest.mark.slow
 def test_host_that_admits_no_connection_reports_its_port(cluster: Cluster) -> None:
     signer, joined = cluster.new_host("signer"), cluster.new_host("joined")
     nft(RULES.replace("udp dport", f"ip daddr {joined.ip} meta l4proto {{ tcp, udp }} th dport"))

@@ -105,9 +105,8 @@ def test_connections_and_wide_statements(cluster: Cluster, limit_mib: int) -> No
             connection.close()
 
 
-@pytest.mark.parametrize(
-    ("limit_mib", "size"), [(192, 3 << 20), pytest.param(384, 8_380_000, marks=pytest.mark.slow)]
-)
+@pytest.mark.parametrize(("limit_mib", "size"), [(192, 3 << 20), (384, 8_380_000)])
+@pytest.mark.slow
 def test_largest_rows_replicate(cluster: Cluster, limit_mib: int, size: int) -> None:
     hosts = cluster.create("a", "b", "c")
     cluster.stop()

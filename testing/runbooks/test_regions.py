@@ -13,6 +13,9 @@ from harness.host import Host
 from harness.regions import REGIONS, Fleet, register, set_health, statuses, temporary_fleet
 from harness.waiting import await_equal
 
+# Twelve processes. The main case for regions is the discovery suite's test_federation.py.
+pytestmark = pytest.mark.slow
+
 # The host with each region's only instance of `web`, and that instance's address.
 OWNERS = {"eu": "eu-3", "us": "us-2", "asia": "asia-1"}
 WEB = {"eu": ["127.0.1.1"], "us": ["127.0.2.1"], "asia": ["127.0.3.1"]}

@@ -202,7 +202,9 @@ def test_write_is_dropped_if_its_client_left_during_a_restart_or_pause(
     check("pause", lambda: service.process.send_signal(signal.SIGCONT))
 
 
-@pytest.mark.parametrize("unit", ["verdigris", "verdigris-gateway"])
+@pytest.mark.parametrize(
+    "unit", ["verdigris", pytest.param("verdigris-gateway", marks=pytest.mark.slow)]
+)
 def test_unit_releases_the_sockets_only_after_a_failed_start(service: Service, unit: str) -> None:
     service.start()
     service.stop(signal.SIGKILL)
@@ -215,6 +217,7 @@ def test_unit_releases_the_sockets_only_after_a_failed_start(service: Service, u
     assert service.run_stop_post(unit) == removals
 
 
+@pytest.mark.slow
 def test_node_that_starts_without_peers_answers_the_waiting_lookups(
     service: Service, tmp_path: Path
 ) -> None:
@@ -228,6 +231,7 @@ def test_node_that_starts_without_peers_answers_the_waiting_lookups(
     assert status(FIRST, API_PORT, "/v1/health/ready") == 503
 
 
+@pytest.mark.slow
 def test_nodes_that_start_together_answer_although_a_bootstrap_peer_is_down(
     service: Service, tmp_path: Path
 ) -> None:

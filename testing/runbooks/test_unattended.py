@@ -12,6 +12,7 @@ from harness.host import Host
 from harness.waiting import await_equal, await_true
 
 
+@pytest.mark.slow
 def test_running_node_replaces_an_expired_certificate_unless_it_was_revoked(
     cluster: Cluster,
 ) -> None:

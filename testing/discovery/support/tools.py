@@ -73,7 +73,15 @@ def java_application(name: str, main_class: str) -> list[str | Path]:
     libraries = installed(f"{name}-{_digest(pom)}", install)
     jdk = Path(subprocess.check_output([REPOSITORY / "build/find-jdk"], text=True).strip())
     classes = CACHE / f"{name}-classes"
-    _run(jdk / "bin/javac", "-d", classes, "-cp", f"{libraries}/*", *pom.parent.glob("*.java"))
+    _run(
+        jdk / "bin/javac",
+        "-J-XX:TieredStopAtLevel=1",
+        "-d",
+        classes,
+        "-cp",
+        f"{libraries}/*",
+        *pom.parent.glob("*.java"),
+    )
     options = ["-XX:TieredStopAtLevel=1", "-cp", f"{classes}:{libraries}/*"]
     return [jdk / "bin/java", *options, main_class]
 
