@@ -1,5 +1,6 @@
 """A node that is set up as in the manual, on a loopback address of its own."""
 
+import json
 import re
 from pathlib import Path
 
@@ -8,7 +9,7 @@ import dns.query
 
 from harness.api import ApiClient, headers
 from harness.node import Node
-from harness.waiting import await_true
+from harness.waiting import await_equal, await_true
 from harness.web import REQUEST_TIMEOUT_SECONDS, Response, request, tls_context
 
 # Each host has its own address. These differ from the defaults, which a local node may use.
@@ -123,6 +124,11 @@ class Host(Node, ApiClient):
         match = re.search(r"verdigris_[\w-]{20,}", self.run("user", "add", name, "--role", "admin"))
         assert match
         return match[0]
+
+    def rotate_ca(self, *options: str | Path) -> None:
+        """Starts a rotation. A node reports its certificate only after it has become ready."""
+        await_equal(lambda: json.loads(self.run("ca", "status"))["unreported"], [])
+        self.run("ca", "rotate", *options)
 
     def register(self, service: str) -> None:
         """Registers an instance at this host's address."""

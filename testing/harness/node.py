@@ -124,6 +124,9 @@ class Node:
         _, resident, shared, *_ = Path(f"/proc/{self.process.pid}/statm").read_text().split()
         return (int(resident) - int(shared)) * os.sysconf("SC_PAGE_SIZE")
 
+    def __repr__(self) -> str:
+        return self.directory.name
+
     def __enter__(self) -> Self:
         return self
 

@@ -43,5 +43,5 @@ def await_equal(probe: Callable[[], object], expected: object) -> None:
     try:
         await_true(f"{expected!r:.2000}", matches)
     except AssertionError as failure:
-        failure.add_note(f"last value: {results!r:.2000}")
+        failure.add_note(f"last value of {probe!r:.200}: {results!r:.2000}")
         raise

@@ -6,6 +6,7 @@ import ssl
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 from socket import create_connection
@@ -45,11 +46,18 @@ class Load:
             with self._lock:
                 row = len(self.acknowledged)
                 host = self._hosts[row % len(self._hosts)]
-                host.execute(f"INSERT INTO items (id) VALUES ({row})")
-                self.acknowledged.append(row)
-                found = host.lookup(SERVICE)
-                # Only the host that is being replaced, or was added last, may be missing.
-                assert len(found) >= len(self._hosts) - 1, f"{host.name} found only {found}"
+                try:
+                    self._use(host, row)
+                except Exception as failure:
+                    failure.add_note(f"row {row} on {host.directory.name} at {datetime.now(UTC)}")
+                    raise
+
+    def _use(self, host: Host, row: int) -> None:
+        host.execute(f"INSERT INTO items (id) VALUES ({row})")
+        self.acknowledged.append(row)
+        found = host.lookup(SERVICE)
+        # Only the host that is being replaced, or was added last, may be missing.
+        assert len(found) >= len(self._hosts) - 1, f"{host.name} found only {found}"
 
 
 @contextmanager
@@ -64,7 +72,7 @@ def under_load(cluster: Cluster) -> Iterator[Load]:
             yield load
         finally:
             stop.set()
-        clients.result()
+            clients.result()  # A later failure must not hide that of a client.
     assert load.acknowledged
     cluster.await_column(IDS, load.acknowledged)
 
@@ -132,7 +140,7 @@ def test_replace_every_host_and_then_the_ca_under_load(cluster: Cluster) -> None
 
         signer = cluster.running[0]
         previous = roots(signer)
-        signer.run("ca", "rotate", "--ca-key", key)
+        signer.rotate_ca("--ca-key", key)
         await_rotation(cluster, previous)
         cluster.await_healthy()
 

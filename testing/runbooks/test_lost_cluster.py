@@ -23,7 +23,7 @@ def test_init_and_join_recover_the_cluster(cluster: Cluster, key: str) -> None:
     saved_key, backup = cluster.directory / "ca.key", cluster.directory / "backup.db"
     first_key = shutil.copy(a.pki / "ca.key", cluster.directory / "first.key")
     if key == "rotated":
-        a.run("ca", "rotate")
+        a.rotate_ca()
         await_equal(lambda: json.loads(a.run("ca", "status"))["rotating"], False)
     a.execute("INSERT INTO items VALUES (1, 'one')")
     external = {"Node": "saas", "Address": "192.0.2.9", "Service": {"Service": "billing"}}
