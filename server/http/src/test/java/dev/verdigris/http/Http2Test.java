@@ -2,6 +2,10 @@ package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.http.HttpLimits.Connections;
+import dev.verdigris.http.HttpLimits.Requests;
+import dev.verdigris.http.HttpLimits.Results;
+import dev.verdigris.http.HttpLimits.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +22,11 @@ class Http2Test {
 
   @BeforeEach
   void start() throws Exception {
-    node = HttpNode.start();
+    // On a loaded machine, a large result takes longer than the default drain timeout.
+    var connections = new Connections(100, Duration.ofMinutes(5), Duration.ofMinutes(2));
+    node =
+        HttpNode.start(
+            new HttpLimits(connections, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
     client = new Http2Client(node.address());
   }
 

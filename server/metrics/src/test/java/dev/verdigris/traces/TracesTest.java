@@ -3,6 +3,7 @@ package dev.verdigris.traces;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -15,10 +16,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,15 @@ class TracesTest {
     exchange.close();
   }
 
+  /// Closing waits only briefly for the export, which then continues in the background.
+  private static ConditionFactory awaitExport() {
+    return await().atMost(Duration.ofMinutes(1));
+  }
+
+  private Set<String> tracesOf(String name) {
+    return Set.copyOf(tracesByName.getOrDefault(name, Set.of()));
+  }
+
   private URI address() {
     return URI.create("http://127.0.0.1:" + collector.getAddress().getPort());
   }
@@ -80,8 +90,8 @@ class TracesTest {
         traces.recordMerge(new ActorId(1, 2), new DbVersion(version), Duration.ZERO, 1_000);
       }
     }
+    awaitExport().until(() -> !received.isEmpty());
     assertThat(received)
-        .isNotEmpty()
         .allSatisfy(
             body -> assertThat(body).containsPattern("(?s)service.instance.id.{4}" + OTHER));
   }
@@ -117,7 +127,8 @@ class TracesTest {
     try (var traces = new Traces(address(), OTHER, "1")) {
       traces.recordCommit(new DbVersion(1), traceparent, 1_000);
     }
-    assertThat(tracesByName.get("POST /v1/transactions"))
+    awaitExport().until(() -> !tracesOf("POST /v1/transactions").isEmpty());
+    assertThat(tracesOf("POST /v1/transactions"))
         .singleElement()
         .matches(id -> id.equals("A".repeat(16)) == joins);
   }
@@ -142,9 +153,11 @@ class TracesTest {
         replica.recordMerge(writer, new DbVersion(version), Duration.ofMillis(5), 1_000);
       }
     }
-    var written = new TreeSet<>(tracesByName.get("POST /v1/transactions"));
-    assertThat(written)
-        .hasSizeBetween(WRITES / 4, WRITES * 3 / 4)
-        .isEqualTo(new TreeSet<>(tracesByName.get("merge")));
+    awaitExport()
+        .untilAsserted(
+            () ->
+                assertThat(tracesOf("POST /v1/transactions"))
+                    .hasSizeBetween(WRITES / 4, WRITES * 3 / 4)
+                    .isEqualTo(tracesOf("merge")));
   }
 }
