@@ -13,7 +13,7 @@ import pytest
 from harness import launchers
 from harness.cluster import Cluster
 from harness.host import Host
-from harness.waiting import await_equal, await_true
+from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
 
 COUNT = "SELECT count(*) FROM items"
 
@@ -57,9 +57,16 @@ def register_each_kind(host: Host, stack: ExitStack) -> list[str]:
     return list(checks)
 
 
+def allow_slow_restart(host: Host) -> None:
+    """On an overloaded machine, a restart takes longer than the default grace period of 30 s."""
+    host.settings["discovery.keep_restarting_for"] = str(TIMEOUT_SECONDS)
+
+
 def test_rolling_upgrade_and_downgrade(cluster: Cluster) -> None:
     """Nodes of both releases must return every instance throughout the upgrade."""
-    a, b, c = hosts = cluster.create("a", "b", "c", launcher=launchers.previous())
+    a, b, c = hosts = cluster.create(
+        "a", "b", "c", launcher=launchers.previous(), prepare=allow_slow_restart
+    )
     token = a.add_user("shop")
     addresses = sorted(each.ip for each in hosts)
 
