@@ -208,7 +208,7 @@ class LauncherTest {
       var result = run("agent");
       assertThat(result.out()).isEmpty();
       assertThat(result.err()).contains("VERDIGRIS_MEMORY_LIMIT_MIB must be a number");
-      assertThat(result.exitCode()).as("RestartPreventExitStatus= of the units").isEqualTo(78);
+      assertThat(result.exitCode()).as("RestartPreventExitStatus= of the units").isEqualTo(2);
     }
   }
 
