@@ -15,13 +15,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
-/// Makes a running node compare its tables with those of all live members. Ctrl-C cancels the comparison.
+/// Makes a running node compare its tables with those of all members. Ctrl-C cancels the comparison.
 @Command(
     name = "verify",
     description = {
-      "Compare the node's rows with those of every live member, while writes continue.",
-      "Exits with 3 if rows still differ, and with 4 if a live member or table could not be"
-          + " compared."
+      "Compare the node's rows with those of every member, while writes continue.",
+      "Exits with 3 if rows still differ, and with 4 if a member or table could not be compared."
     })
 final class ClusterVerifyCommand extends CliCommand implements Callable<Integer> {
   private static final int EXIT_DIFFERENT = 3;
@@ -36,8 +35,10 @@ final class ClusterVerifyCommand extends CliCommand implements Callable<Integer>
           "Repair, on any node, each row for which the clocks or a majority show the right state.")
   private boolean repair;
 
-  @Option(names = "--fail-if-down", description = "Also exit with 4 if a member is down.")
-  private boolean failsIfDown;
+  @Option(
+      names = "--skip-down",
+      description = "Do not exit with 4 because of members that are down.")
+  private boolean skipDown;
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
@@ -49,19 +50,17 @@ final class ClusterVerifyCommand extends CliCommand implements Callable<Integer>
     Map<?, ?> report = requestReport();
     printLine(json ? PrettyJson.of(report) : String.join("\n", VerifyText.lines(report)));
     return switch (String.valueOf(report.get("result"))) {
-      case "equal", "repaired" ->
-          failsIfDown && VerifyText.countPeers(report, "down") > 0 ? EXIT_INCOMPLETE : ExitCode.OK;
+      case "equal", "repaired" -> ExitCode.OK;
       case "different" -> EXIT_DIFFERENT;
       default -> EXIT_INCOMPLETE;
     };
   }
 
   private Map<?, ?> requestReport() {
-
     var reports = new ArrayList<Map<?, ?>>();
     try (var progress = new StageProgress(err());
         AdminClient admin = target().admin()) {
-      new VerifyClusterRequest(table, repair)
+      new VerifyClusterRequest(table, repair, skipDown)
           .send(
               admin,
               _ -> {},

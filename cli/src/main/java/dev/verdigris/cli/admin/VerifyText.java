@@ -73,7 +73,7 @@ final class VerifyText {
     return lines.stream().map(VerifyText::printable).toList();
   }
 
-  static long countPeers(Map<?, ?> report, String status) {
+  private static long countPeers(Map<?, ?> report, String status) {
     return JsonFields.objects(report.get("peers")).stream()
         .filter(peer -> status.equals(peer.get("status")))
         .count();

@@ -121,16 +121,16 @@ class ClusterVerifyCommandTest {
         try (Agent _ = start("c", "'127.0.0.1:" + first.gossipAddress().getPort() + "'")) {
           await()
               .atMost(TIMEOUT)
-              .untilAsserted(
-                  () -> assertThat(verify(0, "--fail-if-down").out()).contains("2 of 2 peers"));
+              .untilAsserted(() -> assertThat(verify(0).out()).contains("2 of 2 peers"));
         }
         await()
             .atMost(TIMEOUT)
             .untilAsserted(
                 () ->
-                    assertThat(verify(0).out())
+                    assertThat(verify(0, "--skip-down").out())
                         .contains("1 of 1 peer", "Skipped 1 member that is down."));
-        verify(4, "--fail-if-down");
+        assertThat(verify(4, "--json").out())
+            .contains("\"result\": \"incomplete\"", "\"status\": \"unreachable\"");
       }
       assertThat(verify(4).out()).contains("No peer was fully compared");
     }

@@ -14,7 +14,7 @@ public record PeerStatus(State state, String detail) {
     UNSUPPORTED,
     UNREACHABLE,
 
-    /// The member was down when the comparison began, so it was not contacted.
+    /// The member was down when the comparison began, and the caller has asked to skip such members.
     DOWN,
     /// The peer or the local node rejected a request or could not read its database.
     FAILED

@@ -110,12 +110,16 @@ public final class ReplicaVerifier implements ContentGuard, AutoCloseable {
   ///
   /// @param table the local name of the only table to compare, or null for all
   /// @param repair whether to repair wrong rows, on this node and on its peers
+  /// @param skipDown whether members that are down count as skipped, and not as unreachable
   /// @param progress called after each key range. An exception cancels the comparison
   /// @throws IllegalArgumentException if the table does not exist or is not replicated
   public VerifyReport verify(
-      @Nullable String table, boolean repair, Consumer<VerifyReport.Progress> progress)
+      @Nullable String table,
+      boolean repair,
+      boolean skipDown,
+      Consumer<VerifyReport.Progress> progress)
       throws InterruptedException {
-    return new RequestedRun(cluster(), local, progress).run(table, repair);
+    return new RequestedRun(cluster(), local, progress).run(table, repair, skipDown);
   }
 
   /// Runs a comparison of keys in a verification session, on the calling thread.

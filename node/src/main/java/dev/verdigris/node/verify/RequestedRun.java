@@ -60,7 +60,8 @@ final class RequestedRun extends FindingRecorder {
     this.progress = progress;
   }
 
-  VerifyReport run(@Nullable String table, boolean repair) throws InterruptedException {
+  VerifyReport run(@Nullable String table, boolean repair, boolean skipDown)
+      throws InterruptedException {
     List<TableRef> selected = table == null ? null : List.of(find(table));
     try (NetworkReplicas replicas = cluster.connect(local)) {
       var options = VerifyOptions.of(repair ? VerifyOptions.Repair.ALL : VerifyOptions.Repair.NONE);
@@ -74,7 +75,7 @@ final class RequestedRun extends FindingRecorder {
           local.actor(),
           comparedTables.size(),
           comparedRows,
-          peerResults(replicas),
+          peerResults(replicas, skipDown ? PeerStatus.State.DOWN : PeerStatus.State.UNREACHABLE),
           found.values().stream()
               .limit(VerifyReport.DIFFERENCES_MAX)
               .map(each -> RowReport.of(each, names()))
@@ -121,7 +122,8 @@ final class RequestedRun extends FindingRecorder {
     return known == null ? table.name() : known.table();
   }
 
-  private List<VerifyReport.PeerResult> peerResults(NetworkReplicas replicas) {
+  private List<VerifyReport.PeerResult> peerResults(
+      NetworkReplicas replicas, PeerStatus.State ofDownMembers) {
     var results = new ArrayList<VerifyReport.PeerResult>();
     for (MemberView member : cluster.members()) {
       Identity peer = member.identity();
@@ -138,7 +140,7 @@ final class RequestedRun extends FindingRecorder {
             new VerifyReport.PeerResult(
                 peer.actor(),
                 peer.address(),
-                new PeerStatus(PeerStatus.State.DOWN, "the member is down"),
+                new PeerStatus(ofDownMembers, "the member is down"),
                 0));
       }
     }

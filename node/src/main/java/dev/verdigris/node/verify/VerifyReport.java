@@ -33,7 +33,7 @@ public record VerifyReport(
     unreadable = Collections.unmodifiableSortedMap(new TreeMap<>(unreadable));
   }
 
-  /// Returns whether all tables were compared with every live member, and there was one.
+  /// Returns whether all tables were compared with every member that was not skipped, and there was one.
   public boolean isComplete() {
     List<PeerStatus.State> live =
         peers.stream()

@@ -121,7 +121,7 @@ class RequestedRunTest {
             members,
             peer -> new Session(peer, stores.apply((int) peer.actor().low())));
     return new RequestedRun(cluster, replica(identity(0), stores.apply(0)), _ -> {})
-        .run(null, repair);
+        .run(null, repair, true);
   }
 
   private static LocalReplica replica(Identity node, Store store) {

@@ -9,12 +9,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param table the only table to compare, or null for all
 /// @param repair whether to repair the rows whose right state is known
-public record VerifyClusterRequest(@Nullable String table, boolean repair) implements AdminRequest {
+/// @param skipDown whether the result can be complete without the members that are down
+public record VerifyClusterRequest(@Nullable String table, boolean repair, boolean skipDown)
+    implements AdminRequest {
+  public VerifyClusterRequest(@Nullable String table, boolean repair) {
+    this(table, repair, false);
+  }
+
   @Override
   public Object toJson() {
     var arguments = new LinkedHashMap<String, @Nullable Object>();
     arguments.put("table", table);
     arguments.put("repair", repair);
+    arguments.put("skip_down", skipDown);
     return Map.of("Cluster", Map.of("Verify", arguments));
   }
 
@@ -25,9 +32,12 @@ public record VerifyClusterRequest(@Nullable String table, boolean repair) imple
     }
     Object table = arguments.get("table");
     Object repair = arguments.get("repair");
+    Object skipDown = arguments.get("skip_down");
     return (table == null || table instanceof String)
             && (repair == null || repair instanceof Boolean)
-        ? new VerifyClusterRequest((String) table, Boolean.TRUE.equals(repair))
+            && (skipDown == null || skipDown instanceof Boolean)
+        ? new VerifyClusterRequest(
+            (String) table, Boolean.TRUE.equals(repair), Boolean.TRUE.equals(skipDown))
         : null;
   }
 }

@@ -85,6 +85,7 @@ final class VerifyComponent implements Component<VerifySettings> {
           verifier.verify(
               request.table(),
               request.repair(),
+              request.skipDown(),
               progress -> {
                 if (System.nanoTime() - sentAt[0] >= PROGRESS_INTERVAL_NANOS) {
                   sentAt[0] = System.nanoTime();
