@@ -164,12 +164,11 @@ final class DiscoveryAgent implements Environment, CatalogStore {
 
   /// Returns whether a lookup of an instance's service includes it.
   boolean returns(DiscoveryInstance instance) {
-    for (Instance each : catalog.service(instance.service).available(null, false)) {
-      if (instance.is(each)) {
-        return true;
-      }
-    }
-    return false;
+    return instance.isIn(lookUp(instance.service));
+  }
+
+  List<Instance> lookUp(String service) {
+    return catalog.service(service).available(null, false);
   }
 
   @Override

@@ -123,6 +123,15 @@ final class DiscoveryInstance {
     return "service:" + id;
   }
 
+  boolean isIn(List<Instance> answer) {
+    for (Instance each : answer) {
+      if (is(each)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean is(Instance listed) {
     return listed.service().port() == port
         && listed.service().id().equals(id)

@@ -14,6 +14,7 @@ import dev.verdigris.sim.DiscoveryTimeline.InstanceFacts;
 import dev.verdigris.sim.DiscoveryTimeline.PairFacts;
 import dev.verdigris.sim.DiscoveryTimeline.Streak;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -65,6 +66,9 @@ final class DiscoveryOracle {
     boolean hasRows;
     boolean wasReturned;
 
+    /// The immutable result of the lookup from which [#wasReturned] was derived.
+    List<Instance> answer = List.of();
+
     /// Why the instance must stay out while it fails, or while it is withdrawn.
     @Nullable String whileFailing;
 
@@ -103,6 +107,7 @@ final class DiscoveryOracle {
     timeline.update();
     for (DiscoveryHost asker : cluster.hosts) {
       DiscoveryAgent agent = timeline.of(asker).serving.holds() ? asker.agent : null;
+      var answers = new HashMap<String, List<Instance>>();
       for (DiscoveryInstance instance : cluster.instances) {
         Obligation obligation =
             obligations
@@ -115,7 +120,8 @@ final class DiscoveryOracle {
         updateMustReturn(asker, instance, obligation);
         String reason = whyLeftOut(asker, instance, obligation);
         if (agent != null) {
-          compare(asker, instance, obligation, reason, agent.returns(instance));
+          List<Instance> answer = answers.computeIfAbsent(instance.service, agent::lookUp);
+          compare(asker, instance, obligation, reason, answer);
         }
       }
     }
@@ -126,7 +132,10 @@ final class DiscoveryOracle {
       DiscoveryInstance instance,
       Obligation obligation,
       @Nullable String reason,
-      boolean isReturned) {
+      List<Instance> answer) {
+    boolean isReturned =
+        answer.equals(obligation.answer) ? obligation.wasReturned : instance.isIn(answer);
+    obligation.answer = answer;
     if (isReturned != obligation.wasReturned) {
       obligation.wasReturned = isReturned;
       cluster.history.add(
@@ -215,8 +224,12 @@ final class DiscoveryOracle {
   }
 
   private boolean doAllHaveRows(DiscoveryInstance instance) {
-    return Stream.of(Objects.requireNonNull(obligations.get(instance)))
-        .allMatch(each -> each.hasRows);
+    for (Obligation each : Objects.requireNonNull(obligations.get(instance))) {
+      if (!each.hasRows) {
+        return false;
+      }
+    }
+    return true;
   }
 
   // When a host must leave an instance out.

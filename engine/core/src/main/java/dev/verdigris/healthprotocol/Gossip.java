@@ -65,6 +65,10 @@ final class Gossip {
   private final Consumer<HealthEffect> out;
   private final Listener onChange;
   private final NavigableMap<ActorId, HealthLog> logs = new TreeMap<>();
+
+  /// The same logs. Judging one instance looks up four of them.
+  private final Map<ActorId, HealthLog> logIndex = new HashMap<>();
+
   private final HealthLog own;
   private final RelayBatcher batcher;
 
@@ -88,13 +92,18 @@ final class Gossip {
     this.out = out;
     this.onChange = onChange;
     own = new HealthLog(ring.self().actor(), ring.self().generation().unixMillis(), now);
-    logs.put(own.source, own);
+    add(own);
     paidUntil = now;
     batcher = new RelayBatcher(limits.promptRelaysMax(), this::send);
   }
 
+  private void add(HealthLog log) {
+    logs.put(log.source, log);
+    logIndex.put(log.source, log);
+  }
+
   @Nullable HealthLog logOf(ActorId source) {
-    return logs.get(source);
+    return logIndex.get(source);
   }
 
   /// Adds an entry to this node's log. [#flush] announces it.
@@ -145,14 +154,14 @@ final class Gossip {
 
   private void apply(Identity sender, Delta delta, Moment now) {
     ActorId source = delta.head().source();
-    HealthLog log = logs.get(source);
+    HealthLog log = logOf(source);
     if (log == own || (log == null ? logs.size() >= LOGS_MAX : log.run > delta.head().run())) {
       return;
     }
     if (log == null || log.run < delta.head().run()) {
       HealthLog replaced = log;
       log = new HealthLog(source, delta.head().run(), now);
-      logs.put(source, log);
+      add(log);
       reportRemoved(replaced, now);
     }
     log.highest = Math.max(log.highest, delta.head().sequence());
@@ -288,7 +297,7 @@ final class Gossip {
     boolean isBehind = false;
     for (Head head : message.heads()) {
       theirs.put(head.source(), head);
-      HealthLog log = logs.get(head.source());
+      HealthLog log = logOf(head.source());
       if (log == own && head.isAfter(own.head())) { // the clock was set back since that run
         own.run = head.run() + 1;
         announcedThrough = 0;
@@ -327,7 +336,7 @@ final class Gossip {
 
   /// Updates a member's place on the ring, after a change of its state or of its log.
   void place(ActorId member, Moment now) {
-    HealthLog log = logs.get(member);
+    HealthLog log = logOf(member);
     if (log == null) {
       ring.place(member, false, now);
     } else {
@@ -360,6 +369,7 @@ final class Gossip {
     }
     for (HealthLog log : forgotten) {
       logs.remove(log.source);
+      logIndex.remove(log.source);
       incomplete.remove(log.source);
       ring.place(log.source, false, now);
       reportRemoved(log, now);
@@ -398,9 +408,10 @@ final class Gossip {
     check(
         own.isComplete() && announcedThrough <= own.sequence,
         "a node has all of its own log, and announces nothing else");
+    check(logs.equals(logIndex), "the index has the same health logs");
     logs.values().forEach(HealthLog::checkInvariants);
     for (ActorId source : incomplete.keySet()) {
-      HealthLog log = logs.get(source);
+      HealthLog log = logOf(source);
       check(log != null && !log.isComplete(), "only an incomplete health log awaits repair");
     }
   }

@@ -103,7 +103,7 @@ public final class HealthProtocol {
     this.limits = limits;
     this.random = random;
     this.out = out;
-    ring = new Ring(self, limits.fanout(), now);
+    ring = new Ring(self, limits.fanout());
     gossip = new Gossip(ring, limits, out, this::onLogChanged, now);
     prober =
         new PeerProber(

@@ -399,29 +399,19 @@ final class OwnerMonitor implements Sweep.Owners {
     List<ActorId> probers =
         outage == null && remote.isEmpty() ? List.of() : ring.probersOf(owner.actor);
     var verdicts = new LinkedHashMap<String, Verdict>();
-    var probed = new LinkedHashSet<String>();
     boolean isSelf = owner.actor.equals(self);
     boolean isDown = isSelf ? hasLeft : outage != null && outage.isDown(now);
     if (outage != null && hasLeft) {
       outage.kept.clear();
     } else if (outage != null) {
       judgeUnsupervised(owner, outage, probers, verdicts, now);
-      if (!settings.unsupervisedMax().isZero()) {
-        outage.kept.keySet().stream()
-            .filter(id -> directory.mayOutliveOwner(owner.actor, id))
-            .forEach(probed::add);
-      }
     }
     judgeRemotelyProbed(owner, remote, probers, verdicts, now);
-    remote.stream()
-        .filter(id -> outage == null || !(isDown || outage.dropped.contains(id)))
-        .forEach(probed::add);
-    probed.removeIf(id -> !isProbeable(owner.actor, id));
     boolean isProber = probers.contains(self);
     prober.assign(
         owner.actor,
         new PeerProber.Assignment(
-            isProber ? probed : Collections.emptySet(),
+            isProber ? instancesToProbe(owner, remote, isDown) : Collections.emptySet(),
             isProber && outage != null && !outage.isEnding && !isExpired(outage, now)
                 ? outage.dropped
                 : Collections.emptySet(),
@@ -439,6 +429,22 @@ final class OwnerMonitor implements Sweep.Owners {
         outage != null
             && (!outage.kept.isEmpty() || (!isSelf && (!isDown || outage.returnedAt != null))));
     publish(owner, isDown, verdicts, now);
+  }
+
+  private Set<String> instancesToProbe(Owner owner, Set<String> remote, boolean isDown) {
+    Outage outage = owner.outage;
+    var probed = new LinkedHashSet<String>();
+    if (outage != null && !settings.unsupervisedMax().isZero()) {
+      probed.addAll(outage.kept.keySet());
+      probed.removeIf(id -> !directory.mayOutliveOwner(owner.actor, id));
+    }
+    for (String id : remote) {
+      if (outage == null || !(isDown || outage.dropped.contains(id))) {
+        probed.add(id);
+      }
+    }
+    probed.removeIf(id -> !isProbeable(owner.actor, id));
+    return probed;
   }
 
   private static Supervision supervisionOf(Owner owner, boolean isDown, Moment now) {
@@ -518,8 +524,9 @@ final class OwnerMonitor implements Sweep.Owners {
         owner.outage == null
             ? sweep.unreachableSince(owner.actor)
             : isolation.isCutOffFrom(owner.actor) ? owner.outage.since : null;
-    Duration limit = Collections.max(List.of(LAST_KNOWN_MAX, settings.unsupervisedMax()));
-    return since != null && since.plus(limit).isAfter(now);
+    return since != null
+        && (since.plus(LAST_KNOWN_MAX).isAfter(now)
+            || since.plus(settings.unsupervisedMax()).isAfter(now));
   }
 
   private void updateHasLeft(Owner owner, @Nullable Presence presence, Moment now) {
@@ -672,12 +679,10 @@ final class OwnerMonitor implements Sweep.Owners {
           .instancesOf(owner.actor)
           .forEach(id -> verdicts.putIfAbsent(id, Verdict.SUPERVISED));
     }
-    var status =
-        new OwnerStatus(
-            isUnreachable ? Agent.UNREACHABLE : isDown ? Agent.DOWN : Agent.UP, verdicts);
-    if (!status.equals(owner.status)) {
-      owner.status = status;
-      out.accept(new HealthEffect.StatusChanged(owner.actor, status));
+    Agent agent = isUnreachable ? Agent.UNREACHABLE : isDown ? Agent.DOWN : Agent.UP;
+    if (agent != owner.status.agent() || !verdicts.equals(owner.status.exceptions())) {
+      owner.status = new OwnerStatus(agent, verdicts);
+      out.accept(new HealthEffect.StatusChanged(owner.actor, owner.status));
     }
   }
 

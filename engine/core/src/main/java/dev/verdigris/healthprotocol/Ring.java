@@ -6,15 +6,14 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.time.Moment;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +30,22 @@ final class Ring {
   /// The number of nodes that ask a member itself for its log. The others ask each other.
   private static final int ASKERS = 8;
 
-  private record Member(Identity identity, boolean isSuspected) {}
+  private static final class Member {
+    Identity identity;
+    boolean isSuspected;
+
+    /// When it entered the ring; null while it is off the ring.
+    @Nullable Moment enteredAt;
+
+    Member(Identity identity) {
+      this.identity = identity;
+    }
+  }
 
   private final Map<ActorId, Member> members = new HashMap<>();
 
-  /// The time at which each node entered the ring.
-  private final NavigableMap<ActorId, Moment> ring = new TreeMap<>();
+  /// Sorted. It is a list because every relayed datagram and every verdict reads a range of it.
+  private final List<ActorId> ring = new ArrayList<>();
 
   private final NavigableSet<ActorId> offRing = new TreeSet<>();
 
@@ -55,10 +64,10 @@ final class Ring {
 
   private int relayTurn;
 
-  Ring(Identity self, int fanout, Moment now) {
+  Ring(Identity self, int fanout) {
     this.fanout = fanout;
     this.self = self;
-    ring.put(self.actor(), now);
+    ring.add(self.actor());
   }
 
   Identity self() {
@@ -72,9 +81,11 @@ final class Ring {
   /// Adds or replaces an active member. The caller must then call [#place].
   void put(Identity identity, boolean isSuspected) {
     countUnreachable(identity.actor(), -1);
-    Member before = members.put(identity.actor(), new Member(identity, isSuspected));
+    Member member = members.computeIfAbsent(identity.actor(), _ -> new Member(identity));
+    suspects += (isSuspected ? 1 : 0) - (member.isSuspected ? 1 : 0);
+    member.identity = identity;
+    member.isSuspected = isSuspected;
     countUnreachable(identity.actor(), 1);
-    suspects += (isSuspected ? 1 : 0) - (before != null && before.isSuspected ? 1 : 0);
   }
 
   void remove(ActorId actor) {
@@ -82,7 +93,9 @@ final class Ring {
     Member before = members.remove(actor);
     suspects -= before != null && before.isSuspected ? 1 : 0;
     offRing.remove(actor);
-    markChangedIf(ring.remove(actor) != null);
+    if (before != null) {
+      takeOffRing(before);
+    }
   }
 
   void setUnreachable(ActorId actor, boolean isUnreachable) {
@@ -118,20 +131,36 @@ final class Ring {
   /// Moves a member onto or off the ring.
   void place(ActorId actor, boolean isPresent, Moment now) {
     Member member = members.get(actor);
-    if (member != null && isPresent && !member.isSuspected) {
-      offRing.remove(actor);
-      markChangedIf(ring.putIfAbsent(actor, now) == null);
-    } else if (member != null) {
+    if (member == null) {
+      return;
+    }
+    if (!isPresent || member.isSuspected) {
       offRing.add(actor);
-      markChangedIf(ring.remove(actor) != null);
+      takeOffRing(member);
+    } else if (member.enteredAt == null) {
+      offRing.remove(actor);
+      member.enteredAt = now;
+      ring.add(countBelow(actor), actor);
+      markChanged();
     }
   }
 
-  private void markChangedIf(boolean condition) {
-    if (condition) {
-      hasChanged = true;
-      relays = null;
+  private void takeOffRing(Member member) {
+    if (member.enteredAt != null) {
+      member.enteredAt = null;
+      ring.remove(countBelow(member.identity.actor()));
+      markChanged();
     }
+  }
+
+  private int countBelow(ActorId actor) {
+    int index = Collections.binarySearch(ring, actor);
+    return index < 0 ? -index - 1 : index;
+  }
+
+  private void markChanged() {
+    hasChanged = true;
+    relays = null;
   }
 
   /// Returns whether the ring has changed since the last call.
@@ -157,8 +186,9 @@ final class Ring {
     return ring.size();
   }
 
+  /// Returns when another node on the ring entered it.
   Moment enteredAt(ActorId actor) {
-    return Objects.requireNonNull(ring.get(actor));
+    return Objects.requireNonNull(Objects.requireNonNull(members.get(actor)).enteredAt);
   }
 
   /// Returns the nodes that probe an owner's instances: those that follow it on the ring.
@@ -169,17 +199,15 @@ final class Ring {
   /// Returns at most `limit` nodes that follow `after` on the ring and precede `until`. Equal bounds
   /// select the whole ring except for that position.
   List<ActorId> between(ActorId after, ActorId until, int limit) {
-    var found = new ArrayList<ActorId>();
-    for (var part :
-        after.compareTo(until) < 0
-            ? List.of(ring.subMap(after, false, until, false))
-            : List.of(ring.tailMap(after, false), ring.headMap(until, false))) {
-      for (ActorId each : part.keySet()) {
-        if (found.size() == limit) {
-          return found;
-        }
-        found.add(each);
-      }
+    int index = Collections.binarySearch(ring, after);
+    int below = index < 0 ? -index - 1 : index;
+    int from = index < 0 ? below : below + 1;
+    int order = after.compareTo(until);
+    int to = (order == 0 ? below : countBelow(until)) + (order < 0 ? 0 : ring.size());
+    int count = Math.min(to - from, limit);
+    var found = new ArrayList<ActorId>(count);
+    for (int i = from; i < from + count; i++) {
+      found.add(ring.get(i < ring.size() ? i : i - ring.size()));
     }
     return found;
   }
@@ -187,9 +215,10 @@ final class Ring {
   /// Returns the nodes from this one to `until`, except those that it cannot reach.
   List<ActorId> reachableUntil(ActorId until) {
     List<ActorId> found = between(self.actor(), until, Integer.MAX_VALUE);
-    return unreachable.isEmpty()
-        ? found
-        : found.stream().filter(each -> !isUnreachable(each)).toList();
+    if (!unreachable.isEmpty()) {
+      found.removeIf(this::isUnreachable);
+    }
+    return found;
   }
 
   /// Returns the size of the parts into which a relay divides `count` nodes. It is a power of
@@ -252,7 +281,8 @@ final class Ring {
     int suspected = 0;
     for (Member member : members.values()) {
       ActorId actor = member.identity.actor();
-      boolean isOnRing = ring.containsKey(actor);
+      boolean isOnRing = Collections.binarySearch(ring, actor) >= 0;
+      check(isOnRing == (member.enteredAt != null), "only a member on the ring has entered it");
       check(isOnRing != offRing.contains(actor), "a member is either on the ring or off it");
       check(!(isOnRing && member.isSuspected), "a suspected member is not on the ring");
       suspected += member.isSuspected ? 1 : 0;

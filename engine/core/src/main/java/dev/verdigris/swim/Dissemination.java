@@ -5,9 +5,10 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 
 /// The queue of membership updates to gossip, with at most one per member. The least-sent update
@@ -20,7 +21,7 @@ final class Dissemination {
   private final LinkedHashMap<ActorId, Entry> byActor = new LinkedHashMap<>();
 
   /// The updates by [Entry#rank], longest-waiting first. A rank without updates is removed.
-  private final TreeMap<Integer, SequencedMap<ActorId, Entry>> byRank = new TreeMap<>();
+  private final TreeMap<Integer, SequencedSet<Entry>> byRank = new TreeMap<>();
 
   private int urgent;
   private long dropped;
@@ -56,12 +57,12 @@ final class Dissemination {
 
   /// Adds an urgent update, replacing any queued update for the same member.
   void add(MemberUpdate update) {
-    add(new Entry(update, 0, false));
+    add(new Entry(update, false));
   }
 
   /// Like [#add], but adds a damped update.
   void addDamped(MemberUpdate update) {
-    add(new Entry(update, 0, true));
+    add(new Entry(update, true));
   }
 
   private void add(Entry entry) {
@@ -70,17 +71,19 @@ final class Dissemination {
       remove(lastInOrder());
       dropped++;
     }
-    put(entry);
+    byActor.put(entry.actor(), entry);
+    urgent += entry.damped ? 0 : 1;
+    enqueue(entry);
   }
 
   private ActorId lastInOrder() {
-    return byRank.lastEntry().getValue().lastEntry().getKey();
+    return byRank.lastEntry().getValue().getLast().actor();
   }
 
   /// Removes the queued updates that declare a member down.
   void removeVerdicts() {
     byActor.values().stream()
-        .filter(entry -> entry.update().liveness() == Liveness.DOWN)
+        .filter(entry -> entry.update.liveness() == Liveness.DOWN)
         .toList()
         .forEach(entry -> remove(entry.actor()));
   }
@@ -97,14 +100,17 @@ final class Dissemination {
     List<Entry> taken = entriesThatFit(bytes);
     var updates = new ArrayList<MemberUpdate>(taken.size());
     for (Entry entry : taken) {
-      updates.add(entry.update());
-      remove(entry.actor());
+      updates.add(entry.update);
       int sendsMax =
-          entry.damped()
+          entry.damped
               ? Math.ceilDiv(transmissions, SwimConfig.Gossiping.DAMPED_DIVISOR)
               : transmissions;
-      if (entry.sent() + 1 < sendsMax) {
-        put(new Entry(entry.update(), entry.sent() + 1, entry.damped()));
+      if (entry.sent + 1 < sendsMax) {
+        dequeue(entry);
+        entry.sent++;
+        enqueue(entry);
+      } else {
+        remove(entry.actor());
       }
     }
     return updates;
@@ -113,9 +119,9 @@ final class Dissemination {
   private List<Entry> entriesThatFit(int bytes) {
     int remainingBytes = bytes;
     var fitting = new ArrayList<Entry>();
-    for (SequencedMap<ActorId, Entry> entries : byRank.values()) {
-      for (Entry entry : entries.values()) {
-        remainingBytes -= PacketSize.of(entry.update());
+    for (SequencedSet<Entry> entries : byRank.values()) {
+      for (Entry entry : entries) {
+        remainingBytes -= entry.bytes;
         if (remainingBytes < 0) {
           // Updates have similar sizes, so searching for a smaller one is not worthwhile.
           return fitting;
@@ -126,27 +132,40 @@ final class Dissemination {
     return fitting;
   }
 
-  private void put(Entry entry) {
-    byRank.computeIfAbsent(entry.rank(), _ -> new LinkedHashMap<>()).put(entry.actor(), entry);
-    byActor.put(entry.actor(), entry);
-    urgent += entry.damped() ? 0 : 1;
+  private void enqueue(Entry entry) {
+    byRank.computeIfAbsent(entry.rank(), _ -> new LinkedHashSet<>()).add(entry);
+  }
+
+  private void dequeue(Entry entry) {
+    SequencedSet<Entry> equals = Objects.requireNonNull(byRank.get(entry.rank()));
+    equals.remove(entry);
+    if (equals.isEmpty()) {
+      byRank.remove(entry.rank());
+    }
   }
 
   /// Removes the queued update for a member because it is obsolete.
   void remove(ActorId actor) {
     Entry entry = byActor.remove(actor);
     if (entry != null) {
-      SequencedMap<ActorId, Entry> equals = Objects.requireNonNull(byRank.get(entry.rank()));
-      equals.remove(actor);
-      if (equals.isEmpty()) {
-        byRank.remove(entry.rank());
-      }
-      urgent -= entry.damped() ? 0 : 1;
+      dequeue(entry);
+      urgent -= entry.damped ? 0 : 1;
     }
   }
 
-  private record Entry(MemberUpdate update, int sent, boolean damped) {
+  private static final class Entry {
     private static final int FIRST_DAMPED_RANK = 1 << 16;
+
+    final MemberUpdate update;
+    final boolean damped;
+    final int bytes;
+    int sent;
+
+    Entry(MemberUpdate update, boolean damped) {
+      this.update = update;
+      this.damped = damped;
+      bytes = PacketSize.of(update);
+    }
 
     /// Updates with a lower rank are sent earlier.
     int rank() {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The local state of another member. Only [Members] changes its membership state.
 final class Member {
+  /// Also in the state, but scans of all members would follow two more references for it.
+  private final ActorId actor;
+
   private MemberUpdate state;
 
   /// The member's latency zone; see [MemberUpdate#zone]. It is copied into `state` lazily, because
@@ -83,6 +86,7 @@ final class Member {
   boolean isPeerEntryOutdated;
 
   Member(MemberUpdate first) {
+    this.actor = first.member().actor();
     this.state = first;
     this.zone = first.zone();
   }
@@ -130,7 +134,7 @@ final class Member {
   }
 
   ActorId actor() {
-    return state.member().actor();
+    return actor;
   }
 
   Identity identity() {

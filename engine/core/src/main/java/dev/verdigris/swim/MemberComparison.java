@@ -13,9 +13,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /// Anti-entropy for the member list. It repairs what gossip has missed, and what has changed while
 /// this node was offline.
@@ -33,7 +35,6 @@ final class MemberComparison {
   private final int packetBytesMax;
   private final LocalMember self;
   private final Members members;
-
   private final PacketSender sender;
   private final RandomGenerator random;
 
@@ -46,7 +47,6 @@ final class MemberComparison {
     this.packetBytesMax = packetBytesMax;
     this.self = self;
     this.members = members;
-
     this.sender = sender;
     this.random = random;
   }
@@ -75,11 +75,22 @@ final class MemberComparison {
         differing.add(bucket);
       }
     }
+    if (differing.isEmpty()) {
+      return;
+    }
     // In random order, so that differences that last cannot hide the others.
     Collections.shuffle(differing, random);
+    Map<Integer, List<MemberUpdate>> byBucket =
+        states.stream()
+            .collect(
+                Collectors.groupingBy(
+                    state -> bucketOf(positionOf(state.member().actor()), buckets)));
     int packetsLeft = PACKETS_PER_RESPONSE_MAX;
     for (int i = 0; i < differing.size() && packetsLeft > 0; i++) {
-      packetsLeft -= sendBucket(peer, states, differing.get(i), buckets, packetsLeft, out);
+      int bucket = differing.get(i);
+      packetsLeft -=
+          sendBucket(
+              peer, byBucket.getOrDefault(bucket, List.of()), bucket, buckets, packetsLeft, out);
     }
   }
 
@@ -92,12 +103,7 @@ final class MemberComparison {
       int packetsMax,
       Consumer<? super Effect> out) {
     var byPosition = new TreeMap<Long, MemberUpdate>(Long::compareUnsigned);
-    for (MemberUpdate state : states) {
-      long position = positionOf(state.member().actor());
-      if (bucketOf(position, buckets) == bucket) {
-        byPosition.put(position, state);
-      }
-    }
+    states.forEach(state -> byPosition.put(positionOf(state.member().actor()), state));
     long lastOffset = -1L >>> Integer.numberOfTrailingZeros(buckets);
     long first = bucket * (lastOffset + 1);
     long end = first + lastOffset;

@@ -367,6 +367,14 @@ final class Members {
     return byActor.get(actor);
   }
 
+  /// Returns false for a member that has been removed, even if its actor has been added again.
+  boolean contains(Member member) {
+    List<Member> set = (member.isActive() ? active : down).members();
+    return member.setIndex >= 0
+        && member.setIndex < set.size()
+        && set.get(member.setIndex) == member;
+  }
+
   Neighbors neighbors() {
     return neighbors;
   }

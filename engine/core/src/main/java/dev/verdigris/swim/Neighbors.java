@@ -51,17 +51,16 @@ final class Neighbors {
       Arrays.fill(distances, -1);
     }
 
-    private long distanceTo(Member member) {
-      long position = positionOf(member.actor(), ring);
+    private long distanceTo(long position) {
       return isClockwise ? position - origin : origin - position;
     }
 
-    boolean wouldAdmit(Member member) {
-      return Long.compareUnsigned(distanceTo(member), distances[rings.perSide() - 1]) < 0;
+    boolean wouldAdmit(long position) {
+      return Long.compareUnsigned(distanceTo(position), distances[distances.length - 1]) < 0;
     }
 
-    void offer(Member member) {
-      long distance = distanceTo(member);
+    void offer(Member member, long position) {
+      long distance = distanceTo(position);
       int at = members.size();
       while (at > 0 && Long.compareUnsigned(distance, distances[at - 1]) < 0) {
         at--;
@@ -95,7 +94,8 @@ final class Neighbors {
             || member.isNeighbor
             || sides.isEmpty()
             || areAllMembers()
-            || sides.stream().anyMatch(side -> side.wouldAdmit(member));
+            || sides.stream()
+                .anyMatch(side -> side.wouldAdmit(positionOf(member.actor(), side.ring)));
   }
 
   /// Must be called after an active member has become suspected, or has ceased to be.
@@ -108,7 +108,10 @@ final class Neighbors {
   }
 
   private boolean areHalfSuspected(Collection<Member> members) {
-    long suspects = members.stream().filter(Member::isUnreachable).count();
+    int suspects = 0;
+    for (Member member : members) {
+      suspects += member.isUnreachable() ? 1 : 0;
+    }
     return suspects > rings.perSide() && 2 * suspects >= members.size();
   }
 
@@ -144,11 +147,17 @@ final class Neighbors {
   }
 
   private void addNearest(List<Member> candidates, Set<Member> chosen) {
-    for (int i = 0; i < 2 * rings.count(); i++) {
-      var side = new Side(i / 2, i % 2 == 0);
-      candidates.forEach(side::offer);
-      sides.add(side);
-      chosen.addAll(side.members);
+    for (int ring = 0; ring < rings.count(); ring++) {
+      var ahead = new Side(ring, true);
+      var behind = new Side(ring, false);
+      for (Member candidate : candidates) {
+        long position = positionOf(candidate.actor(), ring);
+        ahead.offer(candidate, position);
+        behind.offer(candidate, position);
+      }
+      Collections.addAll(sides, ahead, behind);
+      chosen.addAll(ahead.members);
+      chosen.addAll(behind.members);
     }
   }
 

@@ -170,7 +170,6 @@ final class Reconnector {
       }
     }
     if (chosen.isEmpty()) {
-
       double dice = random.nextDouble();
       if (dice
           < Math.min(
@@ -204,8 +203,7 @@ final class Reconnector {
   private void updateLists() {
     Predicate<Member> isUnlisted =
         member -> {
-          member.isListedAsUnreachable =
-              member.isUnreachable() && member.equals(members.find(member.actor()));
+          member.isListedAsUnreachable = member.isUnreachable() && members.contains(member);
           return !member.isListedAsUnreachable;
         };
     recent.list.removeIf(isUnlisted);

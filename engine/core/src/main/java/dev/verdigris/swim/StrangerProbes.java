@@ -91,8 +91,6 @@ final class StrangerProbes {
   }
 
   private boolean isStranger(Member member) {
-    return member.isActive()
-        && member.equals(members.find(member.actor()))
-        && !members.neighbors().contains(member);
+    return member.isActive() && members.contains(member) && !members.neighbors().contains(member);
   }
 }

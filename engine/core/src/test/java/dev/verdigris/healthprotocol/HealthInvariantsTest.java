@@ -113,7 +113,7 @@ class HealthInvariantsTest implements InstanceDirectory {
 
   @Test
   void suspectOnTheRingIsAViolation() {
-    var ring = new Ring(SELF, HealthLimits.DEFAULT.fanout(), now);
+    var ring = new Ring(SELF, HealthLimits.DEFAULT.fanout());
     ring.put(OWNER, false);
     ring.place(OWNER.actor(), true, now);
     ring.checkInvariants();

@@ -38,7 +38,7 @@ class PeerProberTest {
             new ActorId(1, 1), new NodeAddress(1, 1, 8787), new Timestamp(1), ClusterId.DEFAULT);
     var gossip =
         new Gossip(
-            new Ring(self, HealthLimits.DEFAULT.fanout(), now),
+            new Ring(self, HealthLimits.DEFAULT.fanout()),
             HealthLimits.DEFAULT,
             effects::add,
             (_, _, _) -> {},

@@ -22,7 +22,7 @@ class SweepTest implements Sweep.Owners {
       IntStream.range(0, 1_000).mapToObj(i -> new ActorId(1, i)).toList();
 
   private final List<HealthEffect> effects = new ArrayList<>();
-  private final Ring ring = new Ring(identityOf(new ActorId(2, 0)), 8, Moment.START);
+  private final Ring ring = new Ring(identityOf(new ActorId(2, 0)), 8);
   private final Sweep sweep =
       new Sweep(
           HealthLimits.DEFAULT,

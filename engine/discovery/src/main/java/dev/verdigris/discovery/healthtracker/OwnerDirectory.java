@@ -2,6 +2,7 @@ package dev.verdigris.discovery.healthtracker;
 
 import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.environment.Probes;
+import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
@@ -10,6 +11,7 @@ import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.model.ActorId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,12 +23,22 @@ import org.jspecify.annotations.Nullable;
 /// Relates the catalog, which knows nodes by name, to the health protocol, which knows actors. It
 /// reads the edit in progress, so the protocol judges a new row before any client sees it.
 final class OwnerDirectory implements InstanceDirectory {
+  /// At this limit, the least recently used tests are parsed again when they are needed.
+  private static final int CACHED_TESTS_MAX = 64;
+
+  private record InstanceKey(ActorId owner, String instance) {}
+
+  private record CachedTests(List<Check> checks, PeerTests tests) {}
+
   private final Supplier<CatalogEditor> editor;
   private final Probes probes;
   private final Map<String, ActorId> owners = new HashMap<>();
 
   /// An actor has a second name only while it is being renamed, or if a user forges a row.
   private final Map<ActorId, List<String>> names = new HashMap<>();
+
+  /// A port is tested up to eight times per second, and each test needs the parsed checks.
+  private final LinkedHashMap<InstanceKey, CachedTests> cachedTests = new LinkedHashMap<>();
 
   OwnerDirectory(Supplier<CatalogEditor> editor, Probes probes) {
     this.probes = probes;
@@ -78,8 +90,20 @@ final class OwnerDirectory implements InstanceDirectory {
       return null;
     }
     boolean isByPort = "port".equals(service.meta().get(Service.KEEP_UNSUPERVISED_KEY));
-    return PeerTests.of(
-        service, address, isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance));
+    List<Check> checks = isByPort ? List.of() : editor.get().checksOf(nameOf(owner), instance);
+    var key = new InstanceKey(owner, instance);
+    CachedTests cached = cachedTests.get(key);
+    if (cached == null
+        || !cached.checks.equals(checks)
+        || !cached.tests.service().equals(service)
+        || !cached.tests.address().equals(address)) {
+      cached = new CachedTests(List.copyOf(checks), PeerTests.of(service, address, checks));
+    }
+    cachedTests.putLast(key, cached);
+    if (cachedTests.size() > CACHED_TESTS_MAX) {
+      cachedTests.pollFirstEntry();
+    }
+    return cached.tests;
   }
 
   private @Nullable Service serviceOf(ActorId owner, String instance) {

@@ -43,14 +43,13 @@ record PeerTests(Service service, String address, List<Probe.Periodic> probes, b
   /// Returns the ports of which one must be open. The first check's port counts too, because an
   /// instance may have no port, or serve UDP on it.
   List<Integer> ports() {
-    Stream<Integer> checked =
-        isComplete
-            ? probes.stream().limit(1).map(each -> SharedChecks.targetOf(each).getPort())
-            : Stream.empty();
-    return Stream.concat(Stream.of(service.port()), checked)
-        .filter(port -> port != 0)
-        .distinct()
-        .toList();
+    int own = service.port();
+    int checked =
+        isComplete && !probes.isEmpty() ? SharedChecks.targetOf(probes.getFirst()).getPort() : 0;
+    if (checked == 0 || checked == own) {
+      return own == 0 ? List.of() : List.of(own);
+    }
+    return own == 0 ? List.of(checked) : List.of(own, checked);
   }
 
   /// Starts a run of a check, whose outcome may arrive on any thread.
