@@ -137,7 +137,7 @@ final class FaultBenchmark {
   }
 
   void run(Fault fault) {
-    advance(Duration.ofSeconds(8));
+    fleet.advance(Duration.ofSeconds(8));
     int rack = Math.max(3, size / 100);
     switch (fault) {
       case CUT_ONE -> cut(size - 1, size - 1, FAILURE_TARGET);
@@ -213,7 +213,7 @@ final class FaultBenchmark {
       long[] probes = new long[size];
       judged().forEach(host -> probes[host] = fleet.probesOf(host));
       for (int sample = 0; sample < SAMPLES_PER_SECOND; sample++) {
-        advance(interval);
+        fleet.advance(interval);
         int[] askers = judged().toArray();
         for (int asker : askers) {
           IntPredicate answers = fleet.answersOf(asker);
@@ -243,12 +243,5 @@ final class FaultBenchmark {
   private IntStream judged() {
     return IntStream.range(0, size)
         .filter(host -> judgedFromNanos[host] <= schedule.elapsedNanos());
-  }
-
-  private void advance(Duration duration) {
-    long end = schedule.elapsedNanos() + duration.toNanos();
-    while (schedule.step(end)) {
-      // Each step runs one action.
-    }
   }
 }

@@ -10,6 +10,13 @@ interface FaultFleet extends AutoCloseable {
 
   FaultNetwork network();
 
+  default void advance(Duration duration) {
+    long end = schedule().elapsedNanos() + duration.toNanos();
+    while (schedule().step(end)) {
+      // Each step runs one action.
+    }
+  }
+
   /// Cuts the hosts below one index off from those from another index on, in place of any earlier cut.
   void cut(int below, int from);
 

@@ -1,5 +1,7 @@
 package dev.verdigris.sim;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sim.FaultBenchmark.Fault;
@@ -33,6 +35,21 @@ class WideFaultTest {
     try (var fleet = new StackFleet(HOSTS, 1)) {
       new FaultBenchmark(fleet, result -> assertThat(result).matches(Result::meetsTarget))
           .run(Fault.LOSE_TENTH);
+    }
+  }
+
+  /// Its first sweep is due before it has loaded its catalog.
+  @ParameterizedTest
+  @ValueSource(ints = {8, 20})
+  void hostThatStartsAloneLeavesOutItsStoredMembersWithinFiveSeconds(int hosts) {
+    try (var fleet = new StackFleet(hosts, 1)) {
+      IntStream.range(0, hosts).forEach(fleet::powerOff);
+      fleet.advance(Duration.ofSeconds(1));
+
+      fleet.start(0);
+      fleet.advance(Duration.ofSeconds(5));
+
+      assertThat(IntStream.range(0, hosts).filter(fleet.answersOf(0))).containsExactly(0);
     }
   }
 

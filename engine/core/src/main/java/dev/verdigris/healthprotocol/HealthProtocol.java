@@ -114,7 +114,7 @@ public final class HealthProtocol {
             () -> clock.unixNanos() / 1_000_000,
             this::onFinding);
     sweep = new Sweep(limits, ring, gossip, random, out);
-    trigger = new SweepTrigger(ring, gossip, sweep);
+    trigger = new SweepTrigger(ring, gossip, sweep, now);
     localProber =
         new LocalProber(limits, ring, trigger, gossip, directory, out, this::markOutdated);
     monitor =
@@ -278,6 +278,9 @@ public final class HealthProtocol {
   /// Reports that the directory's entries for an owner may have changed.
   public void onCatalogChanged(ActorId owner, Moment now) {
     prober.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
+if (!monitor.isServing()) {
+trigger.onOwnerLoaded(now);
+}
     testChangedOwner(owner);
     markOutdated(owner);
   }

@@ -193,6 +193,9 @@ final class OwnerMonitor implements Sweep.Owners {
     if (owner.identity == null && !(settings.isServing() && directory.isOwner(owner.actor))) {
       owner.outage = null; // no client has been told that it is down
     }
+if (!member.equals(owner.identity)) {
+sweep.onRejoined(owner.actor);
+}
     owner.identity = member;
     owner.isSuspected = false;
     owner.hasLeft = false;
@@ -211,6 +214,7 @@ final class OwnerMonitor implements Sweep.Owners {
     owner.identity = member;
     owner.isSuspected = true;
     isolation.addLost(owner.actor, now);
+trigger.onSuspected(now);
   }
 
   void onDown(Identity member, Event.DownReason reason, Moment now) {
@@ -313,6 +317,10 @@ final class OwnerMonitor implements Sweep.Owners {
     return HealthEntry.canCarry(instance)
         && directory.isProbeable(actor, instance, owner != null && owner.isOnLoopback());
   }
+
+  boolean isServing() {
+return settings.isServing();
+}
 
   boolean isIsolated() {
     return isolation.isIsolated();
@@ -624,8 +632,8 @@ final class OwnerMonitor implements Sweep.Owners {
               || (!isExpired(outage, now)
                   && directory.mayOutliveOwner(actor, id)
                   && (evidence == Evidence.CONFIRMED || isProbeable(actor, id)));
-      if (isCutOff && isDown && !probers.contains(self)) {
-        outage.awaitConfirmation(id, now); // this node has just started, and its peers know better
+      if (isCutOff && isDown && !(outage.isWitnessed && probers.contains(self))) {
+        outage.awaitConfirmation(id, now); // this node has just started, and has no evidence yet
       }
       boolean isBacked =
           outage.kept.containsKey(id) ? isReturning && outage.isBacked(id, now) : isCutOff;

@@ -45,6 +45,10 @@ final class Sweep {
   private static final int RETESTS_PER_ROUND_MAX = 4;
   private static final int RETEST_ALL_ROUNDS_MIN = 2 * ROUNDS_PER_TIMEOUT;
 
+  /// How long an unreachable owner is remembered once it is down. Behind a broken link, the verdict may
+  /// be false, and the owner then rejoins through other nodes.
+  private static final int GONE_ROUNDS = 10 * ROUNDS_PER_TIMEOUT;
+
   /// What a sweep needs to know about the owners.
   interface Owners {
     /// Returns the identity of an owner that is a member or whose instances are kept, or else null.
@@ -68,6 +72,12 @@ final class Sweep {
     boolean hasMissedPings;
     @Nullable Moment unreachableSince;
 
+    /// Whether it has rejoined since it was last pinged, so that the sample says nothing about it.
+    boolean hasRejoined;
+
+    /// Positive while the owner is down, and is neither tested nor pinged.
+    int goneRoundsLeft;
+
     Target(ActorId owner, int instanceTurn) {
       this.owner = owner;
       this.instanceTurn = instanceTurn;
@@ -78,6 +88,12 @@ final class Sweep {
       attemptsLeft = count;
       failures = 0;
       hasMissedPings = false;
+    }
+
+    /// An attempt counts as unanswered once the next one has started, which is long before its timeout.
+    boolean needsPings() {
+      return Math.max(failures, attempts - attemptsLeft - 1) >= FAILURES_BEFORE_PINGS
+          && pingRoundsLeft == 0 && goneRoundsLeft == 0 && !hasMissedPings;
     }
   }
 
@@ -128,6 +144,16 @@ final class Sweep {
   /// Tests one owner, unless it is known to be unreachable.
   void test(ActorId owner) {
     add(owner, PeerProber.ATTEMPTS);
+  }
+
+  /// Tests an owner at once if it was unreachable before it rejoined.
+  void onRejoined(ActorId owner) {
+    Target target = targets.get(owner);
+    if (target != null && target.unreachableSince != null) {
+      target.beginTests(ATTEMPTS_MIN);
+      target.hasRejoined = true;
+      target.goneRoundsLeft = 0;
+    }
   }
 
   private void add(ActorId owner, int attempts) {
@@ -195,11 +221,22 @@ final class Sweep {
       return;
     }
     round++;
+    forgetGone(owners);
     retestAfterRecovery();
     startTests(owners);
     choosePinged();
     sendPings(owners);
     targets.values().forEach(target -> conclude(target, owners, now));
+  }
+
+  private void forgetGone(Owners owners) {
+    var forgotten = new ArrayList<Target>();
+    for (Target target : targets.values()) {
+      if (target.goneRoundsLeft > 0 && --target.goneRoundsLeft == 0) {
+        forgotten.add(target);
+      }
+    }
+    forgotten.forEach(target -> remove(target, owners));
   }
 
   private void retestAfterRecovery() {
@@ -221,6 +258,9 @@ final class Sweep {
       if (due.size() == limits.testsPerRoundMax()) {
         break;
       }
+if (target.goneRoundsLeft > 0) {
+continue;
+}
       // The driver may have skipped some tests, so an owner that lacks results is also tested
       // again.
       if (target.attemptsLeft > 0
@@ -236,8 +276,11 @@ final class Sweep {
     Identity identity = owners.identityOf(target.owner);
     List<String> instances =
         identity == null ? List.of() : owners.testableInstancesOf(target.owner);
-    if (identity == null || (instances.isEmpty() && target.unreachableSince == null)) {
+    if (instances.isEmpty() && target.unreachableSince == null) {
       remove(target, owners);
+      return;
+    } else if (identity == null) {
+      target.goneRoundsLeft = GONE_ROUNDS;
       return;
     }
     target.attemptsLeft = Math.max(0, target.attemptsLeft - 1);
@@ -257,32 +300,29 @@ final class Sweep {
   }
 
   private void choosePinged() {
-    int countMax =
-        areTestsConclusive()
-            ? 0
-            : Math.min(limits.pingedMax(), pinged.size() + DIALS_PER_ROUND_MAX);
+    int countMax = Math.min(limits.pingedMax(), pinged.size() + DIALS_PER_ROUND_MAX);
+boolean needsSample = !areTestsConclusive();
     for (Target target : targets.values()) {
       if (pinged.size() >= countMax) {
         break;
       }
-      if (target.failures >= FAILURES_BEFORE_PINGS
-          && target.pingRoundsLeft == 0
-          && !target.hasMissedPings) {
+if ((needsSample || target.hasRejoined) && target.needsPings()) {
         beginPings(target);
       }
     }
     // Only a ping shows the return of an owner whose ports are behind a firewall.
     if (pinged.isEmpty() && unreachable > 0) {
-      targets.values().stream()
-          .filter(target -> target.unreachableSince != null)
-          .skip(random.nextInt(unreachable))
-          .findFirst()
-          .ifPresent(this::beginPings);
+      List<Target> candidates = targets.values().stream()
+          .filter(target -> target.unreachableSince != null && target.goneRoundsLeft == 0).toList();
+      if (!candidates.isEmpty()) {
+        beginPings(candidates.get(random.nextInt(candidates.size())));
+      }
     }
   }
 
   private void beginPings(Target target) {
     target.pingRoundsLeft = PING_ROUNDS;
+target.hasRejoined = false;
     pinged.add(target);
   }
 

@@ -12,6 +12,9 @@ final class SweepTrigger {
   /// With up to this many other members, the membership protocol probes each within two seconds.
   private static final int UNSWEPT_MEMBERS_MAX = 8;
 
+  /// The same after a start, where only one period of probes is fast enough.
+  private static final int UNSWEPT_AT_START_MAX = 4;
+
   private static final int SILENT_MEMBERS_MIN = 3;
 
   /// The time in which the membership protocol probes all neighbors of a large cluster.
@@ -23,18 +26,22 @@ final class SweepTrigger {
   private final Ring ring;
   private final Gossip gossip;
   private final Sweep sweep;
+private final Moment startedAt;
 
   /// When the latest members fell silent, oldest first.
   private final ArrayDeque<Moment> silentAt = new ArrayDeque<>();
 
   private Moment nextSweep = Moment.START;
+private int suspicionsAtStart;
+private boolean hasSwept;
   private boolean isRequested;
   private boolean hasManySuspects;
 
   /// Whether this node has announced a broken link since it last reached all owners.
   private boolean hasAnnounced;
 
-  SweepTrigger(Ring ring, Gossip gossip, Sweep sweep) {
+  SweepTrigger(Ring ring, Gossip gossip, Sweep sweep, Moment now) {
+startedAt = now;
     this.ring = ring;
     this.gossip = gossip;
     this.sweep = sweep;
@@ -54,8 +61,24 @@ final class SweepTrigger {
     if (!ring.isUnreachable(member)) {
       silentAt.add(now);
       if (silentAt.size() == SILENT_MEMBERS_MIN) {
-        isRequested |= silentAt.remove().plus(SILENCE_WINDOW).isAfter(now);
+        isRequested |= silentAt.remove().plus(SILENCE_WINDOW).isAfter(now) && isEnabled();
       }
+    }
+  }
+
+  /// A node that has just started pings no silent member, because it does not know yet which ones
+  /// would answer. Its first suspicions stand in for that.
+  void onSuspected(Moment now) {
+    if (startedAt.plus(SILENCE_WINDOW).isAfter(now) && ++suspicionsAtStart == SILENT_MEMBERS_MIN) {
+      isRequested |= ring.memberCount() > UNSWEPT_AT_START_MAX;
+    }
+  }
+
+  /// Repeats a sweep that has started before this node had loaded all owners.
+  void onOwnerLoaded(Moment now) {
+    if (hasSwept) {
+      isRequested = true;
+      nextSweep = now;
     }
   }
 
@@ -84,12 +107,13 @@ final class SweepTrigger {
     hasManySuspects =
         ring.memberCount() - ring.reachableCount()
             >= Math.max(SILENT_MEMBERS_MIN, ring.memberCount() / MEMBERS_PER_SUSPECT_MAX);
-    isRequested = isEnabled() && (isRequested || (hasManySuspects && !hadManySuspects));
+    isRequested |= isEnabled() && hasManySuspects && !hadManySuspects;
     hasAnnounced &= isRequested || sweep.isBusy();
     if (!isRequested || nextSweep.isAfter(now)) {
       return false;
     }
     isRequested = false;
+hasSwept = true;
     nextSweep = now.plus(INTERVAL_MIN);
     return true;
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.healthprotocol;
 
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
@@ -22,7 +23,7 @@ class SweepTest implements Sweep.Owners {
       IntStream.range(0, 1_000).mapToObj(i -> new ActorId(1, i)).toList();
 
   private final List<HealthEffect> effects = new ArrayList<>();
-  private final Ring ring = new Ring(identityOf(new ActorId(2, 0)), 8);
+  private final Ring ring = new Ring(identity(new ActorId(2, 0)), 8);
   private final Sweep sweep =
       new Sweep(
           HealthLimits.DEFAULT,
@@ -32,6 +33,7 @@ class SweepTest implements Sweep.Owners {
           effects::add);
   private final Set<ActorId> pinged = new HashSet<>();
   private final Set<ActorId> changed = new HashSet<>();
+  private final Set<ActorId> down = new HashSet<>();
   private int tests;
 
   @Test
@@ -77,6 +79,26 @@ class SweepTest implements Sweep.Owners {
   }
 
   @Test
+  void ownerThatRejoinsAfterAVerdictStaysUnreachableUntilItResponds() {
+    List<ActorId> lost = OWNERS.subList(0, 20);
+    sweep.testAll(lost);
+    run(5, _ -> false, _ -> false);
+    down.addAll(lost);
+    run(3, _ -> false, _ -> false);
+
+    for (ActorId owner : lost.subList(0, 3)) {
+      down.remove(owner);
+      sweep.onRejoined(owner);
+    }
+    assertThat(unreachable()).isEqualTo(lost);
+    run(1, owner -> owner == 0, owner -> owner == 1);
+    assertThat(unreachable()).isEqualTo(lost.subList(2, 20));
+
+    run(10, _ -> false, _ -> false);
+    assertThat(unreachable()).as("the others are forgotten").containsExactly(lost.get(2));
+  }
+
+  @Test
   void overloadedNodeWithoutResultsConcludesNothing() {
     sweep.testAll(OWNERS);
     IntStream.range(0, 200).forEach(_ -> sweep.runRound(this, Moment.START));
@@ -107,7 +129,11 @@ class SweepTest implements Sweep.Owners {
   }
 
   @Override
-  public Identity identityOf(ActorId owner) {
+  public @Nullable Identity identityOf(ActorId owner) {
+    return down.contains(owner) ? null : identity(owner);
+  }
+
+  private static Identity identity(ActorId owner) {
     return new Identity(
         owner, NodeAddress.of(new byte[] {10, 0, 0, 1}, 1), new Timestamp(1), ClusterId.DEFAULT);
   }
