@@ -1,7 +1,5 @@
 package dev.verdigris.sim;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.sim.FaultBenchmark.Fault;
@@ -9,10 +7,12 @@ import dev.verdigris.sim.FaultBenchmark.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the [FaultBenchmark] on a cluster that is just large enough for rings.
 @Tag("long")

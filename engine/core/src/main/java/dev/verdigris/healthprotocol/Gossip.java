@@ -16,12 +16,14 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -50,6 +52,10 @@ final class Gossip {
   private static final int HEADS_PER_PACKET = 28;
   private static final int LOGS_PER_BUCKET = 8;
   private static final int REPAIRS_PER_ROUND_MAX = 16;
+  private static final int RANGES_PER_ROUND_MAX = 8;
+
+  /// A range has between this many members and twice as many, so that its heads usually fit one packet.
+  private static final int MEMBERS_PER_RANGE = 12;
 
   /// A node answers digests and requests with one datagram per interval on average, after a [#BURST]. A
   /// request beyond that is ignored, and its sender asks another peer.
@@ -85,6 +91,8 @@ final class Gossip {
 
   /// Varies the first bucket of a comparison, so that lasting differences cannot hide the others.
   private int bucketTurn;
+
+  private int rangeTurn;
 
   Gossip(
       Ring ring, HealthLimits limits, Consumer<HealthEffect> out, Listener onChange, Moment now) {
@@ -214,6 +222,30 @@ final class Gossip {
     }
   }
 
+  boolean hasManyIncompleteLogs() {
+    return incomplete.size() > REPAIRS_PER_ROUND_MAX;
+  }
+
+  /// Asks a peer for some of the ranges of actors that contain an awaited or incomplete log. The
+  /// responses fill their datagrams, so they use less of its allowance than a digest or single requests.
+  void requestRanges(@Nullable Identity peer, Set<ActorId> awaited) {
+    if (peer == null) {
+      requestMissing();
+      return;
+    }
+    int ranges = Integer.highestOneBit(Math.max(1, ring.memberCount() / MEMBERS_PER_RANGE));
+    var wanted = new BitSet(ranges);
+    awaited.forEach(source -> wanted.set(bucketOf(source, ranges)));
+    incomplete.keySet().forEach(source -> wanted.set(bucketOf(source, ranges)));
+    for (int left = RANGES_PER_ROUND_MAX; left > 0 && !wanted.isEmpty(); left--) {
+      int next = wanted.nextSetBit(rangeTurn + 1);
+      rangeTurn = next < 0 ? wanted.nextSetBit(0) : next;
+      wanted.clear(rangeTurn);
+      sendBucket(peer, rangeTurn, ranges, false);
+    }
+    incomplete.keySet().removeIf(source -> !wanted.get(bucketOf(source, ranges)));
+  }
+
   /// Asks a peer for what this node lacks of one log.
   void requestLog(@Nullable Identity peer, ActorId source) {
     if (peer != null) {
@@ -241,8 +273,7 @@ final class Gossip {
     int[] hashes = new int[buckets];
     for (HealthLog log : logs.values()) {
       if (isOffered(log, now)) {
-        int bucket = (int) Math.unsignedMultiplyHigh(log.source.high(), buckets);
-        hashes[bucket] ^=
+        hashes[bucketOf(log.source, buckets)] ^=
             Long.hashCode(avalanche(avalanche(log.source.low() + log.run) + log.sequence));
       }
     }
@@ -251,17 +282,25 @@ final class Gossip {
 
   void onDigest(Identity sender, Digest digest, Moment now) {
     int[] hashes = digest(digest.buckets().size(), now);
-    long lastOffset = -1L >>> Integer.numberOfTrailingZeros(hashes.length);
     // Half of the allowance remains for the entries that these heads lead to.
     for (int left = hashes.length; left > 0 && mayRepair(BURST.dividedBy(2), now); left--) {
       int i = bucketTurn++ & (hashes.length - 1);
       if (hashes[i] != digest.buckets().get(i)) {
-        long first = i * (lastOffset + 1);
-        chargeRepair(
-            sendHeads(sender, new ActorId(first, 0), new ActorId(first + lastOffset, -1), true),
-            now);
+        chargeRepair(sendBucket(sender, i, hashes.length, true), now);
       }
     }
+  }
+
+  private static int bucketOf(ActorId source, int buckets) {
+    return (int) Math.unsignedMultiplyHigh(source.high(), buckets);
+  }
+
+  /// @param buckets a power of two
+  /// @return the number of datagrams
+  private int sendBucket(Identity to, int bucket, int buckets, boolean wantsHeads) {
+    long lastOffset = -1L >>> Integer.numberOfTrailingZeros(buckets);
+    long first = bucket * (lastOffset + 1);
+    return sendHeads(to, new ActorId(first, 0), new ActorId(first + lastOffset, -1), wantsHeads);
   }
 
   private boolean mayRepair(Duration burst, Moment now) {

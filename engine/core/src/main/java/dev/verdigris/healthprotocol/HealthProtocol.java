@@ -46,11 +46,8 @@ public final class HealthProtocol {
   /// How long a node without a ring asks a member in every round, after it has met one.
   private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
 
-  /// While more announcements than this are overdue, a digest is cheaper than a request for each.
+  /// While more announcements than this are overdue, requests for ranges are cheaper than one for each.
   private static final int REQUESTED_LOGS_MAX = 4;
-
-  /// In a large cluster, one digest can cause hundreds of datagrams.
-  private static final Duration REPAIR_DIGEST_INTERVAL = Duration.ofMillis(500);
 
   /// @param unsupervisedMax how long peers keep the instances of an owner that is down; zero to drop
   ///     them with the owner
@@ -77,7 +74,6 @@ public final class HealthProtocol {
   private Moment nextExpiry;
   private Moment nextRepeat;
   private Moment searchUntil;
-  private Moment nextRepairDigest = Moment.START;
 
   /// Creates the protocol. Peers ignore this node's instances until [#announcePresence].
   public HealthProtocol(
@@ -278,9 +274,9 @@ public final class HealthProtocol {
   /// Reports that the directory's entries for an owner may have changed.
   public void onCatalogChanged(ActorId owner, Moment now) {
     prober.onCatalogChanged(owner, instance -> isProbeable(owner, instance), now);
-if (!monitor.isServing()) {
-trigger.onOwnerLoaded(now);
-}
+    if (!monitor.isServing()) {
+      trigger.onOwnerLoaded(now);
+    }
     testChangedOwner(owner);
     markOutdated(owner);
   }
@@ -352,8 +348,13 @@ trigger.onOwnerLoaded(now);
     localProber.runRound(now);
     sweep.runRound(monitor, now);
     monitor.judgeOutdated(now);
-    gossip.requestMissing();
-    if (monitor.awaitedCount() > 0) {
+    if (ring.size() > limits.fanout()
+        && (monitor.awaited().size() > REQUESTED_LOGS_MAX || gossip.hasManyIncompleteLogs())) {
+      gossip.requestRanges(ring.sampleRelay(random), monitor.awaited());
+    } else {
+      gossip.requestMissing();
+    }
+    if (!monitor.awaited().isEmpty()) {
       requestAwaited(now);
     } else if (isSearching(now)) {
       gossip.sendDigest(ring.sampleOffRing(random), now);
@@ -366,13 +367,9 @@ trigger.onOwnerLoaded(now);
       gossip.sendDigest(peerToAskFor(monitor.nextAwaited()), now);
       return;
     }
-    for (int i = Math.min(monitor.awaitedCount(), REQUESTED_LOGS_MAX); i > 0; i--) {
+    for (int i = Math.min(monitor.awaited().size(), REQUESTED_LOGS_MAX); i > 0; i--) {
       ActorId owner = monitor.nextAwaited();
       gossip.requestLog(peerToAskFor(owner), owner);
-    }
-    if (monitor.awaitedCount() > REQUESTED_LOGS_MAX && !nextRepairDigest.isAfter(now)) {
-      nextRepairDigest = now.plus(REPAIR_DIGEST_INTERVAL);
-      gossip.sendDigest(peerToAskFor(monitor.nextAwaited()), now);
     }
   }
 

@@ -193,9 +193,9 @@ final class OwnerMonitor implements Sweep.Owners {
     if (owner.identity == null && !(settings.isServing() && directory.isOwner(owner.actor))) {
       owner.outage = null; // no client has been told that it is down
     }
-if (!member.equals(owner.identity)) {
-sweep.onRejoined(owner.actor);
-}
+    if (!member.equals(owner.identity)) {
+      sweep.onRejoined(owner.actor);
+    }
     owner.identity = member;
     owner.isSuspected = false;
     owner.hasLeft = false;
@@ -214,7 +214,7 @@ sweep.onRejoined(owner.actor);
     owner.identity = member;
     owner.isSuspected = true;
     isolation.addLost(owner.actor, now);
-trigger.onSuspected(now);
+    trigger.onSuspected(now);
   }
 
   void onDown(Identity member, Event.DownReason reason, Moment now) {
@@ -319,8 +319,8 @@ trigger.onSuspected(now);
   }
 
   boolean isServing() {
-return settings.isServing();
-}
+    return settings.isServing();
+  }
 
   boolean isIsolated() {
     return isolation.isIsolated();
@@ -330,8 +330,8 @@ return settings.isServing();
     return !pending.isEmpty();
   }
 
-  int awaitedCount() {
-    return awaited.size();
+  Set<ActorId> awaited() {
+    return Collections.unmodifiableSet(awaited);
   }
 
   /// Returns an owner whose announcement is overdue, each in turn. There must be one.

@@ -93,7 +93,9 @@ final class Sweep {
     /// An attempt counts as unanswered once the next one has started, which is long before its timeout.
     boolean needsPings() {
       return Math.max(failures, attempts - attemptsLeft - 1) >= FAILURES_BEFORE_PINGS
-          && pingRoundsLeft == 0 && goneRoundsLeft == 0 && !hasMissedPings;
+          && pingRoundsLeft == 0
+          && goneRoundsLeft == 0
+          && !hasMissedPings;
     }
   }
 
@@ -258,9 +260,9 @@ final class Sweep {
       if (due.size() == limits.testsPerRoundMax()) {
         break;
       }
-if (target.goneRoundsLeft > 0) {
-continue;
-}
+      if (target.goneRoundsLeft > 0) {
+        continue;
+      }
       // The driver may have skipped some tests, so an owner that lacks results is also tested
       // again.
       if (target.attemptsLeft > 0
@@ -301,19 +303,21 @@ continue;
 
   private void choosePinged() {
     int countMax = Math.min(limits.pingedMax(), pinged.size() + DIALS_PER_ROUND_MAX);
-boolean needsSample = !areTestsConclusive();
+    boolean needsSample = !areTestsConclusive();
     for (Target target : targets.values()) {
       if (pinged.size() >= countMax) {
         break;
       }
-if ((needsSample || target.hasRejoined) && target.needsPings()) {
+      if ((needsSample || target.hasRejoined) && target.needsPings()) {
         beginPings(target);
       }
     }
     // Only a ping shows the return of an owner whose ports are behind a firewall.
     if (pinged.isEmpty() && unreachable > 0) {
-      List<Target> candidates = targets.values().stream()
-          .filter(target -> target.unreachableSince != null && target.goneRoundsLeft == 0).toList();
+      List<Target> candidates =
+          targets.values().stream()
+              .filter(target -> target.unreachableSince != null && target.goneRoundsLeft == 0)
+              .toList();
       if (!candidates.isEmpty()) {
         beginPings(candidates.get(random.nextInt(candidates.size())));
       }
@@ -322,7 +326,7 @@ if ((needsSample || target.hasRejoined) && target.needsPings()) {
 
   private void beginPings(Target target) {
     target.pingRoundsLeft = PING_ROUNDS;
-target.hasRejoined = false;
+    target.hasRejoined = false;
     pinged.add(target);
   }
 

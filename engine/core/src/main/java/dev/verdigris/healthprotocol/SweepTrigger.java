@@ -26,14 +26,14 @@ final class SweepTrigger {
   private final Ring ring;
   private final Gossip gossip;
   private final Sweep sweep;
-private final Moment startedAt;
+  private final Moment startedAt;
 
   /// When the latest members fell silent, oldest first.
   private final ArrayDeque<Moment> silentAt = new ArrayDeque<>();
 
   private Moment nextSweep = Moment.START;
-private int suspicionsAtStart;
-private boolean hasSwept;
+  private int suspicionsAtStart;
+  private boolean hasSwept;
   private boolean isRequested;
   private boolean hasManySuspects;
 
@@ -41,7 +41,7 @@ private boolean hasSwept;
   private boolean hasAnnounced;
 
   SweepTrigger(Ring ring, Gossip gossip, Sweep sweep, Moment now) {
-startedAt = now;
+    startedAt = now;
     this.ring = ring;
     this.gossip = gossip;
     this.sweep = sweep;
@@ -113,7 +113,7 @@ startedAt = now;
       return false;
     }
     isRequested = false;
-hasSwept = true;
+    hasSwept = true;
     nextSweep = now.plus(INTERVAL_MIN);
     return true;
   }
