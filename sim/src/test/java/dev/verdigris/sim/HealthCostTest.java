@@ -124,9 +124,14 @@ class HealthCostTest {
     assertThat(idle).isLessThan(1.2);
     assertThat(perChange).isBetween(NODES * 0.9, NODES * 1.2);
     assertThat(probes).as("probes while all hosts are well").isZero();
-    // One sweep tests each live host once and each dead one eight times. The probers add a few.
-    assertThat(after.getAverage()).isBetween(1.0, NODES + 10.0 * dead);
-    assertThat(untilRight).isLessThan(Duration.ofSeconds(20));
+    // One sweep tests each live host once and each dead one eight times. Probers and retests add a
+    // few.
+    int sweep = NODES - dead + 8 * dead;
+    assertThat(after.getAverage()).isBetween(1.0, sweep + 3.0 * dead);
+    assertThat(untilRight).isLessThan(Duration.ofSeconds(10));
+
+    cluster.world.run(Duration.ofSeconds(3));
+    assertThat(probes(dead).getSum()).as("probes end with the verdicts").isEqualTo(after.getSum());
   }
 
   private LongSummaryStatistics probes(int firstHost) {

@@ -7,6 +7,7 @@ import dev.verdigris.sim.FaultBenchmark.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,41 @@ class WideFaultTest {
       fleet.advance(Duration.ofSeconds(5));
 
       assertThat(IntStream.range(0, hosts).filter(fleet.answersOf(0))).containsExactly(0);
+    }
+  }
+
+  @Test
+  void hostOfANewClusterKnowsAllMembersAfterAPowerFailure() {
+    try (var cluster = new DiscoveryCluster(12, 1)) {
+      for (DiscoveryHost host : cluster.hosts) {
+        cluster.start(host);
+        cluster.world.run(Duration.ofMillis(200));
+      }
+      cluster.world.run(Duration.ofSeconds(2));
+      cluster.hosts.forEach(cluster::powerOff);
+
+      DiscoveryHost first = cluster.hosts.getFirst();
+      cluster.start(first);
+
+      assertThat(Objects.requireNonNull(first.agent).members()).hasSize(11);
+    }
+  }
+
+  /// Some owners are declared down before any of their silent probers is suspected.
+  @Test
+  void instancesStayWhenMostAgentsFallSilentAtOnce() {
+    int running = HOSTS * 2 / 5;
+    try (var fleet = new ProtocolFleet(HOSTS, 0, 1)) {
+      fleet.advance(Duration.ofSeconds(8));
+
+      IntStream.range(running, HOSTS).forEach(host -> fleet.pause(host, Duration.ofMinutes(1)));
+
+      for (int sample = 0; sample < 200; sample++) {
+        fleet.advance(Duration.ofMillis(50));
+        for (int host = 0; host < running; host++) {
+          assertThat(IntStream.range(0, HOSTS).filter(fleet.answersOf(host).negate())).isEmpty();
+        }
+      }
     }
   }
 

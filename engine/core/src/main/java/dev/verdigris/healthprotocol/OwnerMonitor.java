@@ -224,7 +224,8 @@ final class OwnerMonitor implements Sweep.Owners {
       judge(owner, now); // the instances that pass now are kept
       boolean isDoubted = reason == Event.DownReason.REPORTED && !owner.isSuspected;
       outage.downAt = isDoubted ? now.plus(DOUBT_PERIOD) : now;
-      if (!owner.isSuspected) { // probers have had no time
+      // Probers have had no time, or may all be silent too without being suspected yet.
+      if (!owner.isSuspected || trigger.isWideFaultUnderWay(now)) {
         List.copyOf(outage.kept.keySet()).forEach(id -> outage.back(id, now));
       }
     }

@@ -278,7 +278,9 @@ final class Sweep {
     Identity identity = owners.identityOf(target.owner);
     List<String> instances =
         identity == null ? List.of() : owners.testableInstancesOf(target.owner);
-    if (instances.isEmpty() && target.unreachableSince == null) {
+    if (identity == null && target.pingRoundsLeft > 0) {
+      return; // it still counts in the sample, which would otherwise have to wait for another owner
+    } else if (instances.isEmpty() && target.unreachableSince == null) {
       remove(target, owners);
       return;
     } else if (identity == null) {

@@ -51,6 +51,18 @@ final class SweepTrigger {
     return ring.memberCount() > UNSWEPT_MEMBERS_MAX;
   }
 
+  /// Returns whether more members are probably silent than are suspected so far. What a node learns
+  /// just after its start is old.
+  boolean isWideFaultUnderWay(Moment now) {
+    return !isStarting(now)
+        && ((isEnabled() && ring.memberCount() > ring.reachableCount() + 1)
+            || (hasSwept && nextSweep.isAfter(now)));
+  }
+
+  private boolean isStarting(Moment now) {
+    return startedAt.plus(SILENCE_WINDOW).isAfter(now);
+  }
+
   /// Returns whether the silence of a member would tell this node and its peers nothing new.
   boolean isExplained(ActorId member) {
     return hasAnnounced && ring.isUnreachable(member);
@@ -69,7 +81,7 @@ final class SweepTrigger {
   /// A node that has just started pings no silent member, because it does not know yet which ones
   /// would answer. Its first suspicions stand in for that.
   void onSuspected(Moment now) {
-    if (startedAt.plus(SILENCE_WINDOW).isAfter(now) && ++suspicionsAtStart == SILENT_MEMBERS_MIN) {
+    if (isStarting(now) && ++suspicionsAtStart == SILENT_MEMBERS_MIN) {
       isRequested |= ring.memberCount() > UNSWEPT_AT_START_MAX;
     }
   }

@@ -16,6 +16,11 @@ final class MemberPersistence {
   /// in a large cluster some distance is always new.
   static final int MEMBERS_PER_SKIPPED_PERIOD = 250;
 
+  /// With up to this many peers, a survivor soon contacts a restarted node that has forgotten it.
+  private static final int FEW_PEERS_MAX = 8;
+
+  private static final int SAVED_PER_UNSAVED_MEMBER = 32;
+
   private List<PersistedMember> saved;
   private int skippedPeriods;
 
@@ -31,6 +36,12 @@ final class MemberPersistence {
   /// database without members continues the original's 32-bit keys.
   boolean isEmpty() {
     return saved.isEmpty();
+  }
+
+  /// Returns whether the cluster has grown too much to wait for the timer. After a power failure, this
+  /// node might otherwise know none of the survivors.
+  boolean isOutgrownBy(int peers) {
+    return peers > Math.max(FEW_PEERS_MAX, saved.size() + saved.size() / SAVED_PER_UNSAVED_MEMBER);
   }
 
   /// Call this once per [#PERIOD].

@@ -322,6 +322,10 @@ public final class NodeStateMachine {
           clocks.checkLocalClock(out);
         }
         swim.timerFired(swimKey, now, out);
+        if (swimKey instanceof TimerKey.ProbeNext
+            && memberPersistence.isOutgrownBy(swim.peerCount())) {
+          memberPersistence.saveIfChanged(swim.membersToPersist(), out);
+        }
       }
       case TimerKey.Bootstrap _ -> runBootstrap(now, out);
       case TimerKey.SaveMembers _ -> {

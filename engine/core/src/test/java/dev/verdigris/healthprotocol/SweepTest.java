@@ -99,6 +99,16 @@ class SweepTest implements Sweep.Owners {
   }
 
   @Test
+  void pingedOwnersThatAreDeclaredDownStillCountInTheSample() {
+    sweep.testAll(OWNERS.subList(0, 100));
+    IntStream.range(0, 4).forEach(_ -> runRound(_ -> false, _ -> false));
+    down.addAll(pinged);
+    run(2, _ -> false, _ -> false);
+
+    assertThat(unreachable()).hasSizeGreaterThan(50);
+  }
+
+  @Test
   void overloadedNodeWithoutResultsConcludesNothing() {
     sweep.testAll(OWNERS);
     IntStream.range(0, 200).forEach(_ -> sweep.runRound(this, Moment.START));
@@ -112,20 +122,24 @@ class SweepTest implements Sweep.Owners {
 
   private void run(int seconds, IntPredicate isOpen, IntPredicate answersPings) {
     for (int round = 0; round < seconds * PeerProber.ATTEMPTS; round++) {
-      sweep.runRound(this, Moment.START);
-      for (HealthEffect effect : effects) {
-        if (effect instanceof HealthEffect.TestPort test) {
-          tests++;
-          sweep.onPortTested(test.owner(), isOpen.test((int) test.owner().low()), this);
-        } else if (effect instanceof HealthEffect.Send(_, var ping)) {
-          pinged.add(ping.to());
-          if (answersPings.test((int) ping.to().low())) {
-            sweep.onPong(ping.to(), this);
-          }
+      runRound(isOpen, answersPings);
+    }
+  }
+
+  private void runRound(IntPredicate isOpen, IntPredicate answersPings) {
+    sweep.runRound(this, Moment.START);
+    for (HealthEffect effect : effects) {
+      if (effect instanceof HealthEffect.TestPort test) {
+        tests++;
+        sweep.onPortTested(test.owner(), isOpen.test((int) test.owner().low()), this);
+      } else if (effect instanceof HealthEffect.Send(_, var ping)) {
+        pinged.add(ping.to());
+        if (answersPings.test((int) ping.to().low())) {
+          sweep.onPong(ping.to(), this);
         }
       }
-      effects.clear();
     }
+    effects.clear();
   }
 
   @Override
