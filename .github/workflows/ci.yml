@@ -83,11 +83,11 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.11"
       - run: rustup toolchain install 1.95 --profile minimal --component rustfmt && rustup default 1.95
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Ubuntu 24.04 has PostgreSQL 16, whose results differ from those of the reference version, and
       # a bubblewrap without overlays. PostgreSQL runs as another user, so it is not in a home directory.
       - name: Install PostgreSQL 15 and bubblewrap 0.11
