@@ -175,6 +175,17 @@ class ConsulSyncTest {
   }
 
   @Test
+  void ownRowsFromBeforeADiskLossAreCorrectedWhenTheyArrive() throws Exception {
+    sync.once();
+    rows.exec("UPDATE consul_services SET port = 1");
+    sync.onRowsChangedElsewhere();
+    now = now.plus(ConsulSync.WATCHED_INTERVAL);
+    sync.once();
+    assertThat(rows.show("SELECT id, port FROM consul_services"))
+        .containsExactly("db-1|5432", "web-1|80");
+  }
+
+  @Test
   void keepsRowsAndBacksOffWhileConsulIsUnreachable() throws Exception {
     sync.once();
     consul.stop();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(120)
 class PartialViewTest {
+  private static final String SERVICES = "SELECT id FROM discovery_services";
   private static final Map<String, String> RUNNER = Map.of("run_external_checks", "true");
 
   /// Longer than a node waits before it serves a stored catalog, and than two external results take.
@@ -98,7 +99,7 @@ class PartialViewTest {
     b.meta = RUNNER;
     b.start();
 
-    assertExternalInstanceStays();
+    assertInstanceStays();
     a.port.isCutOff = false;
 
     a.expect("db");
@@ -111,7 +112,38 @@ class PartialViewTest {
     b.meta = RUNNER;
     b.reload();
 
-    assertExternalInstanceStays();
+    assertInstanceStays();
+  }
+
+  @Test
+  void nodeWithANewDiskKeepsItsInstanceThatWasCriticalLongAgo() throws Exception {
+    b.register("{'name':'db','check':{'ttl':'1h','deregister_critical_service_after':'1h'}}");
+    eventually(() -> assertThat(a.query(SERVICES)).containsExactly("db"));
+    b.stop();
+    b.loseDisk();
+    a.execute("UPDATE discovery_checks SET changed_at = 1");
+
+    b.start();
+
+    b.expect("db", "b/db=critical");
+    assertInstanceStays();
+  }
+
+  @Test
+  void restoredNodeThatIsCutOffRemovesNoOtherHost() throws Exception {
+    a.register("{'name':'web'}");
+    eventually(() -> assertThat(b.query(SERVICES)).containsExactly("web"));
+    backUp();
+    b.catchUpTimeout = Duration.ZERO;
+    b.removeAfter = Duration.ofMillis(1);
+
+    restoreWhileCutOff("web");
+
+    eventually(() -> assertThat(b.catalog().isReady()).isTrue());
+    eventually(() -> assertThat(b.registry().membership().downSince()).containsKey("a"));
+    await()
+        .during(OBSERVATION)
+        .untilAsserted(() -> assertThat(b.query(SERVICES)).containsExactly("web"));
   }
 
   private void backUp() {
@@ -121,10 +153,7 @@ class PartialViewTest {
 
   /// @param replicated the instances that the peer must have first
   private void restoreWhileCutOff(String... replicated) throws Exception {
-    eventually(
-        () ->
-            assertThat(a.query("SELECT id FROM discovery_services"))
-                .containsExactlyInAnyOrder(replicated));
+    eventually(() -> assertThat(a.query(SERVICES)).containsExactlyInAnyOrder(replicated));
     b.stop();
     b.loseDisk();
     Files.copy(directory.resolve("backup.db"), Files.createDirectories(b.data).resolve("state.db"));
@@ -144,7 +173,7 @@ class PartialViewTest {
     a.expect("db", "managed/db=critical");
   }
 
-  private void assertExternalInstanceStays() {
+  private void assertInstanceStays() {
     await()
         .atMost(Duration.ofMinutes(1))
         .during(OBSERVATION)
