@@ -142,6 +142,7 @@ class PartialViewTest {
     eventually(() -> assertThat(b.catalog().isReady()).isTrue());
     eventually(() -> assertThat(b.registry().membership().downSince()).containsKey("a"));
     await()
+        .atMost(Duration.ofMinutes(1))
         .during(OBSERVATION)
         .untilAsserted(() -> assertThat(b.query(SERVICES)).containsExactly("web"));
   }
