@@ -39,14 +39,17 @@ record BackupManifest(BackupOwner owner, List<String> names) {
       return EMPTY;
     }
     List<String> lines =
-        new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+        new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+            .lines()
+            .map(String::strip)
+            .toList();
     if (lines.size() < OWNER_LINES) {
       return EMPTY;
     }
     try {
       return new BackupManifest(
           new BackupOwner(lines.get(0), lines.get(1), parseHeads(lines.get(2))),
-          lines.stream().skip(OWNER_LINES).distinct().toList());
+          lines.stream().skip(OWNER_LINES).filter(name -> !name.isEmpty()).distinct().toList());
     } catch (IllegalArgumentException _) {
       return EMPTY;
     }

@@ -68,6 +68,16 @@ class SnapshotSeriesTest {
   }
 
   @Test
+  void manifestWithTrailingWhitespaceKeepsItsContent() throws IOException {
+    BackupManifest clean = BackupManifest.read(database("a"));
+    Path file = home.resolve("a/state.db-backups");
+    Files.writeString(file, Files.readString(file).replace("\n", " \r\n") + "\r\n");
+
+    assertThat(clean.names()).containsExactly(FIRST);
+    assertThat(BackupManifest.read(database("a"))).isEqualTo(clean);
+  }
+
+  @Test
   void joiningAClusterStartsASeriesThatSurvivesANewCa() throws IOException {
     ClusterIdentity joined = ClusterIdentity.NONE.plus(List.of("first"));
     joined.saveTo(database("a"));
