@@ -38,8 +38,8 @@ public final class DataChecks {
         ? List.of(
             Finding.notice(
                 Finding.count(status.number("conflicts"), "row is", "rows are")
-                    + " in conflict: concurrent writes on different nodes duplicated a unique"
-                    + " value, deleted a referenced row or violated a CHECK constraint",
+                    + " in conflict: a unique value is duplicated, a referenced row is missing,"
+                    + " or a CHECK constraint fails",
                 "list them with `verdigris db conflicts`; for a duplicate value, change or delete"
                     + " one of the rows; for a missing row, insert it or update the rows that"
                     + " reference it; otherwise update the listed columns. `verdigris db"

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only one thread may use it at a time, except for [#unmanaged].
 public final class SnapshotSeries {
+  private static final System.Logger LOG = System.getLogger(SnapshotSeries.class.getName());
+
   private static final DateTimeFormatter SUFFIX =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z.db'").withZone(ZoneOffset.UTC);
 
@@ -89,6 +91,7 @@ public final class SnapshotSeries {
       }
       for (String name : own.subList(0, Math.max(0, own.size() - keep))) {
         target.remove(name);
+        LOG.log(System.Logger.Level.INFO, "deleted an old backup name={0}", name);
         manifest = manifest.without(name);
       }
     } finally {
