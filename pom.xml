@@ -703,7 +703,6 @@
                 <systemPropertyVariables>
                   <verdigris.core.model-steps>4</verdigris.core.model-steps>
                   <verdigris.live.seeds>6</verdigris.live.seeds>
-                  <verdigris.order.seeds>1</verdigris.order.seeds>
                   <verdigris.sim.concurrent-seeds>10</verdigris.sim.concurrent-seeds>
                   <verdigris.sim.sequential-seeds>12</verdigris.sim.sequential-seeds>
                   <verdigris.sim.table-seeds>20</verdigris.sim.table-seeds>
