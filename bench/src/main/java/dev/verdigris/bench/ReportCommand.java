@@ -14,8 +14,7 @@ abstract class ReportCommand extends BenchCommand {
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description =
-          "File to write the results to (default: bench/target/${COMMAND-NAME}.json).")
+      description = "File to write the results to (default: bench/target/${COMMAND-NAME}.json).")
   private @Nullable Path json;
 
   /// Writes the file, prints the table, and returns the exit code.
