@@ -24,6 +24,10 @@ def traces(host: Host, gone: Host) -> list[str]:
     return [report for report, mentions in found.items() if mentions]
 
 
+def has_stored_round_trips(host: Host) -> bool:
+    return bool(host.column("SELECT 1 FROM __corro_members WHERE rtt_min IS NOT NULL"))
+
+
 def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
     # The lost host is a bootstrap peer of the last one, which is not a signer.
     signer, lost = cluster.create("signer", "lost")
@@ -39,6 +43,8 @@ def test_one_command_on_any_node_removes_a_lost_host(cluster: Cluster) -> None:
     assert "has not been declared down" in last.run_rejected("node", "remove", "lost")
     assert "no node named typo" in last.run_rejected("node", "remove", "typo")
 
+    # At its next start, these must not pass for responses of its peers.
+    await_true("the stored round-trip times", lambda: has_stored_round_trips(lost))
     lost.kill()
     await_equal(lambda: last.health()["members"], 1)
     await_true("the removal", lambda: last.try_run("node", "remove", "lost").returncode == 0)

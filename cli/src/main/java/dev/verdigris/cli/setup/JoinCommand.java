@@ -306,10 +306,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   private void awaitPeer(HostSetup setup, Duration limit) {
     long start = System.nanoTime();
-    // A node lists the members of its previous run at once, but has measured only those that
-    // responded.
-    while (setup.members().orElse(List.of()).stream()
-        .noneMatch(each -> each instanceof Map<?, ?> member && member.get("rtts") != null)) {
+    while (setup.members().orElse(List.of()).stream().noneMatch(JoinCommand::hasResponded)) {
       if (isRevoked(setup)) { // a node that was down learns this from a signer
         throw new CommandFailedException(REVOKED);
       }
@@ -323,5 +320,12 @@ public final class JoinCommand implements Callable<Integer> {
       LockSupport.parkNanos(Duration.ofMillis(RETRY_MILLIS_MIN).toNanos());
     }
     setup.report("Joined the cluster.");
+  }
+
+  /// A node lists the members of its previous run at once, each with up to one stored round-trip time.
+  private static boolean hasResponded(@Nullable Object member) {
+    return member instanceof Map<?, ?> fields
+        && fields.get("rtts") instanceof List<?> roundTrips
+        && roundTrips.size() > 1;
   }
 }
