@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.sqlite.SQLiteConnection;
 
 /// One ordinary SQLite database. It is the oracle, so it uses sqlite-jdbc and no code of Verdigris.
 final class PlainSqlite implements AutoCloseable {
@@ -42,6 +43,25 @@ final class PlainSqlite implements AutoCloseable {
       execute("ROLLBACK");
       return false;
     }
+  }
+
+  byte[] save() throws SQLException {
+    return connection.unwrap(SQLiteConnection.class).serialize("main");
+  }
+
+  void restore(byte[] saved) throws SQLException {
+    connection.unwrap(SQLiteConnection.class).deserialize("main", saved);
+  }
+
+  /// Makes this the database that would exist if its tables had been created in this order.
+  void reorderTables(List<String> tables) throws SQLException {
+    execute("PRAGMA writable_schema = ON");
+    for (String table : tables) {
+      String last = texts("SELECT max(rowid) FROM sqlite_schema").getFirst();
+      execute(
+          "UPDATE sqlite_schema SET rowid = rowid + %s WHERE tbl_name = '%s'".formatted(last, table));
+    }
+    execute("PRAGMA writable_schema = RESET");
   }
 
   /// SQLite checks constraints in another way if a table has triggers, as every replicated one does.

@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Without concurrent writes, every node must end with the rows of one plain SQLite database.
@@ -22,9 +23,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class SequentialWritesSimulationTest {
   private static final int STEPS = 30;
+  private static final String TABLES =
+      "SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY rowid";
+  private static final long SEED_THAT_DEPENDS_ON_TABLE_ORDER = 104_299;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("verdigris.sim.sequential-seeds", 60));
+    return LongStream.concat(LongStream.rangeClosed(1, Long.getLong("verdigris.sim.sequential-seeds", 60)), LongStream.of(SEED_THAT_DEPENDS_ON_TABLE_ORDER));
   }
 
   @ParameterizedTest
@@ -75,16 +79,49 @@ class SequentialWritesSimulationTest {
 
   private static void runOnBoth(PlainSqlite oracle, Node writer, List<String> transaction)
       throws SQLException {
-    assertThat(writer.transact(transaction))
+    byte[] before = oracle.save();
+    boolean commits = writer.transact(transaction);
+    if (commits == oracle.transact(transaction)) {
+      return;
+    }
+    // The only accepted cause is the one that the next test shows, and SQLite must reproduce it.
+    oracle.restore(before);
+    assertThat(oracle.texts("PRAGMA foreign_key_check"))
+        .as("orphans that could explain why only %s commits", commits ? writer : "SQLite")
+        .isNotEmpty();
+    oracle.reorderTables(writer.texts(TABLES));
+    assertThat(commits)
         .as("whether the transaction commits")
         .isEqualTo(oracle.transact(transaction));
+  }
+
+  /// SQLite counts deferred violations. A new parent lowers the count by its children, also by older
+  /// orphans that were never counted, and SQLite skips the remaining child tables at a count of 0.
+  /// The order of tables differs between nodes, which makes this a documented difference.
+  @ParameterizedTest
+  @CsvSource({"a, b, false", "b, a, true"})
+  void plainSqliteWithOrphansDependsOnTheOrderOfTables(String first, String second, boolean commits)
+      throws SQLException {
+    String child = "CREATE TABLE %s (p REFERENCES parent DEFERRABLE INITIALLY DEFERRED)";
+    try (var sqlite = new PlainSqlite()) {
+      sqlite.transact(
+          List.of(
+              PlainSqlite.FOREIGN_KEYS_OFF,
+              "CREATE TABLE parent (id INTEGER PRIMARY KEY)",
+              child.formatted(first),
+              child.formatted(second),
+              "INSERT INTO b VALUES (1), (1)"));
+
+      assertThat(sqlite.transact(List.of("INSERT INTO a VALUES (1)", "INSERT INTO parent VALUES (1)")))
+          .isEqualTo(commits);
+    }
   }
 
   private static void catchUpAndCompare(Node node, PlainSqlite oracle, GeneratedHistory history)
       throws SQLException {
     node.catchUp();
     node.transact(history.replaceTriggers());
-    for (String table : oracle.texts("SELECT name FROM sqlite_schema WHERE type = 'table'")) {
+    for (String table : oracle.texts(TABLES)) {
       String columns =
           "SELECT 'quote(' || name || ')' FROM pragma_table_xinfo('" + table + "') ORDER BY name";
       assertThat(node.texts(columns))
