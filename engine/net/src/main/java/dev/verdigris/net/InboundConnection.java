@@ -322,7 +322,8 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
           .warn(
               "peer abandoned the handshake from="
                   + acquired.remote()
-                  + "; it stopped, or it rejected this node's certificate (see its log)");
+                  + "; it timed out, it stopped, or it rejected this node's certificate (see its"
+                  + " log)");
     }
     context.connections().remove(this);
     if (claimed != null) {

@@ -98,14 +98,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
     route.expectResponse(0);
     timer =
         loop.schedule(
-            () ->
-                fail(
-                    new Unreachable(
-                        Reason.NO_ANSWER,
-                        "the peer did not accept the connection within "
-                            + context.times().connectTimeout())),
-            context.times().connectTimeout().toNanos(),
-            TimeUnit.NANOSECONDS);
+            this::onDialTimeout, context.times().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
     QuicChannel.newBootstrap(socket)
         .attr(REMOTE, peer.address())
         .handler(this)
@@ -118,6 +111,15 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter
                 fail(explain(attempt.cause()));
               }
             });
+  }
+
+  /// A peer that has responded is not silent, and must not be treated so: the quick new dials would
+  /// add to its load, and it would report a firewall.
+  private void onDialTimeout() {
+    fail(
+        new Unreachable(
+            route.isAwaitingResponse() ? Reason.NO_ANSWER : Reason.SLOW_HANDSHAKE,
+            "the peer did not accept the connection within " + context.times().connectTimeout()));
   }
 
   /// Moves queued data into QUIC, as much as QUIC accepts.

@@ -7,7 +7,7 @@ package dev.verdigris.net;
 public record Unreachable(Reason reason, String detail) {
   /// Kinds of failure.
   public enum Reason {
-    /// The handshake did not complete within the connect timeout.
+    /// No packet arrived within the connect timeout.
     NO_ANSWER,
     /// This node rejected the peer's certificate.
     BAD_CERTIFICATE,
@@ -17,6 +17,8 @@ public record Unreachable(Reason reason, String detail) {
     /// An established connection stopped acknowledging packets.
     SILENT,
     /// The dial failed locally.
-    LOCAL
+    LOCAL,
+    /// The peer responded, but the handshake did not complete within the connect timeout.
+    SLOW_HANDSHAKE
   }
 }

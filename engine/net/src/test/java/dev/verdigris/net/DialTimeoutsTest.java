@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,32 @@ class DialTimeoutsTest {
 
       isOpen.set(true);
       await().until(() -> !hasReporterAfterPings(node, peer));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void peerThatRespondsButDoesNotFinishTheHandshakeIsNotSilent() throws Exception {
+    try (var nodes = new Nodes()) {
+      var events = new Recorder();
+      var node = nodes.startWithShortTimeouts(Nodes.MUTUAL_TLS, events);
+      var slow = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
+      // Each dial gets only the first packet of the response.
+      var answeredDial = new AtomicLong();
+      node.filterPackets(
+          (_, _) -> {
+            long dial = node.stats().dials();
+            return answeredDial.getAndSet(dial) != dial;
+          });
+
+      await()
+          .untilAsserted(
+              () -> {
+                node.sendDatagram(slow.localAddress(), bytes("ping"));
+                assertThat(events.unreachable)
+                    .extracting(Unreachable::reason)
+                    .contains(Unreachable.Reason.SLOW_HANDSHAKE);
+              });
     }
   }
 

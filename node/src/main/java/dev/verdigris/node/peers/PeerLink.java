@@ -181,6 +181,9 @@ public final class PeerLink implements TransportHandler {
           "no response; check that the node is running and that UDP and TCP traffic is allowed";
       case BAD_CERTIFICATE ->
           "this node rejected the peer's certificate; see certificate-refused in this node's log";
+      case SLOW_HANDSHAKE ->
+          "the peer responded, but the handshake timed out; check both hosts' CPU load and packet"
+              + " loss";
       case REFUSED -> failure.detail();
       case SILENT -> "the peer stopped responding";
       case LOCAL -> "this node cannot send to that address: " + failure.detail();
