@@ -15,11 +15,12 @@ from pathlib import Path
 from subprocess import PIPE, STDOUT
 
 import dns.message
+import psycopg
 import pytest
 
 from harness import launchers
 from harness.addresses import reserve_subnet
-from harness.host import API_PORT, CONSUL_PORT, DNS_PORT, GOSSIP_PORT
+from harness.host import API_PORT, CONSUL_PORT, DNS_PORT, GOSSIP_PORT, POSTGRES_PORT
 from harness.systemd import Service
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
 
@@ -200,6 +201,31 @@ def test_write_is_dropped_if_its_client_left_during_a_restart_or_pause(
     service.process.send_signal(signal.SIGSTOP)
     os.waitpid(service.process.pid, os.WUNTRACED)
     check("pause", lambda: service.process.send_signal(signal.SIGCONT))
+
+
+def test_postgres_statement_is_dropped_if_its_client_left_during_a_pause(
+    service: Service, tmp_path: Path
+) -> None:
+    configure(tmp_path, more=f'api.pg = {{ addr = "{FIRST}:{POSTGRES_PORT}", trust = true }}')
+    service.start()
+    address = f"host={FIRST} port={POSTGRES_PORT} dbname=verdigris"
+    leaving, waiting = (psycopg.connect(address, autocommit=True) for _ in range(2))
+    waiting.execute("CREATE TABLE t (name TEXT NOT NULL PRIMARY KEY)")
+    leaving.execute("SELECT pg_advisory_lock(1)")
+
+    service.process.send_signal(signal.SIGSTOP)
+    os.waitpid(service.process.pid, os.WUNTRACED)
+    leaving.pgconn.send_query(b"INSERT INTO t VALUES ('left')")
+    waiting.pgconn.send_query(b"INSERT INTO t VALUES ('waited')")
+    assert not select.select([leaving], [], [], 2)[0], "the client must time out"
+    leaving.close()
+    service.process.send_signal(signal.SIGCONT)
+
+    with waiting:
+        while waiting.pgconn.get_result():
+            pass
+        waiting.execute("SELECT pg_advisory_lock(1)")  # Returns when the other session has ended.
+        assert waiting.execute("SELECT name FROM t").fetchall() == [("waited",)]
 
 
 @pytest.mark.parametrize(

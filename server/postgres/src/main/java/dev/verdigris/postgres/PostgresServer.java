@@ -69,6 +69,7 @@ public final class PostgresServer implements AutoCloseable {
             new Catalogs(),
             new AdvisoryLocks(),
             new RowLocks(),
+            sockets.pauses(),
             spillDirectory,
             Instant.now());
     var backends = new BackendRegistry(identities);

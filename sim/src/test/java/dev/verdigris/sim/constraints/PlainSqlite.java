@@ -59,7 +59,8 @@ final class PlainSqlite implements AutoCloseable {
     for (String table : tables) {
       String last = texts("SELECT max(rowid) FROM sqlite_schema").getFirst();
       execute(
-          "UPDATE sqlite_schema SET rowid = rowid + %s WHERE tbl_name = '%s'".formatted(last, table));
+          "UPDATE sqlite_schema SET rowid = rowid + %s WHERE tbl_name = '%s'"
+              .formatted(last, table));
     }
     execute("PRAGMA writable_schema = RESET");
   }

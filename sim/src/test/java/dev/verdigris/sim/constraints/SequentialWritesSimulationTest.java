@@ -28,7 +28,9 @@ class SequentialWritesSimulationTest {
   private static final long SEED_THAT_DEPENDS_ON_TABLE_ORDER = 104_299;
 
   static LongStream seeds() {
-    return LongStream.concat(LongStream.rangeClosed(1, Long.getLong("verdigris.sim.sequential-seeds", 60)), LongStream.of(SEED_THAT_DEPENDS_ON_TABLE_ORDER));
+    return LongStream.concat(
+        LongStream.rangeClosed(1, Long.getLong("verdigris.sim.sequential-seeds", 60)),
+        LongStream.of(SEED_THAT_DEPENDS_ON_TABLE_ORDER));
   }
 
   @ParameterizedTest
@@ -112,7 +114,8 @@ class SequentialWritesSimulationTest {
               child.formatted(second),
               "INSERT INTO b VALUES (1), (1)"));
 
-      assertThat(sqlite.transact(List.of("INSERT INTO a VALUES (1)", "INSERT INTO parent VALUES (1)")))
+      assertThat(
+              sqlite.transact(List.of("INSERT INTO a VALUES (1)", "INSERT INTO parent VALUES (1)")))
           .isEqualTo(commits);
     }
   }

@@ -1,6 +1,7 @@
 package dev.verdigris.postgres.session;
 
 import dev.verdigris.access.Identities;
+import dev.verdigris.component.sockets.FreezeDetector;
 import dev.verdigris.node.runtime.Positions;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.transaction.RowLocks;
@@ -21,5 +22,6 @@ public record Services(
     Catalogs catalogs,
     AdvisoryLocks locks,
     RowLocks rowLocks,
+    FreezeDetector pauses,
     Path spillDirectory,
     Instant started) {}

@@ -3,6 +3,7 @@ package dev.verdigris.postgres.session;
 import dev.verdigris.access.LoginGuard.Protocol;
 import dev.verdigris.access.RefusalLog;
 import dev.verdigris.access.Role;
+import dev.verdigris.component.sockets.FreezeDetector;
 import dev.verdigris.postgres.backend.BackendHandle;
 import dev.verdigris.postgres.backend.Interruption;
 import dev.verdigris.postgres.error.ClientDisconnectedException;
@@ -59,6 +60,7 @@ public final class Session implements SessionState {
   private final StatementTracker tracker;
   private final SessionMemory memory;
   private final RefusalLog refusals;
+  private final FreezeDetector pauses;
   private boolean skipsToSync;
   private boolean isOnWriterThread;
 
@@ -70,6 +72,7 @@ public final class Session implements SessionState {
       Services services) {
     this.backend = backend;
     this.listener = listener;
+    this.pauses = services.pauses();
     this.in = client.wire().in();
     this.out = client.wire().out();
     this.interruption = backend.interruption();
@@ -227,7 +230,12 @@ public final class Session implements SessionState {
     backend.markIdle(transaction.isOpen());
     char kind = in.next(listener.messageBytesMax());
     backend.markBusy();
-    return kind;
+    return isAbandoned() ? 0 : kind;
+  }
+
+  /// A client that left during a pause of this process may have written newer values on another node.
+  private boolean isAbandoned() {
+    return pauses.hasJustResumed(System.nanoTime()) && tracker.hasClientDisconnected();
   }
 
   private void serve(char kind) throws IOException {

@@ -90,7 +90,7 @@ final class StatementTracker {
     }
   }
 
-  private boolean hasClientDisconnected() {
+  boolean hasClientDisconnected() {
     try {
       int timeoutMillis = wire.socket().getSoTimeout();
       wire.socket().setSoTimeout(1);
