@@ -59,6 +59,8 @@ def test_new_installation_links_the_old_paths(package: Path) -> None:
     test /run/corrosion -ef /run/verdigris
     mkdir -p /etc/verdigris/gateway/schema
     (cd /etc/verdigris && touch cluster-ca.pem gateway/cluster-ca.pem gateway/config.toml)
+    (cd /etc/verdigris && touch config.toml.1798761600.bak)
+    (cd /etc/verdigris/config.d && touch 00-consul.toml zz-consul-take-over.toml)
     dpkg --purge verdigris
     test ! -L /etc/corrosion
     test ! -e /etc/verdigris
@@ -94,3 +96,16 @@ def test_upgrade_restarts_the_service_once_after_unpacking(package: Path) -> Non
     grep '^stop .*verdigris.service' calls
     """
     run_on_host(package, INSTALL + record_calls + checks)
+
+
+def test_upgrade_ends_although_the_start_hangs(package: Path) -> None:
+    checks = """
+    mkdir -p /run/systemd/system
+    printf '#!/bin/sh\\nsleep 120\\n' >/usr/bin/deb-systemd-invoke
+    printf '#!/bin/sh\\nexit 1\\n' >/usr/bin/systemctl
+    dpkg --unpack verdigris_*.deb
+    sed -i 's/timeout 180/timeout 0.1/' /var/lib/dpkg/info/verdigris.postinst
+    dpkg --configure verdigris 2>errors
+    grep 'verdigris.service is still starting' errors
+    """
+    run_on_host(package, INSTALL + checks)
