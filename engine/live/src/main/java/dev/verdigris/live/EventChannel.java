@@ -174,15 +174,6 @@ final class EventChannel {
     wakeups.forEach(Runnable::run);
   }
 
-  /// Lets the waiting subscribers read again, although there is no new event.
-  void wakeSubscribers() {
-    List<Runnable> wakeups;
-    synchronized (this) {
-      wakeups = takeWakeups();
-    }
-    wakeups.forEach(Runnable::run);
-  }
-
   private List<Runnable> takeWakeups() {
     List<Runnable> wakeups = List.of();
     for (Cursor cursor : cursors) {
@@ -244,11 +235,6 @@ final class EventChannel {
 
   synchronized long lastChange() {
     return newest.lastChange;
-  }
-
-  /// Returns the last change that a subscriber has read or skipped.
-  synchronized long positionOf(Cursor cursor) {
-    return cursor.lastChange;
   }
 
   /// Returns the last change that completed a transaction, or [#NO_BATCH_END].

@@ -714,10 +714,6 @@ final class LiveEngine implements AutoCloseable {
     tables.maintain();
     boolean pruneByAge = now - lastPruneNanos >= config.changeRetention().toNanos();
     lastPruneNanos = pruneByAge ? now : lastPruneNanos;
-    boolean isResumePeriodOver = now - openedNanos >= config.idleTimeout().toNanos();
-    if (isResumePeriodOver) {
-      subscriptionIds.trustReactivatedIds();
-    }
     for (LiveQuery query : registry.all()) {
       QueryTemplate template = query.template();
       if (template != null && !query.isRunning()) {
@@ -728,7 +724,7 @@ final class LiveEngine implements AutoCloseable {
       if (query.expireChanges(pruneByAge)) {
         history.addExpired(query);
       }
-      if (isResumePeriodOver) {
+      if (now - openedNanos >= config.idleTimeout().toNanos()) {
         subscriptionIds.expire(query);
       }
       if (query.channel().subscriberCount() > 0) {

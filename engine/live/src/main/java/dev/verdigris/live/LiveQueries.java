@@ -58,12 +58,8 @@ public final class LiveQueries implements AutoCloseable {
   /// How long a subscriber may wait for syncing to start.
   private static final Duration SYNC_WAIT_MAX = Duration.ofSeconds(30);
 
-  /// How long a resuming subscriber may wait until the node notices the end of its previous stream.
-  /// That takes seconds for an idle HTTP/1.1 stream, whose client may have closed only its own side.
-  private static final Duration STREAM_END_WAIT_MAX = Duration.ofSeconds(10);
-
-  /// The interval at which a subscriber checks the conditions of those two waits.
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  /// The interval at which it checks whether syncing has started.
+  private static final Duration SYNC_POLL = Duration.ofMillis(20);
 
   /// The delay before live queries are reopened after a failure.
   static final Duration REOPEN_AFTER = Duration.ofSeconds(1);
@@ -244,20 +240,15 @@ public final class LiveQueries implements AutoCloseable {
         awaitAccepted(current, query, stream, start, isDisconnected);
         UUID id =
             query.isRestored()
-                ? admit(
-                    current,
-                    stream,
-                    query.subscriptionId(),
-                    start,
-                    ids -> ids.admitByText(query, start, stream))
+                ? admit(current, stream, ids -> ids.admitByText(query, start))
                 : query.id();
         if (id == null) {
           throw new SubscriptionRejectedException(
               Reason.NOT_FOUND,
               "change "
                   + start.after()
-                  + " cannot be attributed to a subscription ID since the node has restarted:"
-                  + " resume by ID, or subscribe again without `from`");
+                  + " may have been lost with an earlier state of the disk: subscribe again without"
+                  + " `from`");
         }
         return new Subscription(id, query.hash(), stream, query::columns);
       }
@@ -293,40 +284,14 @@ public final class LiveQueries implements AutoCloseable {
     return query;
   }
 
-  private sealed interface Decision {
-    record Postponed() implements Decision {}
-
-    record Final(Optional<UUID> id) implements Decision {}
-  }
-
   /// Returns the subscription ID of a stream, once it is stored. If there is none, closes the stream
   /// and returns null.
-  ///
-  /// @param resumed the ID under which the subscriber would resume
-  private @Nullable UUID admit(
-      Session current,
-      QueryStream stream,
-      UUID resumed,
-      Start start,
-      Function<SubscriptionIds, Optional<UUID>> admission) {
+  private static @Nullable UUID admit(
+      Session current, QueryStream stream, Function<SubscriptionIds, Optional<UUID>> admission) {
     UUID id = null;
     try {
-      long endNanos = config.nanoClock().getAsLong() + STREAM_END_WAIT_MAX.toNanos();
-      while (true) {
-        boolean mayWait = config.nanoClock().getAsLong() - endNanos < 0;
-        Decision decision =
-            call(
-                current,
-                engine ->
-                    mayWait && engine.subscriptionIds().needsEndedStream(resumed, start)
-                        ? new Decision.Postponed()
-                        : new Decision.Final(admission.apply(engine.subscriptionIds())));
-        if (decision instanceof Decision.Final(var admitted)) {
-          id = admitted.orElse(null);
-          return id;
-        }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
+      id = call(current, engine -> admission.apply(engine.subscriptionIds())).orElse(null);
+      return id;
     } finally {
       if (id == null) {
         stream.close();
@@ -398,8 +363,7 @@ public final class LiveQueries implements AutoCloseable {
     boolean isAdmitted =
         current.registry.addSubscriber(query, stream)
             && (!query.isRestored()
-                || admit(current, stream, id, start, ids -> ids.admitById(query, id, start, stream))
-                    != null);
+                || admit(current, stream, ids -> ids.admitById(query, id, start)) != null);
     return isAdmitted ? new Subscription(id, query.hash(), stream, query::columns) : null;
   }
 
@@ -431,7 +395,7 @@ public final class LiveQueries implements AutoCloseable {
       if (shouldStop.getAsBoolean() || deadline.hasPassed()) {
         throw unavailable();
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      LockSupport.parkNanos(SYNC_POLL.toNanos());
     }
     query.markSynced(id);
   }

@@ -1,7 +1,6 @@
 package dev.verdigris.live;
 
 import dev.verdigris.json.JsonBytes;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +11,7 @@ final class QueryStream extends EventChannel.Cursor {
   private final LiveQuery query;
   private final LiveThread live;
   private final WorkerPool<ResultReader> readers;
-
-  /// Null once the stream has been positioned.
-  private volatile @Nullable Start start;
-
-  /// Set only while the stream is open.
-  private final AtomicReference<@Nullable ReactivatedId> reactivatedId = new AtomicReference<>();
-
+  private @Nullable Start start;
   private @Nullable ResultStreamBuffer rows;
   private final ReentrantLock readLock = new ReentrantLock();
   private volatile boolean ended;
@@ -40,16 +33,6 @@ final class QueryStream extends EventChannel.Cursor {
     this.marksBatches = start instanceof Start.InBatches;
   }
 
-  /// Makes this stream report its end to `id`, and fail if `id` is revoked.
-  void attachTo(ReactivatedId id) {
-    reactivatedId.set(id);
-  }
-
-  private boolean isRevoked() {
-    ReactivatedId id = reactivatedId.get();
-    return id != null && id.isRevoked();
-  }
-
   /// Blocks until the query starts publishing changes or ends.
   void awaitStart(BooleanSupplier ended) {
     var started = new BlockingReply<Boolean>();
@@ -64,14 +47,6 @@ final class QueryStream extends EventChannel.Cursor {
     readLock.lock();
     try {
       lines = ended ? null : read(wake);
-      if (!ended && isRevoked()) { // Checked after `wake` is registered, so that no call is missed.
-        failure = Failure.CHANGES_LOST;
-        close();
-        lines =
-            EventJson.error(
-                "a client of this subscription may have received changes that the disk has lost:"
-                    + " subscribe again without `from`");
-      }
     } finally {
       readLock.unlock();
     }
@@ -91,7 +66,7 @@ final class QueryStream extends EventChannel.Cursor {
           ended || start != null || rows != null
               ? WOULD_BLOCK
               : query.channel().pollInMemory(this, wake);
-      return lines == WOULD_BLOCK || isRevoked() ? WOULD_BLOCK : withBatchEnd(lines);
+      return lines == WOULD_BLOCK ? lines : withBatchEnd(lines);
     } finally {
       readLock.unlock();
     }
@@ -99,12 +74,11 @@ final class QueryStream extends EventChannel.Cursor {
 
   private byte @Nullable [] read(Runnable wake) {
     try {
-      Start from = start;
-      if (from != null) {
+      if (start != null) {
         if (!query.channel().hasStarted(this, wake)) {
           return null;
         }
-        seek(from);
+        seek(start);
         start = null;
       }
       byte[] lines = nextRows();
@@ -249,11 +223,6 @@ final class QueryStream extends EventChannel.Cursor {
   public void close() {
     ended = true;
     query.channel().remove(this);
-    ReactivatedId id = reactivatedId.getAndSet(null);
-    if (id != null) {
-      Start unread = start;
-      id.onStreamEnded(unread == null ? query.channel().positionOf(this) : unread.after());
-    }
     releaseRows();
   }
 

@@ -2,7 +2,6 @@ package dev.verdigris.live;
 
 import dev.verdigris.sqlite.Statement;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +19,7 @@ import java.util.UUID;
 /// suspended ID, because their resumes would look like those of a client with lost changes.
 ///
 /// Clients that share an ID cannot be told apart, so one can reactivate it for another that has lost
-/// changes. A [ReactivatedId] therefore counts its streams. The IDs from earlier starts are also
-/// [revoked][#revokeAfterFork] if peers reveal an older image.
+/// changes. The IDs from earlier starts are therefore [revoked][#revokeAfterFork] if peers reveal an older image.
 final class SubscriptionIds {
   private static final System.Logger LOG = System.getLogger(SubscriptionIds.class.getName());
 
@@ -37,7 +35,6 @@ final class SubscriptionIds {
 
   private final ResultWriter results;
   private final QueryRegistry registry;
-  private final Map<UUID, ReactivatedId> reactivated = new HashMap<>();
 
   SubscriptionIds(ResultWriter results, QueryRegistry registry) {
     this.results = results;
@@ -75,35 +72,30 @@ final class SubscriptionIds {
     query.markIssued(query.id());
   }
 
-  /// Returns whether a subscriber would be rejected now, but admitted once its previous stream has
-  /// ended.
-  boolean needsEndedStream(UUID id, Start start) {
-    ReactivatedId streams = reactivated.get(id);
-    return streams != null && !streams.canResume(start.after());
-  }
-
   /// Admits a subscriber that has sent the text of the query.
   ///
-  /// @return its ID, or nothing if it may have received a lost change
-  Optional<UUID> admitByText(LiveQuery query, Start start, QueryStream stream) {
+  /// @return its ID, or nothing if there is evidence of a lost change
+  Optional<UUID> admitByText(LiveQuery query, Start start) {
     if (!registry.contains(query)) {
       return Optional.of(query.subscriptionId()); // Its stream reports why the query has ended.
     }
     SequencedMap<UUID, Long> ids = query.subscriptionIds();
     if (start.isResume()) {
-      if (start.after() > Collections.min(ids.values())) {
-        return Optional.empty(); // It may have had any of the IDs.
+      // It may have had any of the IDs. Only a revoked one proves that changes were lost.
+      if (ids.containsValue(REVOKED) || start.after() > Collections.max(ids.values())) {
+        return Optional.empty();
       }
+      activate(query, query.subscriptionId());
     } else if (ids.lastEntry().getValue() != ACTIVE) {
       issue(query);
     }
-    return admit(query, query.subscriptionId(), start, stream);
+    return Optional.of(query.subscriptionId());
   }
 
   /// Admits a subscriber that has sent an ID.
   ///
   /// @return that ID, or nothing if it is no longer valid or the subscriber has received a lost change
-  Optional<UUID> admitById(LiveQuery query, UUID id, Start start, QueryStream stream) {
+  Optional<UUID> admitById(LiveQuery query, UUID id, Start start) {
     Long suspendedAt = query.subscriptionIds().get(id);
     if (suspendedAt == null || suspendedAt == REVOKED || !registry.contains(query)) {
       return Optional.empty();
@@ -116,42 +108,14 @@ final class SubscriptionIds {
           id,
           Long.toString(start.after()),
           suspendedAt.toString());
-      revoke(query, id);
+      setLimit(query, id, REVOKED);
       return Optional.empty();
     }
-    return start.after() > query.lastChange() ? Optional.empty() : admit(query, id, start, stream);
-  }
-
-  /// Reactivates the ID if it is suspended, and counts the stream if the ID was reactivated.
-  private Optional<UUID> admit(LiveQuery query, UUID id, Start start, QueryStream stream) {
-    long suspendedAt = Objects.requireNonNull(query.subscriptionIds().get(id));
-    if (suspendedAt != ACTIVE) {
-      setLimit(query, id, ACTIVE);
-      reactivated.put(id, new ReactivatedId(suspendedAt));
+    if (start.after() > query.lastChange()) {
+      return Optional.empty();
     }
-    ReactivatedId streams = reactivated.get(id);
-    if (streams == null) {
-      return Optional.of(id);
-    }
-    if (streams.tryResume(start.after())) {
-      stream.attachTo(streams);
-      return Optional.of(id);
-    }
-    LOG.log(
-        System.Logger.Level.WARNING,
-        "rejected a resume because the node knows of no ended stream that it continues"
-            + " subscription={0} from={1}",
-        id,
-        Long.toString(start.after()));
-    if (streams.hasReplacedStream()) {
-      revoke(query, id);
-    }
-    return Optional.empty();
-  }
-
-  /// Stops counting streams, once the clients from before the start have had their time to resume.
-  void trustReactivatedIds() {
-    reactivated.clear();
+    activate(query, id);
+    return Optional.of(id);
   }
 
   /// Records that the query must survive a power failure for as long as this ID exists.
@@ -182,17 +146,14 @@ final class SubscriptionIds {
   void revokeAfterFork(LiveQuery query, boolean mayBeMemoryCopy) {
     for (UUID id : List.copyOf(query.subscriptionIds().keySet())) {
       if (mayBeMemoryCopy || !query.isIssuedSinceStart(id)) {
-        revoke(query, id);
+        setLimit(query, id, REVOKED);
       }
     }
   }
 
-  private void revoke(LiveQuery query, UUID id) {
-    setLimit(query, id, REVOKED);
-    ReactivatedId streams = reactivated.remove(id);
-    if (streams != null) {
-      streams.revoke();
-      query.channel().wakeSubscribers();
+  private void activate(LiveQuery query, UUID id) {
+    if (!Objects.equals(query.subscriptionIds().get(id), ACTIVE)) {
+      setLimit(query, id, ACTIVE);
     }
   }
 

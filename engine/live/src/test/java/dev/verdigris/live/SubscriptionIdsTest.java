@@ -11,20 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests resumes on a node without peers that starts from an older disk image. The image has change
 /// 1, and a client has since received changes 2 and 3.
-@Timeout(120)
 class SubscriptionIdsTest {
   private static final String ALL = "SELECT * FROM tests";
 
@@ -71,36 +67,12 @@ class SubscriptionIdsTest {
     node = new LiveNode(image, 1);
   }
 
-  /// Resumes, reads what is available, and disconnects.
   private boolean resumes(UUID subscription, long after) {
-    Subscription resumed = node.live().subscribeExisting(subscription, new Start.After(after));
-    if (resumed != null) {
-      try (var subscriber = node.new Subscriber(resumed)) {
-        subscriber.lines();
-      }
-    }
-    return resumed != null;
-  }
-
-  /// Runs a resume that has to wait, and advances the clock until it gives up.
-  private <T> T afterWaiting(Callable<T> resume) throws Exception {
-    var task = new FutureTask<>(resume);
-    Thread.ofPlatform().start(task);
-    LiveNode.await()
-        .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              node.advanceClock(Duration.ofSeconds(1));
-              return task.isDone();
-            });
-    return task.get();
+    return node.live().subscribeExisting(subscription, new Start.After(after)) != null;
   }
 
   private Subscription resumeByText(Start start) {
-    try (var subscriber = node.subscribe(ALL, Statement::expandedSql, start)) {
-      subscriber.lines();
-      return subscriber.subscription();
-    }
+    return node.subscribe(ALL, Statement::expandedSql, start).subscription();
   }
 
   @Test
@@ -119,8 +91,29 @@ class SubscriptionIdsTest {
   void rejectsResumeByTextAfterLostChange() {
     var start = new Start.InBatches(new Start.After(3));
     assertThatThrownBy(() -> resumeByText(start)).hasMessageContaining("subscribe again");
-    node.subscribe(ALL);
-    assertThatThrownBy(() -> resumeByText(start)).hasMessageContaining("subscribe again");
+  }
+
+  @Test
+  void newSubscriberResumesByTextWhileAnEarlierIdIsUnused() {
+    UUID fresh = node.subscribe(ALL).subscription().id();
+
+    assertThat(resumeByText(new Start.After(4)).id()).isEqualTo(fresh);
+    restart();
+    assertThat(resumeByText(new Start.After(4)).id()).isEqualTo(fresh);
+  }
+
+  @Test
+  void resumeBesideOpenStreamsLeavesThemRunning() {
+    var other = node.subscribeExisting(id, new Start.After(1));
+    other.lines();
+
+    var first = node.subscribeExisting(id, new Start.After(4));
+    var second = node.subscribeExisting(id, new Start.After(4));
+    node.write("INSERT INTO tests VALUES (7, 'new')");
+
+    for (var each : List.of(other, first, second)) {
+      assertThat(each.lines()).singleElement().asString().startsWith("{\"change\"");
+    }
   }
 
   @Test
@@ -138,9 +131,7 @@ class SubscriptionIdsTest {
   void clientAtStoredChangeResumesRepeatedlyBesideNewSubscriber() {
     node.subscribe(ALL);
 
-    try (var subscriber = node.subscribeExisting(id, new Start.After(1))) {
-      assertThat(subscriber.lines()).hasSize(3);
-    }
+    assertThat(node.subscribeExisting(id, new Start.After(1)).lines()).hasSize(3);
     assertThat(resumes(id, 3)).isTrue();
     restart();
     assertThat(resumes(id, 4)).isTrue();
@@ -168,87 +159,6 @@ class SubscriptionIdsTest {
     assertThat(resumes(id, 1)).isTrue();
 
     assertThat(resumes(id, 5)).isFalse();
-    assertThat(resumes(id, 4)).isTrue();
-  }
-
-  @Test
-  void rejectsLostChangeUnderAnIdThatAnotherClientHasReactivated() throws Exception {
-    var lagging = node.subscribeExisting(id, new Start.After(1));
-    assertThat(lagging.lines()).hasSize(3);
-
-    assertThat(afterWaiting(() -> resumes(id, 3))).isFalse();
-    assertThatThrownBy(() -> afterWaiting(() -> resumeByText(new Start.After(3))))
-        .hasMessageContaining("subscribe again");
-
-    node.write("INSERT INTO tests VALUES (7, 'new')");
-    assertThat(lagging.lines()).singleElement().asString().startsWith("{\"change\"");
-  }
-
-  @Test
-  void streamThatEndedAtTheStoredChangeAdmitsNoLaterResume() throws Exception {
-    node.subscribeExisting(id, new Start.After(1)).close();
-
-    assertThat(afterWaiting(() -> resumes(id, 3))).isFalse();
-  }
-
-  @Test
-  void clientThatTookAnothersPlaceGetsAnErrorWhenTheOtherReturns() throws Exception {
-    assertThat(resumes(id, 1)).isTrue();
-    var withLostChanges = node.subscribeExisting(id, new Start.After(3));
-    withLostChanges.lines();
-    var woken = new AtomicBoolean();
-    assertThat(withLostChanges.events().tryNext(() -> woken.set(true))).isNull();
-
-    assertThat(afterWaiting(() -> resumes(id, 4))).isFalse();
-
-    assertThat(woken).isTrue();
-    assertThat(withLostChanges.events().tryNext(() -> {})).isSameAs(EventStream.WOULD_BLOCK);
-    assertThat(withLostChanges.lines()).singleElement().asString().contains("subscribe again");
-    assertThat(withLostChanges.events().failure()).isEqualTo(EventStream.Failure.CHANGES_LOST);
-    assertThat(resumes(id, 4)).isFalse();
-  }
-
-  @Test
-  void resumeWaitsForTheEndOfThePreviousStream() throws Exception {
-    var previous = node.subscribeExisting(id, new Start.After(1));
-    previous.lines();
-    var resumed = new FutureTask<>(() -> resumes(id, 4));
-    Thread client = Thread.ofPlatform().start(resumed);
-    LiveNode.await()
-        .pollInterval(Duration.ofMillis(5))
-        .until(() -> client.getState() == Thread.State.TIMED_WAITING);
-
-    previous.close();
-
-    assertThat(resumed.get()).isTrue();
-  }
-
-  @Test
-  void clientsThatShareAnIdEachResumeRepeatedly() {
-    var first = node.subscribeExisting(id, new Start.After(1));
-    var second = node.subscribe(ALL);
-    first.lines();
-    second.lines();
-    second.close();
-    node.write("INSERT INTO tests VALUES (7, 'new')");
-    first.lines();
-    first.close();
-
-    second = node.subscribeExisting(id, new Start.After(4));
-    first = node.subscribeExisting(id, new Start.After(5));
-    first.close();
-
-    assertThat(second.lines()).hasSize(1);
-    assertThat(resumes(id, 5)).isTrue();
-  }
-
-  @Test
-  void streamsAreNoLongerCountedWhenTheEarlierIdsExpire() {
-    node.subscribeExisting(id, new Start.After(1)).lines();
-
-    node.advanceClock(LiveConfig.IDLE_TIMEOUT_DEFAULT);
-    node.live().awaitPublished();
-
     assertThat(resumes(id, 4)).isTrue();
   }
 

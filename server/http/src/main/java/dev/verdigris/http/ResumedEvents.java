@@ -33,7 +33,7 @@ final class ResumedEvents implements EventStream {
       return fromStart;
     }
     // After a restart, the query may have given `fromStart` a newer ID. A client that resumes keeps
-    // its own, under which its streams are counted.
+    // its own.
     UUID earlier = UUID.fromString(id.group(1));
     if (!live.isSameQuery(earlier, fromStart.id())) {
       return fromStart;
