@@ -5,7 +5,7 @@ import shutil
 import ssl
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
@@ -16,23 +16,34 @@ from typing import Any
 import pytest
 
 from harness import launchers
+from harness.application import application
 from harness.cluster import SERVICE, Cluster, join_token
 from harness.host import API_PORT, Host
 from harness.waiting import await_equal, await_true
 
 IDS = "SELECT id FROM items ORDER BY id"
+CHECKED_SERVICE = "shop"
 UNATTENDED = ("join-token", "create", "--uses", "unlimited", "--replace")
 
 
 class Load:
     """Writes a row and looks up a service at each host in turn, as clients behind a balancer do."""
 
-    def __init__(self) -> None:
+    def __init__(self, applications: ExitStack) -> None:
+        self._applications = applications
         self.acknowledged: list[int] = []
         self._hosts: list[Host] = []
         self._lock = Lock()
 
     def add(self, host: Host) -> None:
+        """Also gives the host an application, which peers can check while its agent is slow."""
+        port = self._applications.enter_context(application(host.ip))
+        check = {"HTTP": f"http://{host.ip}:{port}/", "Interval": "5s", "Status": "passing"}
+        service = {"Name": CHECKED_SERVICE, "Port": port, "Check": check}
+        host.consul("PUT", "/v1/agent/service/register", service).ok()
+        hosts = [*self._hosts, host]
+        for each in hosts:
+            await_equal(partial(missing_at, each, hosts), [])
         with self._lock:
             self._hosts.append(host)
 
@@ -55,18 +66,21 @@ class Load:
     def _use(self, host: Host, row: int) -> None:
         host.execute(f"INSERT INTO items (id) VALUES ({row})")
         self.acknowledged.append(row)
-        found = host.lookup(SERVICE)
-        # Only the host that is being replaced, or was added last, may be missing.
-        assert len(found) >= len(self._hosts) - 1, f"{host.name} found only {found}"
+        assert missing_at(host, self._hosts) == []
+
+
+def missing_at(asked: Host, hosts: list[Host]) -> list[Host]:
+    found = asked.lookup(CHECKED_SERVICE)
+    return [each for each in hosts if each.ip not in found]
 
 
 @contextmanager
 def under_load(cluster: Cluster) -> Iterator[Load]:
     """Fails if a write or a lookup fails, or if an acknowledged write is missing at the end."""
-    load, stop = Load(), Event()
-    for host in cluster.running:
-        load.add(host)
-    with ThreadPoolExecutor(1) as executor:
+    with ExitStack() as applications, ThreadPoolExecutor(1) as executor:
+        load, stop = Load(applications), Event()
+        for host in cluster.running:
+            load.add(host)
         clients = executor.submit(load.run, stop)
         try:
             yield load

@@ -3,14 +3,14 @@
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import partial
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import product
 from pathlib import Path
-from threading import Event, Thread
+from threading import Event
 
 import pytest
 
 from harness import launchers
+from harness.application import application
 from harness.cluster import Cluster
 from harness.host import Host
 from harness.waiting import TIMEOUT_SECONDS, await_equal, await_true
@@ -29,21 +29,10 @@ def switch(cluster: Cluster, host: Host, launcher: Path) -> None:
     cluster.await_column(COUNT, [before + len(cluster.running)])
 
 
-class Healthy(BaseHTTPRequestHandler):
-    def do_GET(self) -> None:
-        self.send_response(200)
-        self.end_headers()
-
-    def log_message(self, *_: object) -> None:
-        pass
-
-
 def register_each_kind(host: Host, stack: ExitStack) -> list[str]:
     """Starts a web server, registers it once with each kind of check, and returns the services."""
-    server = stack.enter_context(ThreadingHTTPServer((host.ip, 0), Healthy))
-    Thread(target=server.serve_forever, daemon=True).start()
-    stack.callback(server.shutdown)
-    target = f"{host.ip}:{server.server_port}"
+    port = stack.enter_context(application(host.ip))
+    target = f"{host.ip}:{port}"
     checks: dict[str, list[object]] = {
         "shop": [{"HTTP": f"http://{target}/", "Interval": "1h"}],
         "tcp": [{"TCP": target, "Interval": "1h"}],
@@ -52,7 +41,7 @@ def register_each_kind(host: Host, stack: ExitStack) -> list[str]:
         "unchecked": [],
     }
     for name, each in checks.items():
-        service = {"Name": name, "Port": server.server_port, "Checks": each}
+        service = {"Name": name, "Port": port, "Checks": each}
         host.consul("PUT", "/v1/agent/service/register", service).ok()
     return list(checks)
 
