@@ -264,6 +264,9 @@ public final class JoinCommand implements Callable<Integer> {
     var database = new ExistingDatabase(setup);
     Enrollment.requireSameCluster(pki, token, database.file());
     database.checkClusterId(token);
+    if (!via.isEmpty()) { // Otherwise the signer is reached by the name in its certificate.
+      Enrollment.requireResolvableSigner(token);
+    }
     if (previous != null && !force && Enrollment.isRevokedAtSigner(pki, token)) {
       throw new CommandFailedException(REVOKED);
     }

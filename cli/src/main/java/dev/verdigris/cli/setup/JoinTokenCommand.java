@@ -5,6 +5,7 @@ import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.pki.JoinToken;
 import dev.verdigris.pki.PkiException;
 import dev.verdigris.pki.PkiRequest;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,12 +28,29 @@ public final class JoinTokenCommand extends CommandGroup {
               paramLabel = "FILE",
               description =
                   "The CA's key, for --signer (default: ca.key in the node's pki directory).")
-          @Nullable Path keyFile)
-      throws PkiException, TlsException {
-    sendAndPrintText(
-        new PkiRequest.CreateToken(options.limits(), SecretInput.authority(keyFile, null)));
-    out().print("\n");
-    out().flush();
+          @Nullable Path keyFile,
+      @Option(
+              names = "--kubernetes-secret",
+              paramLabel = "NAME",
+              description =
+                  "In a pod, store the token in this Secret instead of printing it. The pod's"
+                      + " service account must be allowed to create and patch the Secret.")
+          @Nullable String secretName)
+      throws IOException, InterruptedException, PkiException, TlsException {
+    var request =
+        new PkiRequest.CreateToken(options.limits(), SecretInput.authority(keyFile, null));
+    if (secretName == null) {
+      printLine(tokenFor(request));
+      return;
+    }
+    var secret = new KubernetesSecret(secretName, target().context().environment());
+    secret.requireWritable(); // Otherwise each failed attempt would leave an unused token.
+    secret.store(tokenFor(request));
+    printNotice("Stored a new join token in the Secret " + secretName + ".");
+  }
+
+  private String tokenFor(PkiRequest.CreateToken request) {
+    return String.valueOf(ask(request).getFirst());
   }
 
   @Command(name = "list", description = "List the tokens that can still be used.")

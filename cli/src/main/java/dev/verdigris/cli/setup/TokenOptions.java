@@ -15,7 +15,8 @@ final class TokenOptions {
   @Option(
       names = "--ttl",
       paramLabel = "DURATION",
-      description = "How long the join token is valid, such as 90s, 15m or 7d (default: 1h).")
+      description =
+          "How long the join token is valid, such as 90s, 15m or 7d, or unlimited (default: 1h).")
   private String ttl = "1h";
 
   @Option(
@@ -40,7 +41,7 @@ final class TokenOptions {
     }
     try {
       return new TokenLimits(
-          duration("--ttl", ttl),
+          ttl.equals(UNLIMITED) ? TokenLimits.UNLIMITED_LIFETIME : duration("--ttl", ttl),
           uses.equals(UNLIMITED) ? TokenLimits.UNLIMITED : Long.parseLong(uses),
           replaces,
           addsSigners);
@@ -67,7 +68,7 @@ final class TokenOptions {
 
   String describe() {
     return "The token is valid for "
-        + ttl
+        + ttl.replace(UNLIMITED, "as long as the CA")
         + " and admits "
         + (uses.equals("1") ? "one host." : uses.replace(UNLIMITED, "any number of") + " hosts.");
   }

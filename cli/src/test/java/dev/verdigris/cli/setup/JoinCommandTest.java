@@ -64,6 +64,12 @@ class JoinCommandTest {
   }
 
   @Test
+  void nameOfAKubernetesSecretCannotBeAPath() {
+    assertThat(failure("a", "join-token", "create", "--kubernetes-secret", "../a"))
+        .contains("lowercase letters");
+  }
+
+  @Test
   @Tag("long")
   void secondNodeCannotUseTheSamePkiDirectory() throws Exception {
     setUp("a", "init");

@@ -136,6 +136,23 @@ public final class Enrollment {
     return trust.allRoots().stream().anyMatch(isPinned);
   }
 
+  /// Checks that this host could accept a signer as its peer. Does not use the token.
+  public static void requireResolvableSigner(JoinToken token) throws PkiException {
+    Grant status =
+        SignerClient.of(token).send(token.signers(), new SignerProtocol.Request.Status()).grant();
+    for (Endpoint signer : status.peers()) {
+      if (signer.resolve().isEmpty()) {
+        throw new PkiException(
+            PkiException.Kind.UNREACHABLE,
+            "the signer's certificate has the name "
+                + signer.host()
+                + ", which this host cannot resolve, so the node would reject that peer; use a DNS"
+                + " server that has the name",
+            null);
+      }
+    }
+  }
+
   /// Asks a signer whether the node in the directory was revoked, and stores the revocation.
   public static boolean isRevokedAtSigner(PkiFiles files, JoinToken token)
       throws PkiException, TlsException {

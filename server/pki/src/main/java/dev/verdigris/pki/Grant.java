@@ -8,7 +8,7 @@ import java.util.List;
 ///
 /// @param chain the node's new certificate, followed by those of its issuers
 /// @param revocations all lists for a new node; otherwise those that concern the request
-/// @param peers bootstrap peers for a new node
+/// @param peers bootstrap peers for a new node; in a status for a new host, the signer itself
 /// @param signerChain the node's new intermediate certificate, followed by those of its issuers
 /// @param roots see [TrustStore#roots]
 /// @param rotations see [TrustStore#rotations]

@@ -68,6 +68,10 @@ final class ManagedNode implements AutoCloseable {
   private long lastRunningVersion;
   private boolean mayBePartitioned;
   private volatile List<NodeProblem> clusterIdProblem = List.of();
+
+  /// Since when another cluster has had the addresses of this unattended node's signers.
+  private volatile @Nullable Instant signersReplacedAt;
+
   private volatile Credentials own;
   private volatile @Nullable Signer signer;
   private volatile @Nullable SignerServer server;
@@ -223,6 +227,7 @@ final class ManagedNode implements AutoCloseable {
     Instant from = certificate().getNotBefore().toInstant();
     Instant until = certificate().getNotAfter().toInstant();
     Instant now = Instant.now();
+    Instant replacedAt = signersReplacedAt;
     if (revocation != null) {
       return invalid(revocation.getThisUpdate().toInstant(), REVOKED);
     } else if (until.isBefore(now)) {
@@ -239,6 +244,12 @@ final class ManagedNode implements AutoCloseable {
           retirement.getThisUpdate().toInstant(),
           "the CA that issued this node's certificate was replaced, and no signer has renewed it"
               + " yet; if this persists, run `verdigris join --force` with a new token");
+    } else if (replacedAt != null) {
+      return invalid(
+          replacedAt,
+          "no signer of this cluster responds, and another cluster has a signer's address; if this"
+              + " cluster was deleted, delete this node's data (on Kubernetes, the pod's host"
+              + " directory) and join again");
     }
     return List.of();
   }
@@ -296,13 +307,25 @@ final class ManagedNode implements AutoCloseable {
         compareClusterId(
             send(new SignerProtocol.Request.Status(), mayBePartitioned ? down : List.of()));
       }
+      signersReplacedAt = null;
     } catch (PkiException | TlsException | StoreException | SqliteException failure) {
+      if (failure instanceof PkiException rejection && rejection.hasMetOnlyUntrusted()) {
+        recordReplacedSigners();
+      }
       boolean isUntrusted =
           failure instanceof PkiException known && known.kind() == PkiException.Kind.UNTRUSTED;
       LOG.log(
           isFirst && isUntrusted ? Level.WARNING : Level.DEBUG,
           "cannot ask a signer for this node''s status reason={0}",
           failure.getMessage());
+    }
+  }
+
+  /// The data of an unattended node can outlive its cluster, as in a host directory of Kubernetes.
+  private void recordReplacedSigners() {
+    boolean isUnattended = signer == null && config.get().joinTokenFile() != null;
+    if (isUnattended && mayBePartitioned && signersReplacedAt == null) {
+      signersReplacedAt = Instant.now();
     }
   }
 

@@ -12,6 +12,8 @@ public final class PkiException extends Exception {
     /// The server is not a signer of this cluster.
     UNTRUSTED,
     UNREACHABLE,
+    /// Of several addresses, some are unreachable and the others untrusted.
+    UNREACHABLE_OR_UNTRUSTED,
     REJECTED,
     /// The signer may accept the same request later.
     DEFERRED
@@ -43,6 +45,13 @@ public final class PkiException extends Exception {
 
   /// Returns whether the same request may succeed later.
   public boolean isTemporary() {
-    return kind == Kind.UNREACHABLE || kind == Kind.DEFERRED;
+    return kind == Kind.UNREACHABLE
+        || kind == Kind.UNREACHABLE_OR_UNTRUSTED
+        || kind == Kind.DEFERRED;
+  }
+
+  /// Returns whether servers responded, and none of them is a signer of this cluster.
+  boolean hasMetOnlyUntrusted() {
+    return kind == Kind.UNTRUSTED || kind == Kind.UNREACHABLE_OR_UNTRUSTED;
   }
 }

@@ -131,7 +131,18 @@ final class Signer {
   private Grant status(List<X509Certificate> client) {
     var ids = new ArrayList<>(List.of(pki.trust().retirementId()));
     client.stream().findFirst().flatMap(NodeSubject::of).ifPresent(node -> ids.add(node.id()));
-    return grant(List.of(), pki.revocations().listsFor(ids), List.of(), List.of());
+    return grant(
+        List.of(),
+        pki.revocations().listsFor(ids),
+        client.isEmpty() ? ownEndpoint() : List.of(),
+        List.of());
+  }
+
+  private List<Endpoint> ownEndpoint() {
+    return nodes().stream()
+        .filter(each -> each.subject().equals(self))
+        .map(Ledger.Entry::endpoint)
+        .toList();
   }
 
   /// Returns the node that a chain identifies. A certificate under a retired root counts only if it

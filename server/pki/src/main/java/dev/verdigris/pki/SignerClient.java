@@ -59,18 +59,24 @@ record SignerClient(
                 : "no response from the signer at " + signers.getFirst() + " (unknown host)",
             null);
     var tried = new HashSet<Endpoint>();
+    boolean hasMetUntrusted = false;
     for (Endpoint signer : signers) {
       for (Endpoint address : signer.resolve()) {
         if (tried.size() < ADDRESSES_MAX && tried.add(address)) {
           try {
             return new Response(signer, send(address, request));
           } catch (PkiException failure) {
+            hasMetUntrusted |= failure.kind() == Kind.UNTRUSTED;
             if (tried.size() == 1 || failure.kind().compareTo(reported.kind()) > 0) {
               reported = failure;
             }
           }
         }
       }
+    }
+    if (hasMetUntrusted && reported.kind() == Kind.UNREACHABLE) {
+      throw new PkiException(
+          Kind.UNREACHABLE_OR_UNTRUSTED, String.valueOf(reported.getMessage()), reported);
     }
     throw reported;
   }
