@@ -9,13 +9,18 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from harness.launchers import REPOSITORY
 from harness.waiting import TIMEOUT_SECONDS, await_true
+
+CHART = REPOSITORY / "examples/kubernetes"
+IMAGE = "--set=image=verdigris:test"
 
 
 class ApiServer:
     """Runs kubectl and helm against the server."""
 
     def __init__(self, directory: Path) -> None:
+        self.certificate = directory / "certs/apiserver.crt"
         self._environment = {
             "PATH": os.environ["PATH"],
             "HOME": str(directory),
@@ -38,6 +43,10 @@ class ApiServer:
         assert result.returncode == 0, f"{command} failed:\n{result.stdout}{result.stderr}"
         return result.stdout
 
+    def install(self, release: str, values: object) -> None:
+        """Installs or upgrades the chart."""
+        self.run("helm", "upgrade", "-i", release, CHART, IMAGE, "-f-", stdin=json.dumps(values))
+
     def get(self, kind: str, name: str) -> dict[str, Any]:
         """Returns an object with the server's defaults, or nothing if it does not exist."""
         text = self.run("kubectl", "get", kind, name, "--ignore-not-found", "-o", "json")
@@ -49,7 +58,7 @@ def running_api_server(directory: Path) -> Iterator[ApiServer]:
     """The ports are fixed, because the suite has its own network namespace."""
     token = secrets.token_hex()
     (directory / "tokens.csv").write_text(f"{token},admin,admin,system:masters\n")
-    cluster = {"server": "https://127.0.0.1:6443", "certificate-authority": "certs/apiserver.crt"}
+    cluster = {"server": "https://localhost:6443", "certificate-authority": "certs/apiserver.crt"}
     config = {
         "clusters": [{"name": "test", "cluster": cluster}],
         "users": [{"name": "test", "user": {"token": token}}],
@@ -62,7 +71,7 @@ def running_api_server(directory: Path) -> Iterator[ApiServer]:
     commands = [
         "etcd --data-dir etcd",
         "kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certs"
-        " --bind-address 127.0.0.1 --advertise-address 192.0.2.1 --endpoint-reconciler-type none"
+        " --advertise-address 192.0.2.1 --endpoint-reconciler-type none --authorization-mode RBAC"
         " --service-cluster-ip-range 198.51.100.0/24 --token-auth-file tokens.csv"
         " --service-account-issuer test --service-account-key-file accounts.key"
         " --service-account-signing-key-file accounts.key",

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from pathlib import Path
+from tempfile import mkdtemp
 
 import pytest
 
@@ -35,8 +36,9 @@ def api() -> Iterator[ApiServer]:
 
 @pytest.fixture
 def kubelet(api: ApiServer, image: Image, directory: Path) -> Iterator[Kubelet]:
-    (directory / "pods").mkdir()
-    created = Kubelet(api, image, directory / "pods")
+    pods = Path(mkdtemp(prefix="pods-", dir=directory))
+    pods.chmod(0o755)
+    created = Kubelet(api, image, pods)
     yield created
     for pod in created.pods:
         pod.delete()

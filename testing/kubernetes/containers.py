@@ -61,7 +61,7 @@ class Image:
         options = ["--ro-bind", str(self.root), "/", "--proc", "/proc", "--dev", "/dev"]
         for source, target, is_writable in mounts:
             if not (self.root / target.lstrip("/")).exists():
-                (self.root / target.lstrip("/")).mkdir()
+                (self.root / target.lstrip("/")).mkdir(parents=True)
             options += ["--bind" if is_writable else "--ro-bind", str(source), target]
         options += ["--unshare-uts", "--hostname", hostname, "--chdir", self.config["WorkingDir"]]
         options += ["--clearenv", "--cap-drop", "ALL"]

@@ -12,6 +12,7 @@ import ssl
 import subprocess
 from contextlib import suppress
 from http.client import HTTPSConnection
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,9 @@ from kubernetes.apiserver import ApiServer
 from kubernetes.containers import Image, Mount, add_host
 
 Json = dict[str, Any]
+
+_ACCOUNT_MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
+_numbers = count(2)  # A pod's network namespace and address last as long as the suite.
 
 
 class Kubelet:
@@ -36,7 +40,7 @@ class Kubelet:
 
         `name` is that of a StatefulSet's pod, or of the Kubernetes node for a DaemonSet.
         """
-        pod = Pod(self, workload, name, number=len(self.pods) + 2)
+        pod = Pod(self, workload, name, next(_numbers))
         self.pods.append(pod)
         self.update_dns()
         return pod
@@ -72,6 +76,16 @@ class Pod:
         add_host(self._namespace, self.ip)
         self._volumes = self._create_volumes()
         self.update_volumes()
+        self._account = self._mount_account() if self.spec["automountServiceAccountToken"] else []
+
+    def _mount_account(self) -> list[Mount]:
+        api, directory = self.kubelet.api, self._directory / "account"
+        directory.mkdir()
+        token = api.run("kubectl", "create", "token", self.spec["serviceAccountName"])
+        (directory / "token").write_text(token)
+        (directory / "namespace").write_text("default")
+        shutil.copyfile(api.certificate, directory / "ca.crt")
+        return [Mount(directory, _ACCOUNT_MOUNT)]
 
     def _create_volumes(self) -> dict[str, Path]:
         claims = self.workload["spec"].get("volumeClaimTemplates", [])
@@ -106,7 +120,7 @@ class Pod:
 
     def _environment(self, container: Json) -> dict[str, str]:
         fields = {"metadata.name": self.name, "spec.nodeName": self.name, "status.podIP": self.ip}
-        variables: dict[str, str] = {}
+        variables = {"KUBERNETES_SERVICE_HOST": "192.0.2.1", "KUBERNETES_SERVICE_PORT": "6443"}
         for each in container.get("env", []):
             variables[each["name"]] = (
                 _expand(each["value"], variables)
@@ -116,7 +130,7 @@ class Pod:
         return variables
 
     def _command(self, container: Json, command: list[str]) -> list[str]:
-        mounts = [Mount(self.kubelet.directory / "hosts", "/etc/hosts")]
+        mounts = [Mount(self.kubelet.directory / "hosts", "/etc/hosts"), *self._account]
         for mount in container["volumeMounts"]:
             volume = self._volumes[mount["name"]]
             source = volume / mount.get("subPath", "")
@@ -156,6 +170,14 @@ class Pod:
                 stderr=log,
                 start_new_session=True,
             )
+
+    def await_failure(self) -> str:
+        """Runs the init containers until one fails, and returns the pod's log."""
+        while not self._process or self._process.wait(TIMEOUT_SECONDS) == 0:
+            assert len(self._pending) > 1, f"the init containers of {self.name} have succeeded"
+            self.advance()
+        self.delete()
+        return self.log.read_text()
 
     def restart(self) -> int:
         """Waits for the main container to exit, runs it again, and returns that run's status."""

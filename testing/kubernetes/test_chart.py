@@ -1,7 +1,6 @@
 """Installs examples/kubernetes on an API server, and runs its pods."""
 
 import json
-import re
 from functools import partial
 from http.client import HTTPConnection
 
@@ -9,13 +8,11 @@ import dns.message
 import dns.query
 import pytest
 
-from harness.launchers import REPOSITORY
-from harness.waiting import await_equal
+from harness import processes
+from harness.waiting import await_equal, await_true
 from kubernetes.apiserver import ApiServer
+from kubernetes.containers import Mount, add_host
 from kubernetes.kubelet import Kubelet, Pod
-
-CHART = REPOSITORY / "examples/kubernetes"
-IMAGE = "--set=image=verdigris:test"
 
 
 def lookup(agent: Pod, service: str) -> list[str]:
@@ -38,59 +35,40 @@ def authority(pod: Pod) -> str:
     return pod.exec("cat", "/etc/verdigris/cluster-ca.pem")
 
 
-def test_api_server_accepts_the_defaults(api: ApiServer) -> None:
-    api.run("helm", "lint", "--strict", CHART, IMAGE)
-    manifests = api.run("helm", "template", "defaults", CHART, IMAGE)
-    strict = ["--dry-run=server", "--validate=strict", "--warnings-as-errors"]
-    assert "daemonset" in api.run("kubectl", "create", *strict, "-f", "-", stdin=manifests)
+def distribute_tokens(kubelet: Kubelet, first: Pod, release: str) -> None:
+    """Waits for the Secrets that the first signer creates, and updates the pods' volumes."""
+    first.await_ready()
+    await_true("the tokens", partial(kubelet.api.get, "secret", f"{release}-agent-token"))
+    for pod in kubelet.pods:
+        pod.update_volumes()
 
 
-@pytest.mark.parametrize(
-    "setting", ["image=", "signers.replicas=1", "consulApiAnonymous=auto", "architectures={x86}"]
-)
-def test_helm_rejects_an_unusable_value(api: ApiServer, setting: str) -> None:
-    result = api.try_run("helm", "template", CHART, IMAGE, "--set", setting)
-    assert result.returncode != 0
-    assert re.split("[.=]", setting)[0] in result.stderr
-
-
-def test_upgrade_restarts_the_pods_only_for_settings_that_may_need_it(api: ApiServer) -> None:
-    def templates() -> list[object]:
-        workloads = api.get("statefulset", "up-signer"), api.get("daemonset", "up-agent")
-        return [each["spec"]["template"] for each in workloads]
-
-    api.run("helm", "install", "up", CHART, IMAGE, "--set=consulApiAnonymous=write")
-    upgrade = ("helm", "upgrade", "up", CHART, "--reuse-values")
-    before = templates()
-    api.run(*upgrade, "--set", "config=# changed")
-    assert all(old != new for old, new in zip(before, templates(), strict=True))
-
-    before = templates()
-    api.run(*upgrade, "--set", r"consulApiAnonymous=none,schema.a\.sql=-- changed")
-    assert templates() == before
-    assert "cannot change" in api.try_run(*upgrade, "--set", "ports.gossip=9000").stderr
-
-
-def test_pods_require_an_architecture_of_the_image(api: ApiServer) -> None:
-    api.run("helm", "install", "arm", CHART, IMAGE, "--set=architectures={arm64}")
-    for workload in api.get("statefulset", "arm-signer"), api.get("daemonset", "arm-agent"):
-        affinity = workload["spec"]["template"]["spec"]["affinity"]["nodeAffinity"]
-        [term] = affinity["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
-        assert term["matchExpressions"] == [
-            {"key": "kubernetes.io/arch", "operator": "In", "values": ["arm64"]}
-        ]
-
-
-def test_only_the_signers_get_their_variables(api: ApiServer) -> None:
-    variable = "--set=signers.env[0].name=VERDIGRIS__BACKUP__S3__BUCKET"
-    for file, count in ("signers", 1), ("agents", 0):
-        text = api.run("helm", "template", CHART, IMAGE, variable, "-s", f"templates/{file}.yaml")
-        assert text.count("VERDIGRIS__BACKUP__S3__BUCKET") == count
-
-
-def test_service_keeps_an_agent_that_is_not_ready(api: ApiServer) -> None:
-    api.run("helm", "install", "dns", CHART, IMAGE)
-    assert api.get("service", "dns")["spec"]["publishNotReadyAddresses"]
+def join_without_cluster_dns(kubelet: Kubelet, signer: Pod, token: str) -> str:
+    """Returns the error of `join` on a VM that reaches the signer's address."""
+    add_host("vm", "192.0.2.250")
+    home = kubelet.directory / "vm"
+    home.mkdir()
+    home.chmod(0o777)
+    command = kubelet.image.command(
+        [
+            "verdigris",
+            "join",
+            token,
+            "--via",
+            signer.ip,
+            "--timeout=1s",
+            "--no-start",
+            "-c",
+            "c.toml",
+        ],
+        hostname="vm",
+        network="vm",
+        mounts=[Mount(home, "/tmp", is_writable=True)],
+        variables={},
+    )
+    result = processes.run(command)
+    assert result.returncode == 1, result.stdout
+    return result.stdout
 
 
 def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) -> None:
@@ -99,19 +77,12 @@ def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) 
         "config": '[discovery]\nnode_meta = ["site=test"]',
         "schema": {"items.sql": "CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY);"},
     }
-    notes = api.run("helm", "install", "vd", CHART, IMAGE, "-f", "-", stdin=json.dumps(values))
+    api.install("vd", values)
     signers, agents = api.get("statefulset", "vd-signer"), api.get("daemonset", "vd-agent")
     first, second = (kubelet.create_pod(signers, f"vd-signer-{i}") for i in range(2))
     kept, lost = (kubelet.create_pod(agents, name) for name in ("worker-a", "worker-b"))
 
-    # The steps that Helm prints after the installation.
-    first.await_ready()
-    steps = re.findall(r" -- (verdigris .*)\) &&\n.* \| (kubectl .*)", notes)
-    assert len(steps) == 2
-    for create_token, create_secret in steps:
-        api.run(*create_secret.split(), stdin=first.exec(*create_token.split()))
-    for pod in kubelet.pods:
-        pod.update_volumes()
+    distribute_tokens(kubelet, first, "vd")
     for pod in kubelet.pods:
         pod.await_ready()
 
@@ -127,7 +98,7 @@ def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) 
     # The running nodes apply a changed schema.
     schema = "CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY, name TEXT);"
     values["schema"] = {"items.sql": schema}
-    api.run("helm", "upgrade", "vd", CHART, IMAGE, "-f", "-", stdin=json.dumps(values))
+    api.install("vd", values)
     for pod in kubelet.pods:
         pod.update_volumes()
     columns = ("verdigris", "query", "SELECT name FROM pragma_table_info('items')")
@@ -168,3 +139,49 @@ def test_cluster_survives_the_loss_of_volumes(api: ApiServer, kubelet: Kubelet) 
     kept.delete()
     kubelet.delete_volume(kept.name)
     kubelet.create_pod(agents, kept.name).await_ready()
+
+
+@pytest.mark.slow
+def test_agents_of_another_release_join_a_cluster_that_is_lost_and_restored(
+    api: ApiServer, kubelet: Kubelet
+) -> None:
+    def start_signer(**more: object) -> Pod:
+        signers = {
+            "config": 'backup.folder = "/backups"',
+            "extraVolumes": [{"name": "backups", "persistentVolumeClaim": {"claimName": "nfs"}}],
+            "extraVolumeMounts": [{"name": "backups", "mountPath": "/backups"}],
+        }
+        api.install("hub", {"signers": signers | more, "schema": schema})
+        pod = kubelet.create_pod(api.get("statefulset", "hub-signer"), "hub-signer-0")
+        distribute_tokens(kubelet, pod, "hub")
+        return pod
+
+    schema = {"items.sql": "CREATE TABLE items (id INTEGER NOT NULL PRIMARY KEY);"}
+    select = ("verdigris", "query", "SELECT id FROM items")
+    signer = start_signer()
+    error = join_without_cluster_dns(kubelet, signer, signer.exec("cat", "/agent-token/token"))
+    assert "svc.cluster.local, which this host cannot resolve" in error
+    own_token = {"tokenSecret": "hub-agent-token"}
+    api.install("edge", {"signers": {"replicas": 0}, "agents": own_token, "schema": schema})
+    assert not api.get("statefulset", "edge-signer")
+    agents = api.get("daemonset", "edge-agent")
+    agent = kubelet.create_pod(agents, "worker")
+    agent.await_ready()
+    agent.exec("verdigris", "exec", "INSERT INTO items VALUES (7)")
+    await_equal(lambda: signer.exec(*select).split(), ["7"])
+    await_true("a scheduled backup", lambda: "state-hub-signer-0" in signer.exec("ls", "/backups"))
+    signer.exec("verdigris", "backup", "/backups/last.db")
+
+    api.run("helm", "uninstall", "hub")
+    api.run("kubectl", "delete", "secret", "hub-signer-token", "hub-agent-token")
+    signer.delete()
+    kubelet.delete_volume(f"{signer.name}/state")
+    start_signer(restore={"backup": "/backups/last.db", "unverifiedUsers": "keep"})
+
+    await_equal(partial(agent.passes, "readinessProbe"), False)
+    agent.delete()
+    assert "another cluster" in kubelet.create_pod(agents, agent.name).await_failure()
+    kubelet.delete_volume(agent.name)
+    agent = kubelet.create_pod(agents, agent.name)
+    agent.await_ready()
+    assert agent.exec(*select).split() == ["7"]

@@ -1,9 +1,21 @@
-{{- $labels := include "verdigris.labels" (list . "agent") }}
+{{- $workload := dict "root" . "component" "agent" "values" .Values.agents }}
+{{- $labels := include "verdigris.labels" $workload }}
+{{- if and (not .Values.signers.replicas) (not .Values.agents.tokenSecret) }}
+{{- fail "signers.replicas=0 requires agents.tokenSecret, with a join token of the existing cluster" }}
+{{- else if and .Values.signers.replicas .Values.agents.externalSigners }}
+{{- fail "agents.externalSigners requires signers.replicas=0" }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
+  {{- with (.Values.service).clusterIP }}
+  clusterIP: {{ quote . }}
+  {{- end }}
   internalTrafficPolicy: Local # each pod reaches the agent on its own Kubernetes node
   publishNotReadyAddresses: true # there is no other, and one with a full disk still answers
   selector: {{- $labels | nindent 4 }}
@@ -20,18 +32,11 @@ spec:
   selector:
     matchLabels: {{- $labels | nindent 6 }}
   template:
-    metadata:
-      labels: {{- $labels | nindent 8 }}
-      annotations: {{- include "verdigris.annotations" . | nindent 8 }}
+    metadata: {{- include "verdigris.podMetadata" $workload | nindent 6 }}
     spec:
-      {{- include "verdigris.pod" . | nindent 6 }}
+      {{- include "verdigris.pod" $workload | nindent 6 }}
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      nodeSelector: {{ toJson .Values.agents.nodeSelector }}
-      tolerations: {{ toJson .Values.agents.tolerations }}
-      {{- with .Values.agents.priorityClassName }}
-      priorityClassName: {{ quote . }}
-      {{- end }}
       initContainers:
         - name: volume # fsGroup does not apply to a hostPath volume
           image: {{ .Values.image | quote }}
@@ -46,29 +51,24 @@ spec:
           volumeMounts:
             - { name: state, mountPath: /state }
         - name: join
-          {{- include "verdigris.container" . | nindent 10 }}
+          {{- include "verdigris.container" $workload | nindent 10 }}
           command: [bash, -ec]
           args:
             - |
               # On a new address, this obtains a new certificate.
               ADDRESS=$POD_IP:{{ .Values.ports.gossip }}
-              {{- include "verdigris.join" . | nindent 14 }}
-          env:
-            - name: NAME
-              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
-            - name: POD_IP
-              valueFrom: { fieldRef: { fieldPath: status.podIP } }
-          resources: {{ toJson .Values.agents.resources }}
-          volumeMounts:
-            {{- include "verdigris.mounts" . | nindent 12 }}
+              {{- include "verdigris.join" $workload | nindent 14 }}
+          env: {{- include "verdigris.env" $workload | nindent 12 }}
+          volumeMounts: {{- include "verdigris.mounts" $workload | nindent 12 }}
       containers:
         - name: verdigris
-          {{- include "verdigris.container" . | nindent 10 }}
+          {{- include "verdigris.container" $workload | nindent 10 }}
           command: [verdigris, agent]
           env:
-            {{- include "verdigris.env" . | nindent 12 }}
-            - name: VERDIGRIS__GOSSIP__BOOTSTRAP
-              value: "{{ include "verdigris.signers" . }}:{{ .Values.ports.gossip }}"
+            {{- include "verdigris.nodeEnv" $workload | nindent 12 }}
+            {{- with include "verdigris.bootstrap" . }}
+            - { name: VERDIGRIS__GOSSIP__BOOTSTRAP, value: {{ quote . }} }
+            {{- end }}
             - name: VERDIGRIS__DISCOVERY__DNS_ADDR
               value: "$(POD_IP):{{ .Values.ports.dns }}"
             - name: VERDIGRIS__DISCOVERY__CONSUL_API_ADDR
@@ -81,10 +81,9 @@ spec:
             - { name: dns-tcp, containerPort: {{ .Values.ports.dns }} }
             - { name: consul-api, containerPort: {{ .Values.ports.consulApi }} }
           {{- include "verdigris.probes" . | nindent 10 }}
-          resources: {{ toJson .Values.agents.resources }}
-          volumeMounts: {{- include "verdigris.mounts" . | nindent 12 }}
+          volumeMounts: {{- include "verdigris.mounts" $workload | nindent 12 }}
       volumes:
-        {{- include "verdigris.volumes" (list . "agent") | nindent 8 }}
+        {{- include "verdigris.volumes" $workload | nindent 8 }}
         - name: state
           hostPath:
             path: {{ printf "%s/%s.%s" .Values.agents.hostPath .Release.Namespace .Release.Name | quote }}

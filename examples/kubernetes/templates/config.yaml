@@ -10,17 +10,23 @@ them from the scan of config.d.
 {{- $_ := set $files $file $text }}
 {{- $paths = append $paths (print "/etc/verdigris/config.d/" $file) }}
 {{- end }}
+{{- range $component, $values := dict "agent" .Values.agents "signer" .Values.signers }}
+{{- if or (eq $component "agent") $values.replicas }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-settings
+  name: {{ include "verdigris.configMap" (dict "root" $ "component" $component) }}
 data:
   10-chart.toml: |
-    discovery.consul_api_anonymous = {{ .Values.consulApiAnonymous | quote }}
+    discovery.consul_api_anonymous = {{ $.Values.consulApiAnonymous | quote }}
     {{- if $paths }}
     db.schema_paths = {{ toJson $paths }}
     {{- end }}
-  20-values.toml: {{ toJson .Values.config }}
+  20-values.toml: {{ toJson $.Values.config }}
+  30-{{ $component }}s.toml: {{ $values.config | default "" | toJson }}
   {{- range $file, $text := $files }}
   {{ quote $file }}: {{ toJson $text }}
   {{- end }}
+{{- end }}
+{{- end }}

@@ -1,4 +1,6 @@
-{{- $labels := include "verdigris.labels" (list . "signer") }}
+{{- if .Values.signers.replicas }}
+{{- $workload := dict "root" . "component" "signer" "values" .Values.signers }}
+{{- $labels := include "verdigris.labels" $workload }}
 {{- $signers := include "verdigris.signers" . }}
 {{- $address := printf "%s:%v" $signers .Values.ports.gossip }}
 {{- $installed := lookup "v1" "Service" .Release.Namespace (print .Release.Name "-signers") }}
@@ -39,20 +41,22 @@ spec:
   selector:
     matchLabels: {{- $labels | nindent 6 }}
   template:
-    metadata:
-      labels: {{- $labels | nindent 8 }}
-      annotations: {{- include "verdigris.annotations" . | nindent 8 }}
+    metadata: {{- include "verdigris.podMetadata" $workload | nindent 6 }}
     spec:
-      {{- include "verdigris.pod" . | nindent 6 }}
+      {{- include "verdigris.pod" $workload | nindent 6 }}
+      {{- with .Values.signers.topologySpreadConstraints }}
+      topologySpreadConstraints: {{ toJson . }}
+      {{- else }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- $labels | nindent 14 }}
+      {{- end }}
       initContainers:
         - name: join
-          {{- include "verdigris.container" . | nindent 10 }}
+          {{- include "verdigris.container" $workload | nindent 10 }}
           command: [bash, -ec]
           args:
             - |
@@ -61,18 +65,20 @@ spec:
               # A token or a running signer shows that the cluster exists, and that this pod has lost its volume.
               if [ "$NAME" = {{ .Release.Name }}-signer-0 ] && [ ! -e /etc/verdigris/config.toml ] && [ ! -s /join/token ] &&
                 ! timeout 10 bash -c ': </dev/tcp/{{ $signers }}/{{ .Values.ports.gossip }}' 2>/dev/null; then
-                exec verdigris init --name "$NAME" --advertise "$ADDRESS" --ttl 1s --no-start >/dev/null
+                exec verdigris init --name "$NAME" --advertise "$ADDRESS" --ttl 1s --no-start "$@" >/dev/null
               fi
-              {{- include "verdigris.join" . | nindent 14 }}
-          env:
-            - name: NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-          resources: {{ toJson .Values.signers.resources }}
-          volumeMounts:
-            {{- include "verdigris.mounts" . | nindent 12 }}
+              {{- include "verdigris.join" $workload | nindent 14 }}
+            - join # the script's name, followed by its arguments
+            {{- range $key, $option := dict "backup" "--restore=" "caKey" "--ca-key=" "unverifiedUsers" "--unverified-users=" }}
+            {{- with dig "restore" $key "" $.Values.signers }}
+            - {{ print $option . | replace "$" "$$" | quote }}
+            {{- end }}
+            {{- end }}
+          env: {{- include "verdigris.env" $workload | nindent 12 }}
+          volumeMounts: {{- include "verdigris.mounts" $workload | nindent 12 }}
       containers:
         - name: verdigris
-          {{- include "verdigris.container" . | nindent 10 }}
+          {{- include "verdigris.container" $workload | nindent 10 }}
           command: [bash, -ec]
           args:
             - |
@@ -80,20 +86,37 @@ spec:
               if [ -s /join/token ]; then
                 export VERDIGRIS__GOSSIP__BOOTSTRAP={{ $signers }}:{{ .Values.ports.gossip }}
               fi
+              {{- if include "verdigris.secretWriter" . }}
+              create_token() {
+                until [ -S /run/verdigris/admin.sock ]; do sleep 1; done
+                until verdigris join-token create --uses unlimited --ttl unlimited --replace --kubernetes-secret "$@"; do
+                  sleep 20
+                done
+              }
+              # The signer with the CA's key creates the missing Secrets.
+              if [ -e /var/lib/verdigris/pki/ca.key ]; then
+                {{- if not .Values.signers.tokenSecret }}
+                [ -s /join/token ] || create_token {{ .Release.Name }}-signer-token --signer
+                {{- end }}
+                {{- if not .Values.agents.tokenSecret }}
+                [ -s /agent-token/token ] || create_token {{ .Release.Name }}-agent-token
+                {{- end }}
+              fi &
+              {{- end }}
               exec verdigris agent
-          env: {{- include "verdigris.env" . | nindent 12 }}
-            {{- range .Values.signers.env }}
-            - {{ toJson . }}
-            {{- end }}
+          env: {{- include "verdigris.nodeEnv" $workload | nindent 12 }}
           ports:
             - { name: gossip, containerPort: {{ .Values.ports.gossip }}, protocol: UDP }
             - { name: signer, containerPort: {{ .Values.ports.gossip }} }
             - { name: api, containerPort: {{ .Values.ports.api }} }
           {{- include "verdigris.probes" . | nindent 10 }}
-          resources: {{ toJson .Values.signers.resources }}
           volumeMounts:
-            {{- include "verdigris.mounts" . | nindent 12 }}
-      volumes: {{- include "verdigris.volumes" (list . "signer") | nindent 8 }}
+            {{- include "verdigris.mounts" $workload | nindent 12 }}
+            - { name: agent-token, mountPath: /agent-token, readOnly: true }
+      volumes:
+        {{- include "verdigris.volumes" $workload | nindent 8 }}
+        - name: agent-token
+          secret: { secretName: {{ .Release.Name }}-agent-token, optional: true }
   volumeClaimTemplates:
     - metadata:
         name: state
@@ -104,3 +127,4 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ quote .Values.signers.storage }} }
+{{- end }}
