@@ -47,7 +47,10 @@ final class PacketResponder {
       SwimPacket packet, boolean membersChanged, Moment now, Consumer<? super Effect> out) {
     Identity peer = packet.sender();
     switch (packet.body()) {
-      case SwimBody.Ping(long number) -> sender.send(peer, new SwimBody.Ack(number), out);
+      case SwimBody.Ping(long number) -> {
+        sender.send(peer, new SwimBody.Ack(number), out);
+        stored.onPing(peer, out);
+      }
       case SwimBody.Ack(long number) -> {
         Duration roundTrip = probe.onAck(peer.actor(), number, now);
         Member member = members.find(peer.actor());

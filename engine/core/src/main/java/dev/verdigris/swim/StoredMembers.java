@@ -5,14 +5,15 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.time.Moment;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /// Corrects the member list that a node has restored from an earlier run.
 ///
-/// The node compares its list with those of the first neighbors that respond. A stored member that
+/// The node compares its list with those of the first neighbors that respond or ping it. A stored member that
 /// one of them omits has probably failed meanwhile. But that neighbor's list may be incomplete, so the
 /// node pings a sample of such members. If none responds, it marks all of them down, without gossip.
 final class StoredMembers {
@@ -32,8 +33,11 @@ final class StoredMembers {
   private Set<Identity> restored = new HashSet<>();
 
   private final Set<Member> compared = new HashSet<>();
-  private final Set<Member> doubted = new LinkedHashSet<>();
-  private Moment doubtedAt = Moment.START;
+
+  /// Since when each member is in doubt. Each waits for a whole period, because it may have just left,
+  /// and gossip then reports that.
+  private final Map<Member, Moment> doubted = new LinkedHashMap<>();
+
   private int periods;
 
   StoredMembers(
@@ -57,9 +61,21 @@ final class StoredMembers {
   }
 
   void onAck(Member from, Consumer<? super Effect> out) {
-    if (doubted.contains(from) && restored.contains(from.identity())) {
+    if (doubted.containsKey(from) && restored.contains(from.identity())) {
       doubted.clear();
     }
+    compareWith(from, out);
+  }
+
+  /// Reports a ping. If most stored neighbors have failed, the new ones find this node first.
+  void onPing(Identity from, Consumer<? super Effect> out) {
+    Member member = restored.isEmpty() ? null : members.find(from.actor());
+    if (member != null) {
+      compareWith(member, out);
+    }
+  }
+
+  private void compareWith(Member from, Consumer<? super Effect> out) {
     if (!restored.isEmpty()
         && compared.size() < config.joining().announceFanout()
         && compared.add(from)) {
@@ -71,10 +87,9 @@ final class StoredMembers {
   ///
   /// @return whether it is known only from the stored list, and was not in doubt yet
   boolean doubt(Member member, Moment now, Consumer<? super Effect> out) {
-    if (!isOnlyStored(member) || !doubted.add(member)) {
+    if (!isOnlyStored(member) || doubted.putIfAbsent(member, now) != null) {
       return false;
     }
-    doubtedAt = doubted.size() == 1 ? now : doubtedAt;
     if (doubted.size() <= SAMPLE_SIZE) {
       sender.send(member, new SwimBody.Ping(Probe.UNTIMED), out);
     }
@@ -86,11 +101,14 @@ final class StoredMembers {
   }
 
   void endPeriod(Moment now, Consumer<? super Effect> out) {
-    if (!doubted.isEmpty() && now.isAfter(doubtedAt.plus(config.probing().period()))) {
-      doubted.stream()
-          .filter(this::isOnlyStored)
-          .forEach(each -> updater.markFailedWithoutGossip(each, out));
-      doubted.clear();
+    for (var all = doubted.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Member, Moment> each = all.next();
+      if (now.isAfter(each.getValue().plus(config.probing().period()))) {
+        if (isOnlyStored(each.getKey())) {
+          updater.markFailedWithoutGossip(each.getKey(), out);
+        }
+        all.remove();
+      }
     }
     if (!compared.isEmpty() && ++periods == PERIODS) {
       restored = new HashSet<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
@@ -16,6 +17,7 @@ import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -26,8 +28,10 @@ class StoredMembersTest {
   private static final HybridClock CLOCK = new HybridClock(() -> 1_800_000_000_000_000_000L);
   private static final Timestamp GENERATION = CLOCK.now();
 
+  private final List<Message.SwimPacket> sent = new ArrayList<>();
   private final Swim swim =
       new Swim(SwimConfig.DEFAULT, identity(0), CLOCK, new SplittableRandom(1));
+  private Moment now = Moment.START;
 
   @Test
   void membersThatAPeerOmitsAreMarkedDownWithoutGossip() {
@@ -49,7 +53,37 @@ class StoredMembersTest {
     assertThat(swim.peers()).hasSize(STORED);
   }
 
+  @Test
+  void memberThatIsOmittedLaterGetsAWholePeriodToo() {
+    start();
+    long position = Neighbors.positionOf(SwimCluster.actor(2), 0);
+    receive(1, new SwimBody.MemberRange(position, position));
+    now = now.plus(Duration.ofMillis(900));
+    receive(1, new SwimBody.MemberRange(0, -1));
+
+    endPeriod();
+
+    assertThat(swim.peers()).hasSize(STORED - 1);
+  }
+
+  @Test
+  void listIsComparedWithTheFirstTwoMembersThatPing() {
+    start();
+
+    IntStream.of(1, 1, 2, 3).forEach(from -> receive(from, new SwimBody.Ping(Probe.UNTIMED)));
+
+    assertThat(sent)
+        .filteredOn(packet -> packet.body() instanceof SwimBody.CompareMembers)
+        .extracting(Message.SwimPacket::to)
+        .containsExactly(SwimCluster.actor(1), SwimCluster.actor(2));
+  }
+
   private void startWithPeerThatListsNoOne() {
+    start();
+    receive(1, new SwimBody.MemberRange(0, -1));
+  }
+
+  private void start() {
     swim.start(
         IntStream.rangeClosed(1, STORED)
             .mapToObj(
@@ -57,7 +91,6 @@ class StoredMembersTest {
             .toList(),
         Moment.START,
         _ -> {});
-    receive(1, new SwimBody.MemberRange(0, -1));
   }
 
   private void endPeriod() {
@@ -75,8 +108,12 @@ class StoredMembersTest {
             List.of(),
             List.of(),
             ProtocolVersion.CURRENT),
-        Moment.START,
-        _ -> {});
+        now,
+        effect -> {
+          if (effect instanceof Effect.Send(_, Message.SwimPacket packet)) {
+            sent.add(packet);
+          }
+        });
   }
 
   private static Identity identity(int host) {
