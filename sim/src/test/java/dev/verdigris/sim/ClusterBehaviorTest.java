@@ -54,6 +54,34 @@ class ClusterBehaviorTest {
     }
   }
 
+  /// The rebroadcast is lost, as when the writer rejoins before it can reach all members.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void writeOfAnIsolatedNodeReachesAllMembersWithinFiveSecondsOfItsReturn(long seed) {
+    int hosts = 6;
+    var loss =
+        new BugInjection() {
+          @Override
+          public List<Effect> filterEffect(int host, Effect effect) {
+            return effect instanceof Effect.Rebroadcast ? List.of() : List.of(effect);
+          }
+        };
+    try (var cluster = new SimCluster(SimConfig.withoutFaults(hosts), seed, loss)) {
+      cluster.run(SETTLING_TIME);
+      cluster.isolate(0);
+      cluster.run(Duration.ofMinutes(1));
+      cluster.write(0, INSERT, 1, "isolated", 80);
+      cluster.run(Duration.ofSeconds(5));
+
+      cluster.heal(0);
+
+      cluster.run(Duration.ofSeconds(5));
+      for (int node = 0; node < hosts; node++) {
+        assertThat(names(cluster, node)).containsExactly("isolated");
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void concurrentWritesMergeAfterPartition(long seed) {

@@ -536,6 +536,10 @@ public final class NodeStateMachine {
     if (!wasIsolated && memberPersistence.isEmpty()) {
       memberPersistence.saveIfChanged(swim.membersToPersist(), out);
     }
+    if (swim
+        .takeReconnected()) { // a rebroadcast misses the members that its writer has not found yet
+      syncClient.scheduleEarlyRound(now, out);
+    }
     catchUp.flush(swim::peers, now, out);
     syncClient.flush(
         swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));

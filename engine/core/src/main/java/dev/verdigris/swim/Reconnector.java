@@ -96,6 +96,7 @@ final class Reconnector {
   private long periods;
   private long sideSizeKeptUntil;
   private boolean hasRecovery;
+  private boolean hasReconnected;
   private int credit;
 
   /// An estimate of the number of other nodes on this side of a partition.
@@ -111,6 +112,7 @@ final class Reconnector {
     Member member = change.member();
     hasRecovery |= member.isListedAsUnreachable && !member.isUnreachable();
     if (change.isReturn() && member.isListedAsUnreachable) {
+      hasReconnected = true;
       credit += CREDIT_PER_RETURN;
       sideSizeKeptUntil = periods + SIDE_SIZE_PERIODS;
     }
@@ -141,7 +143,14 @@ final class Reconnector {
   /// Called when this node learns that it was declared down, which suggests that a partition has
   /// ended. Members that only this node has declared down would otherwise not find out.
   void onDeclaredDown() {
+    hasReconnected = true;
     credit = Math.max(credit, BURST_MAX);
+  }
+
+  boolean takeReconnected() {
+    boolean result = hasReconnected;
+    hasReconnected = false;
+    return result;
   }
 
   private int size() {

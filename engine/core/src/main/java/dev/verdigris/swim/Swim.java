@@ -250,6 +250,12 @@ public final class Swim {
     out.accept(new Effect.EmitEvent(new Event.LeftCluster()));
   }
 
+  /// Returns whether this node or a member has rejoined after a verdict since the last call, as at the
+  /// end of a partition.
+  public boolean takeReconnected() {
+    return reconnector.takeReconnected();
+  }
+
   public Identity self() {
     return self.identity();
   }
