@@ -191,6 +191,19 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void instanceThatWasDeregisteredDuringAPauseStaysOutWhenItsOwnerResumes() {
+    cluster.pause(owner, DiscoveryHost.State.RUNNING, Duration.ofSeconds(8));
+    cluster.stallStore(owner, Duration.ofSeconds(10), true);
+    observe(5);
+    hostsExcept(owner).forEach(host -> cluster.stallStore(host, Duration.ofSeconds(30), false));
+
+    clients.deregister(web, hosts.getFirst(), () -> {});
+
+    assertAnswersWithin(1, web, false);
+    assertAnswersStay(15, hostsExcept(owner), web, false);
+  }
+
+  @Test
   void isolatedNodeReturnsLastKnownInstancesForTenMinutes() {
     hosts.subList(1, HOSTS).forEach(cluster::powerOff);
     observe(9 * 60);

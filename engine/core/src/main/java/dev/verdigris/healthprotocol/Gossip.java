@@ -83,6 +83,10 @@ final class Gossip {
 
   private long announcedThrough;
 
+  /// The later entries were announced while the ring lacked most members, so they may have reached few.
+  /// They are announced again when it no longer does.
+  private long widelyAnnouncedThrough;
+
   /// When the datagrams announced so far would have been sent at the average rate.
   private Moment paidUntil;
 
@@ -125,12 +129,15 @@ final class Gossip {
   /// @return when to call this again; null if nothing waits
   @Nullable Moment flush(Moment now) {
     Moment batchAt = batcher.flush(now);
+    boolean isWide = !ring.lacksMostMembers();
+    announcedThrough = isWide ? widelyAnnouncedThrough : announcedThrough;
     while (announcedThrough < own.sequence && ring.size() > 1) {
       if (paidUntil.isAfter(now.plus(BURST))) {
         return paidUntil.plus(BURST.negated());
       }
       var packer = new DeltaPacker();
       announcedThrough = packer.add(own, announcedThrough);
+      widelyAnnouncedThrough = isWide ? announcedThrough : widelyAnnouncedThrough;
       for (List<Delta> each : packer.datagrams()) {
         divide(own.source, (to, end) -> send(to, new Updates(each, end)));
         paidUntil = (paidUntil.isAfter(now) ? paidUntil : now).plus(DATAGRAM_INTERVAL);
@@ -340,6 +347,7 @@ final class Gossip {
       if (log == own && head.isAfter(own.head())) { // the clock was set back since that run
         own.run = head.run() + 1;
         announcedThrough = 0;
+        widelyAnnouncedThrough = 0;
       }
       isBehind |= log == null || head.isAfter(log.head());
     }

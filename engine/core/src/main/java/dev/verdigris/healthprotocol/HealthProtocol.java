@@ -43,7 +43,8 @@ public final class HealthProtocol {
 
   private static final int EXPIRY_TICKS_MAX = 8;
 
-  /// How long a node without a ring asks a member in every round, after it has met one.
+  /// How long a node that lacks most logs sends a digest in every round, after it has met a member.
+  /// One is enough unless its peers have just started too.
   private static final Duration SEARCH_TIME = Duration.ofSeconds(2);
 
   /// While more announcements than this are overdue, requests for ranges are cheaper than one for each.
@@ -232,7 +233,7 @@ public final class HealthProtocol {
     if (entry instanceof HealthEntry.Registration registration) {
       monitor.onRegistration(source, registration.instance(), now);
     } else if (entry instanceof HealthEntry.BrokenLink) {
-      sweep.test(source);
+      trigger.onBrokenLinkAnnounced(source, now);
     } else if (entry instanceof HealthEntry.Restart restart) {
       monitor.onRestartAnnounced(source, restart, now);
     } else if (entry instanceof HealthEntry.DeregistrationRequest request) {
@@ -337,7 +338,7 @@ public final class HealthProtocol {
   }
 
   private boolean isSearching(Moment now) {
-    return ring.size() == 1 && searchUntil.isAfter(now);
+    return searchUntil.isAfter(now) && (ring.size() == 1 || ring.lacksMostMembers());
   }
 
   private void runRound(Moment now) {
@@ -357,7 +358,9 @@ public final class HealthProtocol {
     if (!monitor.awaited().isEmpty()) {
       requestAwaited(now);
     } else if (isSearching(now)) {
-      gossip.sendDigest(ring.sampleOffRing(random), now);
+      gossip.sendDigest(
+          ring.size() <= limits.fanout() ? ring.sampleOffRing(random) : ring.sampleRelay(random),
+          now);
     }
   }
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// | suspected, down | it is alive | returned |
 /// | returned | it is suspected | suspected, or down if it has been down in this outage |
 /// | returned | its generation is unchanged, its current log is complete, or the [wait][#ANNOUNCEMENT_WAIT] is over | resuming |
-/// | resuming | none of its instances is unchecked | supervising |
+/// | resuming | none of its instances is [unsettled][#unsettled] | supervising |
 /// | any | its log says that this generation has left | down, and no instance is kept |
 /// | down after leaving | it is a member, and its log no longer says so | returned |
 /// | any with an outage | another actor takes over its node | down. The successor continues the outage, as returned if it is alive |
@@ -60,6 +60,9 @@ final class OwnerMonitor implements Sweep.Owners {
   /// How long a request to deregister an instance waits for an outage of its owner. An owner that is
   /// up has obeyed or rejected it by then.
   private static final Duration REQUEST_WAIT = Duration.ofSeconds(30);
+
+  /// How long such a request keeps its instance out after the outage, while the owner learns of it.
+  private static final Duration OBEY_WAIT = Duration.ofSeconds(5);
 
   /// What this node knows about one member or owner, which may be this node itself. Its
   /// collections are [allocated on demand][SmallCollections].
@@ -162,9 +165,9 @@ final class OwnerMonitor implements Sweep.Owners {
   }
 
   @Override
-  public List<String> testableInstancesOf(ActorId actor) {
+  public List<String> testableInstancesOf(ActorId actor, boolean arePassing) {
     return directory.instancesOf(actor).stream()
-        .filter(id -> directory.isPassing(actor, id) && isProbeable(actor, id))
+        .filter(id -> directory.isPassing(actor, id) == arePassing && isProbeable(actor, id))
         .toList();
   }
 
@@ -199,7 +202,7 @@ final class OwnerMonitor implements Sweep.Owners {
     owner.identity = member;
     owner.isSuspected = false;
     owner.hasLeft = false;
-    if (isolation.isCutOffFrom(owner.actor) || sweep.hasUnreachable()) {
+    if (isolation.isCutOffFrom(owner.actor) || trigger.mayLinkBeBroken(now)) {
       testFromHere(member); // a node that cannot send may still hear the owner rejoin
     }
     isolation.removeLost(owner.actor);
@@ -572,7 +575,6 @@ final class OwnerMonitor implements Sweep.Owners {
       awaited.remove(owner.actor);
       return;
     }
-    Set<String> unchecked = log == null ? Collections.emptySet() : log.unchecked();
     if (!outage.isEnding) {
       Duration wait = owner.hasAnnounced ? ANNOUNCEMENT_WAIT : FIRST_ANNOUNCEMENT_WAIT;
       boolean isSupervising =
@@ -583,15 +585,28 @@ final class OwnerMonitor implements Sweep.Owners {
       if (!isSupervising) {
         return;
       }
-      outage.end(unchecked, owner.status, member.generation(), now);
+      outage.end(unsettled(owner, outage, log, now), owner.status, member.generation(), now);
       owner.restart.clear();
-      owner.deregistering.clear();
     }
-    outage.kept.keySet().retainAll(unchecked);
-    outage.dropped.retainAll(unchecked);
+    Set<String> unsettled = unsettled(owner, outage, log, now);
+    outage.kept.keySet().retainAll(unsettled);
+    outage.dropped.retainAll(unsettled);
     if (outage.kept.isEmpty() && outage.dropped.isEmpty()) {
       owner.outage = null;
     }
+  }
+
+  /// Returns the instances that a returning owner has yet to check or to deregister.
+  private static Set<String> unsettled(
+      Owner owner, Outage outage, @Nullable HealthLog log, Moment now) {
+    Set<String> unchecked = log == null ? Collections.emptySet() : log.unchecked();
+    if (owner.deregistering.isEmpty()
+        || (outage.isEnding && now.isAfter(outage.since.plus(OBEY_WAIT)))) {
+      return unchecked;
+    }
+    var all = new LinkedHashSet<>(unchecked);
+    all.addAll(owner.deregistering.keySet());
+    return all;
   }
 
   private void judgeUnsupervised(
@@ -605,7 +620,9 @@ final class OwnerMonitor implements Sweep.Owners {
     boolean isSelf = actor.equals(self);
     // This node has no view of its own instances from before its start, so it adopts its peers'.
     Set<String> affected =
-        (isSelf || outage.isEnding) && log != null ? log.unchecked() : directory.instancesOf(actor);
+        outage.isEnding
+            ? unsettled(owner, outage, log, now)
+            : isSelf && log != null ? log.unchecked() : directory.instancesOf(actor);
     boolean isDown = outage.isDown(now) && !isSelf;
     boolean isCutOff = isLastKnown(owner, now);
     boolean isProbing = !settings.unsupervisedMax().isZero();

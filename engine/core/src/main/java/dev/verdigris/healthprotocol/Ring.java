@@ -186,6 +186,10 @@ final class Ring {
     return ring.size();
   }
 
+  boolean lacksMostMembers() {
+    return 2 * ring.size() < reachableCount();
+  }
+
   /// Returns when another node on the ring entered it.
   Moment enteredAt(ActorId actor) {
     return Objects.requireNonNull(Objects.requireNonNull(members.get(actor)).enteredAt);

@@ -54,8 +54,8 @@ final class Sweep {
     /// Returns the identity of an owner that is a member or whose instances are kept, or else null.
     @Nullable Identity identityOf(ActorId owner);
 
-    /// Returns the instances of an owner whose ports should be open.
-    List<String> testableInstancesOf(ActorId owner);
+    /// Returns the passing or the other instances of an owner whose ports this node may test.
+    List<String> testableInstancesOf(ActorId owner, boolean arePassing);
 
     /// Called when an owner becomes unreachable, or ceases to be.
     void markOutdated(ActorId owner);
@@ -74,6 +74,9 @@ final class Sweep {
 
     /// Whether it has rejoined since it was last pinged, so that the sample says nothing about it.
     boolean hasRejoined;
+
+    /// Whether it had no passing instance, so that failed tests alone say nothing about it.
+    boolean mayHaveClosedPorts;
 
     /// Positive while the owner is down, and is neither tested nor pinged.
     int goneRoundsLeft;
@@ -193,7 +196,7 @@ final class Sweep {
   void onPong(ActorId owner, Owners owners) {
     Target target = targets.get(owner);
     if (target != null) {
-      answered += target.pingRoundsLeft > 0 ? 1 : 0;
+      answered += target.pingRoundsLeft > 0 && !target.mayHaveClosedPorts ? 1 : 0;
       if (target.unreachableSince != null && silent > 0) { // the sample is outdated
         silent = 0;
         targets.values().forEach(each -> each.hasMissedPings = false);
@@ -276,8 +279,7 @@ final class Sweep {
 
   private void startTest(Target target, Owners owners) {
     Identity identity = owners.identityOf(target.owner);
-    List<String> instances =
-        identity == null ? List.of() : owners.testableInstancesOf(target.owner);
+    List<String> instances = identity == null ? List.of() : instancesToTest(target, owners);
     if (identity == null && target.pingRoundsLeft > 0) {
       return; // it still counts in the sample, which would otherwise have to wait for another owner
     } else if (instances.isEmpty() && target.unreachableSince == null) {
@@ -298,6 +300,13 @@ final class Sweep {
     out.accept(new HealthEffect.TestPort(target.owner, instance, identity.address().isLoopback()));
   }
 
+  /// An owner without a passing instance is tested too, because one may pass at any moment.
+  private static List<String> instancesToTest(Target target, Owners owners) {
+    List<String> passing = owners.testableInstancesOf(target.owner, true);
+    target.mayHaveClosedPorts |= passing.isEmpty();
+    return passing.isEmpty() ? owners.testableInstancesOf(target.owner, false) : passing;
+  }
+
   private boolean areTestsConclusive() {
     return silent >= Math.min(SILENT_PER_ANSWERED, limits.pingedMax())
         && silent >= SILENT_PER_ANSWERED * answered;
@@ -310,7 +319,7 @@ final class Sweep {
       if (pinged.size() >= countMax) {
         break;
       }
-      if ((needsSample || target.hasRejoined) && target.needsPings()) {
+      if ((needsSample || target.hasRejoined || target.mayHaveClosedPorts) && target.needsPings()) {
         beginPings(target);
       }
     }
@@ -351,7 +360,7 @@ final class Sweep {
         && target.attemptsLeft == 0
         && target.failures == target.attempts
         && round >= target.testedInRound + ROUNDS_PER_TIMEOUT / 2
-        && (target.hasMissedPings || areTestsConclusive())) {
+        && (target.hasMissedPings || (areTestsConclusive() && !target.mayHaveClosedPorts))) {
       target.unreachableSince = now;
       unreachable++;
       ring.setUnreachable(target.owner, true);

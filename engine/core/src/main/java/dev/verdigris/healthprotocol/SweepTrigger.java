@@ -23,6 +23,9 @@ final class SweepTrigger {
   private static final int MEMBERS_PER_SUSPECT_MAX = 8;
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(5);
 
+  /// How long a peer's announcement of a broken link casts doubt on the members that return.
+  private static final Duration LINK_DOUBT = Duration.ofSeconds(30);
+
   private final Ring ring;
   private final Gossip gossip;
   private final Sweep sweep;
@@ -32,6 +35,7 @@ final class SweepTrigger {
   private final ArrayDeque<Moment> silentAt = new ArrayDeque<>();
 
   private Moment nextSweep = Moment.START;
+  private Moment linkDoubtedUntil;
   private int suspicionsAtStart;
   private boolean hasSwept;
   private boolean isRequested;
@@ -42,6 +46,7 @@ final class SweepTrigger {
 
   SweepTrigger(Ring ring, Gossip gossip, Sweep sweep, Moment now) {
     startedAt = now;
+    linkDoubtedUntil = now;
     this.ring = ring;
     this.gossip = gossip;
     this.sweep = sweep;
@@ -104,6 +109,17 @@ final class SweepTrigger {
       }
       hasAnnounced = true;
     }
+  }
+
+  void onBrokenLinkAnnounced(ActorId source, Moment now) {
+    linkDoubtedUntil = now.plus(LINK_DOUBT);
+    sweep.test(source);
+  }
+
+  /// Returns whether a member that is reported alive may still be out of this node's reach. One that has
+  /// lost most of its links is suspected again and again, and may never announce a broken link itself.
+  boolean mayLinkBeBroken(Moment now) {
+    return sweep.hasUnreachable() || linkDoubtedUntil.isAfter(now);
   }
 
   /// Announces a lasting broken link again, for the nodes that start later.

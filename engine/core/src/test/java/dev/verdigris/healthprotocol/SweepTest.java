@@ -34,6 +34,7 @@ class SweepTest implements Sweep.Owners {
   private final Set<ActorId> pinged = new HashSet<>();
   private final Set<ActorId> changed = new HashSet<>();
   private final Set<ActorId> down = new HashSet<>();
+  private final Set<ActorId> critical = new HashSet<>();
   private int tests;
 
   @Test
@@ -109,6 +110,16 @@ class SweepTest implements Sweep.Owners {
   }
 
   @Test
+  void ownerWithoutAPassingInstanceIsUnreachableOnlyIfItMissesItsOwnPings() {
+    critical.addAll(OWNERS.subList(0, 30));
+    sweep.testAll(OWNERS);
+    run(8, owner -> owner < 10, owner -> owner < 20);
+
+    assertThat(changed).isEqualTo(Set.copyOf(OWNERS.subList(20, 1_000)));
+    assertThat(pinged).doesNotContainAnyElementsOf(OWNERS.subList(0, 10));
+  }
+
+  @Test
   void overloadedNodeWithoutResultsConcludesNothing() {
     sweep.testAll(OWNERS);
     IntStream.range(0, 200).forEach(_ -> sweep.runRound(this, Moment.START));
@@ -153,8 +164,8 @@ class SweepTest implements Sweep.Owners {
   }
 
   @Override
-  public List<String> testableInstancesOf(ActorId owner) {
-    return List.of("web");
+  public List<String> testableInstancesOf(ActorId owner, boolean arePassing) {
+    return critical.contains(owner) == arePassing ? List.of() : List.of("web");
   }
 
   @Override
