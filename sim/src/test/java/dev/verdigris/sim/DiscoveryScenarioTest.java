@@ -204,6 +204,38 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void outdatedDeregistrationFromAcrossAPartitionHidesNothing() {
+    Runnable heal = deregisterAcrossPartition();
+    clients.register(web, null, () -> {});
+    observe(10);
+    cluster.stallStore(owner, Duration.ofSeconds(3), false);
+
+    heal.run();
+
+    assertAnswersStay(15, hosts.subList(1, HOSTS), web, true);
+  }
+
+  @Test
+  void lateDeregistrationHidesAnInstanceWhoseOwnerCannotObey() {
+    Runnable heal = deregisterAcrossPartition();
+    cluster.setDiskFull(owner, true, true);
+
+    heal.run();
+
+    observe(10);
+    assertAnswersStay(10, hostsExcept(owner), web, false);
+  }
+
+  /// @return an action that ends the partition
+  private Runnable deregisterAcrossPartition() {
+    Runnable heal = cluster.cut(hosts.subList(0, 1), hosts.subList(1, HOSTS), true, true);
+    observe(5);
+    clients.deregister(web, hosts.getFirst(), () -> {});
+    observe(10);
+    return heal;
+  }
+
+  @Test
   void isolatedNodeReturnsLastKnownInstancesForTenMinutes() {
     hosts.subList(1, HOSTS).forEach(cluster::powerOff);
     observe(9 * 60);

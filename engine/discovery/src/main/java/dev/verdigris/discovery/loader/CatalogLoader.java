@@ -85,6 +85,7 @@ public final class CatalogLoader implements AutoCloseable {
   private final HealthTracker health;
   private final Map<String, ActorId> owners = new HashMap<>();
   private final KeptNodes kept;
+  private final LateDeregistrations late;
   private final AtomicBoolean hasMembershipChanged = new AtomicBoolean(true);
 
   private final Listener listener;
@@ -115,6 +116,7 @@ public final class CatalogLoader implements AutoCloseable {
     this.catalog = catalog;
     this.listener = listener;
     kept = new KeptNodes(node, catalog, health);
+    late = new LateDeregistrations(node, catalog);
     worker = node.newQueue("discovery-catalog");
     wakeForRows = worker.coalescing(() -> guarded(this::applyTableChanges));
     wakeForMembers = worker.coalescing(() -> guarded(this::poll));
@@ -226,10 +228,7 @@ public final class CatalogLoader implements AutoCloseable {
       loadAll();
       reloadAtNanos = now + RELOAD_DELAY.toNanos() + 20 * (node.now().nanos() - now);
     }
-    List<CatalogKey> keptNodes = kept.keys();
-    if (!keptNodes.isEmpty()) {
-      edit(importer -> importer.load(keptNodes, Set.of()));
-    }
+    loadDeferred();
     if (catalog.isComplete(Topic.Listing.ALL)) {
       overflow = null;
     } else if (overflow == null) {
@@ -240,6 +239,17 @@ public final class CatalogLoader implements AutoCloseable {
       updateRoundTrips(members);
     }
     startServingIfInformed();
+  }
+
+  /// Reads the rows whose effect depends on time.
+  private void loadDeferred() {
+    List<CatalogKey> due = late.due();
+    for (List<CatalogKey> keys : List.of(kept.keys(), due)) {
+      if (!keys.isEmpty()) {
+        edit(importer -> importer.load(keys, Set.of()));
+      }
+    }
+    late.remove(due);
   }
 
   private void startServingIfInformed() {
@@ -341,7 +351,8 @@ public final class CatalogLoader implements AutoCloseable {
     reader()
         .read(
             rows -> {
-              work.accept(new RowImporter(rows, catalog, health, owners, kept, hasImportedTables));
+              work.accept(
+                  new RowImporter(rows, catalog, health, owners, kept, late, hasImportedTables));
               return true;
             });
   }

@@ -46,6 +46,7 @@ final class RowImporter {
   private final HealthTracker health;
   private final Map<String, ActorId> owners;
   private final KeptNodes kept;
+  private final LateDeregistrations late;
   private final boolean hasImportedTables;
   private final List<Consumer<CatalogEditor>> edits = new ArrayList<>();
   private final Set<String> editedNodes = new HashSet<>();
@@ -58,8 +59,10 @@ final class RowImporter {
       HealthTracker health,
       Map<String, ActorId> owners,
       KeptNodes kept,
+      LateDeregistrations late,
       boolean hasImportedTables) {
     this.kept = kept;
+    this.late = late;
     this.rows = rows;
     this.catalog = catalog;
     this.health = health;
@@ -141,11 +144,13 @@ final class RowImporter {
   private void loadInstance(String node, String id) {
     ServiceRow row = rows.service(node, id);
     Service service =
-        row != null && isValid(row) && !rows.isDeregistrationOf(node, row.service())
-            ? row.service()
-            : null;
+        row != null && isValid(row) && !isHidden(node, row.service()) ? row.service() : null;
     replace(node, id, service, rows.checksOf(node, id), false);
     applyFullBatch();
+  }
+
+  private boolean isHidden(String node, Service service) {
+    return rows.isDeregistrationOf(node, service) && !late.defer(node, service.id(), rows);
   }
 
   private void replace(
@@ -223,8 +228,7 @@ final class RowImporter {
           .filter(RowImporter::isValid)
           .forEach(each -> services.put(each.service().id(), each.service()));
       for (String id : rows.deregistrations(name)) {
-        services.computeIfPresent(
-            id, (_, each) -> rows.isDeregistrationOf(name, each) ? null : each);
+        services.computeIfPresent(id, (_, each) -> isHidden(name, each) ? null : each);
       }
       rows.checks(name).forEach(each -> checks.put(each.check().id(), each));
     }
