@@ -67,6 +67,7 @@ final class Examples {
                   "verdigris service register --name web --port 80 --http http://localhost/up",
                   "verdigris service register web.json",
                   "verdigris service list web",
+                  "verdigris service history web --since 12h",
                   "verdigris service maintenance on web --reason deploy",
                   "verdigris service deregister web")),
           Map.entry(

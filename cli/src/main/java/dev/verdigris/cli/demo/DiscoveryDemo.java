@@ -1,9 +1,14 @@
 package dev.verdigris.cli.demo;
 
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.cli.discovery.HistoryText;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
 import dev.verdigris.cli.nodes.ProcessPause;
 import dev.verdigris.cli.nodes.ServiceResolver;
+import dev.verdigris.cli.sql.TerminalText;
+import dev.verdigris.discovery.history.HistoryQuery;
+import dev.verdigris.discovery.historyservice.HistoryRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -16,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -31,6 +37,7 @@ final class DiscoveryDemo implements AutoCloseable {
   private static final String SERVICE = "web";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final int HISTORY_COLUMNS_MAX = 98;
   private static final String ROW = "  %-24s%-20s%9s%9s%9s%n";
 
   /// What a node returned after an event.
@@ -98,10 +105,26 @@ final class DiscoveryDemo implements AutoCloseable {
         requests.stream().mapToInt(RoutedRequests::sent).sum(),
         requests.stream().mapToInt(RoutedRequests::failed).sum());
     out.println("  Times count from the health check, the signal or the start of the process.");
+    printHistory(nodes.getLast());
     victim.awaitReady();
     for (NodeProcess node : nodes) {
       put(node, "deregister/" + SERVICE, "");
     }
+  }
+
+  /// Prints the changes since the first failure.
+  private void printHistory(NodeProcess node) {
+    Object page = node.sendAdminRequest(new HistoryRequest(HistoryQuery.of(SERVICE))).getFirst();
+    List<Map<?, ?>> entries =
+        JsonFields.objects(JsonFields.at(page, "entries")).reversed().stream()
+            .dropWhile(each -> !"left".equals(each.get("change")))
+            .toList();
+    out.printf("%n  Afterwards, `verdigris service history` on %s shows:%n%n", node.name());
+    for (String line : HistoryText.lines(entries, false)) {
+      String withoutDate = line.substring(line.indexOf('T') + 1);
+      out.println("  " + TerminalText.truncate(withoutDate, HISTORY_COLUMNS_MAX));
+    }
+    out.flush();
   }
 
   /// Stops a node and its service without closing their ports, continues both, and prints two rows.

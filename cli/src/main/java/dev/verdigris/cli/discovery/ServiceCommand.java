@@ -28,7 +28,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The `service` command.
-@Command(name = "service", description = "Register services, and list them with their health.")
+@Command(
+    name = "service",
+    description = "Register services, and list them with their health.",
+    subcommands = ServiceHistoryCommand.class)
 public final class ServiceCommand extends CommandGroup {
   /// The limit of the admin socket, less the envelope of the request.
   private static final int REQUEST_BYTES_MAX = (1 << 20) - 64;

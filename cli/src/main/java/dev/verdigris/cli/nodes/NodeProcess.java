@@ -172,7 +172,7 @@ public final class NodeProcess {
   ///
   /// @return the values of the response, in order
   /// @throws ClientException if the node is unreachable or rejects the request
-  List<@Nullable Object> sendAdminRequest(AdminRequest command) {
+  public List<@Nullable Object> sendAdminRequest(AdminRequest command) {
 
     try (AdminClient admin = AdminClient.connect(files.adminSocket())) {
       return command.send(admin);

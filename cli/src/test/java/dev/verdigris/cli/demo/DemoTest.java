@@ -57,6 +57,7 @@ class DemoTest {
         .containsPattern("both continue +web-1 web-2 web-3" + time.repeat(3))
         .containsPattern("node 2 and web-2 die +web-1 +web-3" + time + " +down" + time)
         .containsPattern("both start again +web-1 web-2 web-3" + time.repeat(3))
+        .containsPattern("left +web on \\S+ check service:web is critical")
         .containsPattern("DNS routed [0-9,]{2,} requests, and 0 failed")
         .containsSubsequence("Service discovery", "Replication", "All nodes converged.");
     assertThat(data).doesNotExist();

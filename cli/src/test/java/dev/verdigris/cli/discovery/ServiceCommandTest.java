@@ -103,6 +103,15 @@ class ServiceCommandTest {
 
     run("deregister w1");
     assertThat(run("list web")).isEmpty();
+    assertThat(run("history web --since 7d --node a"))
+        .containsSubsequence(
+            "entered  web/w1 on a: it was registered",
+            "left     web/w1 on a: it is in maintenance: deploy",
+            "entered  web/w1 on a: its maintenance ended",
+            "left     web/w1 on a: it was deregistered");
+    assertThat(run("history web --json")).contains("\"address\": \"[::1]:80\"");
+    assertThat(run("history web --node b")).doesNotContain("w1");
+    assertThat(run("history web --until 2020-01-01T10:00+02:00")).startsWith("No changes");
   }
 
   @Test
@@ -132,6 +141,8 @@ class ServiceCommandTest {
     "maintenance on nothing, 1, send the request to that node",
     "deregister --all, 2, --node with --all",
     "deregister --node a --all, 1, is running",
+    "history --since yesterday, 2, --since must be an age",
+    "history --since 1h --until 2h, 2, must be earlier",
     "maintenance web, 2, on or off"
   })
   void rejectsInvalidRequest(String line, int exitCode, String message) {

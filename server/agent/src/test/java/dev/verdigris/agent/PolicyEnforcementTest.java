@@ -16,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -174,6 +175,21 @@ class PolicyEnforcementTest {
   }
 
   @Test
+  void historyShowsAnInstanceOnlyWithAccessToItsServiceAndItsNode() throws Exception {
+    addUser("both", "service read payments\nnode read host");
+    addUser("nodeless", "service read payments");
+
+    for (String user : List.of("both", "nodeless", "blog")) {
+      try (InputStream body = node.send("POST", "/v1/discovery/history", user, "{}").body()) {
+        String page = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(page).contains("entries");
+        assertThat(page.contains(SECRET)).as(user).isEqualTo(user.equals("both"));
+      }
+    }
+    assertThat(node.status("POST", "/v1/discovery/history?since=x", "both", "{}")).isEqualTo(400);
+  }
+
+  @Test
   void aliasCheckNeedsToReadItsTarget() {
     String alias = "{\"Name\": \"blog\", \"Check\": {\"AliasService\": \"payments\"}}";
 
@@ -210,6 +226,7 @@ class PolicyEnforcementTest {
         List.of(
             "/v1/updates/discovery_kv",
             "/v1/discovery/explain?service=payments",
+            "/v1/discovery/history?service=payments",
             "/ui/api/blame?table=discovery_kv&key=secret")) {
       assertThat(node.status("POST", path, "writer", "{}")).as(path).isEqualTo(200);
       assertThat(node.status("POST", path, "blog", "{}")).as(path).isEqualTo(403);

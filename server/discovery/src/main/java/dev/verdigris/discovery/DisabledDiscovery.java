@@ -1,9 +1,11 @@
 package dev.verdigris.discovery;
 
+import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.Component;
 import dev.verdigris.discovery.admin.ServiceRequest;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
+import dev.verdigris.discovery.historyservice.HistoryRequest;
 import dev.verdigris.discovery.registry.RegistryException;
 import dev.verdigris.discovery.tables.CatalogRows;
 import dev.verdigris.discovery.tables.CatalogTables;
@@ -75,8 +77,11 @@ final class DisabledDiscovery implements Component<DiscoveryConfig> {
   @Override
   public List<AdminRoute<?>> adminRoutes() {
     return List.of(
-        new AdminRoute<ServiceRequest>(
-            ServiceRequest::fromJson,
+        new AdminRoute<AdminRequest>(
+            json -> {
+              AdminRequest request = ServiceRequest.fromJson(json);
+              return request == null ? HistoryRequest.fromJson(json) : request;
+            },
             (_, _) -> {
               throw new RegistryException(
                   RegistryException.Reason.INVALID,

@@ -96,7 +96,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     this(context.node(), config, Long.MAX_VALUE, context::requestShutdown);
     var store = new QueryStore(node, catalog);
     queries = store;
-    var shared = new DiscoveryContext(context, catalog, registry, files, store, mayServe);
+    var shared =
+        new DiscoveryContext(context, catalog, registry.health(), registry, files, store, mayServe);
     for (FrontEndType<?> type : FrontEnds.ALL) {
       FrontEnd<?> frontEnd = new FrontEnd<>(type, shared, config);
       created.add("discovery front end", frontEnd.component);
@@ -352,7 +353,8 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   @Override
   public List<WebRoute> webRoutes() {
-    return List.of(ExplainRoute.of(new ServiceCommands(catalog, registry)));
+    return withFrontEnds(
+        List.of(ExplainRoute.of(new ServiceCommands(catalog, registry))), Component::webRoutes);
   }
 
   @Override

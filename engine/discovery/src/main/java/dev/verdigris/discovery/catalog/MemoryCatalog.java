@@ -69,6 +69,7 @@ public final class MemoryCatalog implements Catalog {
   private volatile List<Catalog> regions = List.of();
   private volatile Coverage coverage = Coverage.COMPLETE;
   private volatile int instanceCount;
+  private @Nullable CatalogObserver observer; // guarded by `this`
   private boolean areDatacentersOutdated; // guarded by `this`
 
   /// The index of every unknown service: that of the last removal of a whole service.
@@ -161,6 +162,11 @@ public final class MemoryCatalog implements Catalog {
     }
   }
 
+  /// Replaces the only observer.
+  public synchronized void setObserver(@Nullable CatalogObserver next) {
+    observer = next;
+  }
+
   /// Replaces what [#localNode] returns. The name and the datacenter must stay the same.
   public void setLocalNode(Node node) {
     localNode = node;
@@ -175,6 +181,9 @@ public final class MemoryCatalog implements Catalog {
   public synchronized void setRegions(List<Catalog> nearestFirst, Collection<String> failingOver) {
     regions = List.copyOf(nearestFirst);
     touch(failingOver, Topic.Listing.REGIONS);
+    if (observer != null) {
+      observer.onRegionsChanged(failingOver);
+    }
     if (failingOver.stream().anyMatch(name -> service(name).isEmpty())) {
       touch(List.of(), Topic.Listing.SERVICES); // It includes the services that fail over.
     }
@@ -351,9 +360,9 @@ public final class MemoryCatalog implements Catalog {
   }
 
   private void publishService(String key, ServiceDelta delta, long index, Set<Topic> changed) {
-    ServiceView view = service(key).with(delta.removed(), delta.added(), index);
+    ServiceView view = apply(key, service(key), delta, index);
     if (view.hasUnreachableNode()) {
-      view = applyLastResort(view, changed);
+      view = applyLastResort(key, view, changed);
     }
     instanceCount = instanceCount() + delta.added().size() - delta.removed().size();
     if (view.isEmpty()) {
@@ -367,7 +376,7 @@ public final class MemoryCatalog implements Catalog {
 
   /// Returns the last known instances of an isolated node to a service if, and only if, it has no
   /// other usable instance in their datacenter.
-  private ServiceView applyLastResort(ServiceView view, Set<Topic> changed) {
+  private ServiceView applyLastResort(String key, ServiceView view, Set<Topic> changed) {
     var served = new HashSet<String>();
     for (Instance each : view.instances()) {
       if (each.status() != Status.CRITICAL && !isLastKnown(each)) {
@@ -389,7 +398,14 @@ public final class MemoryCatalog implements Catalog {
         delta.added().add(next);
       }
     }
-    return view.with(delta.removed(), delta.added(), view.index());
+    return apply(key, view, delta, view.index());
+  }
+
+  private ServiceView apply(String key, ServiceView view, ServiceDelta delta, long index) {
+    if (observer != null) {
+      observer.onReplaced(key, delta.removed(), delta.added());
+    }
+    return view.with(delta.removed(), delta.added(), index);
   }
 
   private boolean isLastKnown(Instance instance) {

@@ -144,7 +144,7 @@ public final class ServiceView {
             name, index, instances().stream().map(each -> each.without(checkIds)).toList());
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return size == 0;
   }
 

@@ -38,24 +38,20 @@ record Explainer(
     }
     var all = new ArrayList<Explanation>();
     service.instances().forEach(each -> all.add(explain(each, ranks.get(each))));
-    String reason = "no local instance is healthy, so the service fails over to ";
+
     otherRegion.stream()
         .filter(ranks::containsKey)
         .forEach(
             each ->
                 all.add(
                     new Explanation(
-                        each, ranks.get(each), reason + each.node().datacenter(), List.of())));
+                        each, ranks.get(each), Explanation.failoverReason(each), List.of())));
     return all;
   }
 
   private Explanation explain(Instance instance, Ranking.@Nullable Rank rank) {
     String node = instance.node().name();
-    List<Check> reported =
-        instance.allChecks().stream()
-            .filter(each -> !each.id().equals(Check.LIVENESS_ID))
-            .filter(each -> !each.id().startsWith(Check.REACHABILITY_PREFIX))
-            .toList();
+    List<Check> reported = instance.reportedChecks();
     var observations = new ArrayList<Observation>();
     ActorId owner = directory.ownerOf(node);
     // The rows of an external or imported check do not record who ran it.
@@ -68,7 +64,14 @@ record Explainer(
         observations.add(new Observation(self.name(), "port", "unreachable", 0, ""));
       }
     }
-    return new Explanation(instance, rank, reason(instance, reported, owner), observations);
+    return new Explanation(instance, rank, reason(instance, rank), observations);
+  }
+
+  String reason(Instance instance, Ranking.@Nullable Rank rank) {
+    String reason =
+        statusReason(
+            instance, instance.reportedChecks(), directory.ownerOf(instance.node().name()));
+    return rank == Ranking.Rank.FAIL_OPEN ? "its service fails open, although " + reason : reason;
   }
 
   private Observation observeAgent(ActorId owner) {
@@ -100,7 +103,7 @@ record Explainer(
     }
   }
 
-  private String reason(Instance instance, List<Check> reported, @Nullable ActorId owner) {
+  private String statusReason(Instance instance, List<Check> reported, @Nullable ActorId owner) {
     for (Check each : reported) {
       if (each.status() == Status.CRITICAL) {
         return each.isMaintenance()

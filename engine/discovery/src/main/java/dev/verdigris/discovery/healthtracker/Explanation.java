@@ -40,6 +40,12 @@ public record Explanation(
     }
   }
 
+  /// Returns why a lookup includes an instance of another datacenter.
+  public static String failoverReason(Instance remote) {
+    return "no local instance is healthy, so the service fails over to "
+        + remote.node().datacenter();
+  }
+
   public boolean isReturned() {
     return rank != null;
   }
@@ -56,9 +62,7 @@ public record Explanation(
     json.put("returned", isReturned());
     json.put("evidence", rank == null ? "none" : rank.label());
     json.put("unsupervised", instance.isUnsupervised());
-    json.put(
-        "reason",
-        rank == Ranking.Rank.FAIL_OPEN ? "its service fails open, although " + reason : reason);
+    json.put("reason", reason);
     json.put("observations", observations.stream().map(Observation::toJson).toList());
     return json;
   }

@@ -2,6 +2,7 @@ package dev.verdigris.discovery.healthtracker;
 
 import dev.verdigris.discovery.catalog.CatalogEditor;
 import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.catalog.Ranking;
 import dev.verdigris.discovery.environment.Environment;
 import dev.verdigris.discovery.environment.TaskQueue.Timer;
 import dev.verdigris.discovery.model.Check;
@@ -468,11 +469,16 @@ public final class HealthTracker implements AutoCloseable {
   /// @param otherRegion the instances to which the service would fail over
   public List<Explanation> explain(String service, List<Instance> otherRegion) {
     return Objects.requireNonNull(
-        call(
-            () ->
-                new Explainer(
-                        protocol(), directory, catalog.localNode(), node.now(), node.unixMillis())
-                    .explain(catalog.service(service), otherRegion)));
+        call(() -> explainer().explain(catalog.service(service), otherRegion)));
+  }
+
+  /// In a task, or [after its step][#afterStep]: returns the [Explanation#reason] of an instance of this cluster.
+  public String reason(Instance instance, Ranking.@Nullable Rank rank) {
+    return explainer().reason(instance, rank);
+  }
+
+  private Explainer explainer() {
+    return new Explainer(protocol(), directory, catalog.localNode(), node.now(), node.unixMillis());
   }
 
   /// Returns the names of the nodes that are down because they have left.

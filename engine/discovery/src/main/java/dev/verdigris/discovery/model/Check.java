@@ -33,6 +33,8 @@ public record Check(
   /// Followed by the ID of an instance that peers cannot reach. Each node derives this check too.
   public static final String REACHABILITY_PREFIX = "_reachability:";
 
+  private static final int SUMMARY_CHARS_MAX = 256;
+
   /// Creates a check that peers cannot run.
   public Check(
       String id,
@@ -126,6 +128,18 @@ public record Check(
   public Check withPeerProbe(String probe) {
     return new Check(
         id, name, serviceId, type, status, output, notes, changedAtMillis, definition, probe);
+  }
+
+  /// Returns the start of the output, or of the reason for a maintenance, without line breaks and other
+  /// control characters.
+  public String summary() {
+    var line = new StringBuilder();
+    (isMaintenance() ? notes : output)
+        .strip()
+        .codePoints()
+        .limit(SUMMARY_CHARS_MAX)
+        .forEach(each -> line.appendCodePoint(Character.isISOControl(each) ? ' ' : each));
+    return line.toString();
   }
 
   public boolean isMaintenance() {

@@ -48,6 +48,15 @@ public record Instance(
     return all;
   }
 
+  /// Returns [#allChecks] without those that this node derives from liveness and reachability.
+  public List<Check> reportedChecks() {
+    var reported = new ArrayList<>(allChecks());
+    reported.removeIf(
+        each ->
+            each.id().equals(Check.LIVENESS_ID) || each.id().startsWith(Check.REACHABILITY_PREFIX));
+    return reported;
+  }
+
   /// Returns the weight for the current status, which may be 0 for a warning. A critical instance,
   /// which only a service that fails open returns, has its passing weight.
   public int weight() {

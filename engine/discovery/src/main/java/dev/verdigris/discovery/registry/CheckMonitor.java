@@ -218,13 +218,15 @@ final class CheckMonitor {
       if (state.status() != before) {
         counters.statusChanges.increment();
         String status = state.status().label();
+        String output = state.status() == Status.PASSING ? "" : " output=" + current().summary();
         health.afterStep(
             () ->
                 LOG.log(
                     Level.INFO,
-                    "check status changed check={0} status={1}",
+                    "check status changed check={0} status={1}{2}",
                     definition.id(),
-                    status));
+                    status,
+                    output));
       }
       updateDeregistration(result);
     }

@@ -1,7 +1,8 @@
 package dev.verdigris.discovery.frontend;
 
 import dev.verdigris.component.ComponentContext;
-import dev.verdigris.discovery.catalog.Catalog;
+import dev.verdigris.discovery.catalog.MemoryCatalog;
+import dev.verdigris.discovery.healthtracker.HealthTracker;
 import dev.verdigris.discovery.queries.QueryStore;
 import dev.verdigris.discovery.registry.Registry;
 import dev.verdigris.discovery.runtime.DefinitionFiles;
@@ -13,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 ///     that. Until then, a front end leaves their requests in its sockets' queues
 public record DiscoveryContext(
     ComponentContext server,
-    Catalog catalog,
+    MemoryCatalog catalog,
+    HealthTracker health,
     Registry registry,
     DefinitionFiles files,
     QueryStore queries,

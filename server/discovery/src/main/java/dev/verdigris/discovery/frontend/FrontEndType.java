@@ -14,7 +14,7 @@ public interface FrontEndType<C> extends Section<C> {
   ///
   /// The front end starts after the catalog, which may not be ready yet, and stops before it.
   /// [Component#reload] is called when its record is no longer equal to the previous one. Its
-  /// metrics, health problems, admin routes, statistics and addresses become those of the discovery
+  /// metrics, health problems, routes, statistics and addresses become those of the discovery
   /// component.
   Component<C> create(DiscoveryContext context, C config);
 }

@@ -1,0 +1,53 @@
+package dev.verdigris.discovery.history;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// An entry of the history. Times are Unix times by this node's clock.
+public sealed interface HistoryEntry {
+  Map<String, Object> toJson();
+
+  /// One change of an instance, or the summary of several if it flaps.
+  ///
+  /// @param event equal for the changes that have a similar cause and time
+  /// @param sinceMillis the time of the first change
+  /// @param last the last change, with the state before the first
+  record Changes(long event, long sinceMillis, long count, InstanceChange last)
+      implements HistoryEntry {
+    @Override
+    public Map<String, Object> toJson() {
+      var json =
+          common(last.atMillis(), sinceMillis, count > 1 ? "flapped" : last.label(), last.reason());
+      json.put("detail", last.detail());
+      json.put("service", last.subject().service());
+      json.put("id", last.subject().id());
+      json.put("node", last.subject().node());
+      json.put("datacenter", last.subject().datacenter());
+      json.put("address", last.address());
+      json.put("before", last.before().label());
+      json.put("after", last.after().label());
+      json.put("evidence", last.evidence());
+      json.put("count", count);
+      json.put("event", event);
+      return json;
+    }
+  }
+
+  /// A period whose changes are missing.
+  record Gap(long sinceMillis, long untilMillis, String reason) implements HistoryEntry {
+    @Override
+    public Map<String, Object> toJson() {
+      return common(untilMillis, sinceMillis, "gap", reason);
+    }
+  }
+
+  private static Map<String, Object> common(
+      long atMillis, long sinceMillis, String change, String reason) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("time", atMillis);
+    json.put("since", sinceMillis);
+    json.put("change", change);
+    json.put("reason", reason);
+    return json;
+  }
+}

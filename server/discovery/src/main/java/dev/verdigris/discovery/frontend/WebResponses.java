@@ -1,0 +1,27 @@
+package dev.verdigris.discovery.frontend;
+
+import dev.verdigris.component.WebRoute;
+import dev.verdigris.discovery.definition.Json;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/// Creates the responses of discovery's routes on the HTTP API.
+public final class WebResponses {
+  private WebResponses() {}
+
+  public static WebRoute.Response json(Object value) {
+    return response(200, "application/json", Json.write(value));
+  }
+
+  public static WebRoute.Response error(int status, String message) {
+    return response(status, "text/plain; charset=utf-8", message);
+  }
+
+  private static WebRoute.Response response(int status, String contentType, String body) {
+    return new WebRoute.Response(
+        status,
+        contentType,
+        Map.of("x-content-type-options", "nosniff", "cache-control", "no-store"),
+        body.getBytes(StandardCharsets.UTF_8));
+  }
+}

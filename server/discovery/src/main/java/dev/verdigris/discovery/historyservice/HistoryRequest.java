@@ -1,0 +1,67 @@
+package dev.verdigris.discovery.historyservice;
+
+import dev.verdigris.admin.AdminRequest;
+import dev.verdigris.admin.JsonFields;
+import dev.verdigris.discovery.history.HistoryQuery;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The admin request for one page of the service history.
+public record HistoryRequest(HistoryQuery query) implements AdminRequest {
+  @Override
+  public Object toJson() {
+    return Map.of(
+        "Service",
+        Map.of(
+            "History",
+            Map.of(
+                "service",
+                query.service(),
+                "node",
+                query.node(),
+                "since",
+                query.sinceMillis(),
+                "until",
+                query.untilMillis(),
+                "cursor",
+                query.cursor(),
+                "limit",
+                query.limit())));
+  }
+
+  /// Returns the request that `json` encodes, or null if it encodes another.
+  public static @Nullable HistoryRequest fromJson(Object json) {
+    return JsonFields.at(json, "Service", "History") instanceof Map<?, ?> fields
+        ? new HistoryRequest(parse(fields))
+        : null;
+  }
+
+  /// Reads the fields of the admin request, or the parameters of the HTTP route.
+  ///
+  /// @throws IllegalArgumentException if one is unknown or invalid
+  static HistoryQuery parse(Map<?, ?> fields) {
+    for (Object name : fields.keySet()) {
+      if (!List.of("service", "node", "since", "until", "cursor", "limit")
+          .contains(String.valueOf(name))) {
+        throw new IllegalArgumentException("unknown parameter " + name);
+      }
+    }
+    return new HistoryQuery(
+        JsonFields.text(fields, "service"),
+        JsonFields.text(fields, "node"),
+        number(fields, "since", 0),
+        number(fields, "until", Long.MAX_VALUE),
+        number(fields, "cursor", 0),
+        number(fields, "limit", HistoryQuery.LIMIT_MAX));
+  }
+
+  private static long number(Map<?, ?> fields, String name, long absent) {
+    Object value = fields.get(name);
+    try {
+      return value == null ? absent : Long.parseLong(value.toString());
+    } catch (NumberFormatException invalid) {
+      throw new IllegalArgumentException(name + " must be an integer, not " + value, invalid);
+    }
+  }
+}
