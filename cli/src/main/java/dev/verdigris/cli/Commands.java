@@ -25,6 +25,7 @@ import dev.verdigris.cli.demo.DemoCommand;
 import dev.verdigris.cli.devcluster.DevclusterCommand;
 import dev.verdigris.cli.discovery.ServiceCommand;
 import dev.verdigris.cli.doctor.DoctorCommand;
+import dev.verdigris.cli.kv.KvCommand;
 import dev.verdigris.cli.load.LoadCommand;
 import dev.verdigris.cli.query.ExecCommand;
 import dev.verdigris.cli.query.QueryCommand;
@@ -80,6 +81,7 @@ final class Commands {
               "Discover services",
               List.of(
                   Map.entry("service", ServiceCommand.class),
+                  Map.entry("kv", KvCommand.class),
                   Map.entry("template", TemplateCommand.class),
                   Map.entry("consul", ConsulCommand.class))),
           new Group(

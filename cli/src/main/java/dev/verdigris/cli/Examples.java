@@ -71,6 +71,13 @@ final class Examples {
                   "verdigris service maintenance on web --reason deploy",
                   "verdigris service deregister web")),
           Map.entry(
+              "kv",
+              List.of(
+                  "verdigris kv put web/color blue",
+                  "verdigris kv get web/color",
+                  "verdigris kv export web/ > web.json",
+                  "verdigris kv import web.json")),
+          Map.entry(
               "init",
               List.of("verdigris init", "verdigris init --advertise 10.0.0.7 --uses 2 --ttl 15m")),
           Map.entry(

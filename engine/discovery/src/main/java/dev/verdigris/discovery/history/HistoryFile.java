@@ -92,7 +92,7 @@ public final class HistoryFile implements AutoCloseable {
               number("SELECT is_stopped FROM period") == 1
                   ? "this node was not running: it was shut down"
                   : "this node was not running: it crashed, was killed, or could not record its"
-                        + " shutdown"));
+                      + " shutdown"));
     }
   }
 

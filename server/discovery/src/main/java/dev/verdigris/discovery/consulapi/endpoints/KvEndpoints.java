@@ -23,8 +23,6 @@ import tools.jackson.core.JsonGenerator;
 
 /// `/v1/kv` and `/v1/txn`.
 record KvEndpoints(KvStore kv, CatalogReader reader) {
-  /// At this number of keys, a PUT of another key is rejected.
-  private static final int KEYS_MAX = 100_000;
 
   /// The limit on the total size of the values in one response.
   private static final long RESULT_BYTES_MAX = 16 << 20;
@@ -145,9 +143,9 @@ record KvEndpoints(KvStore kv, CatalogReader reader) {
   }
 
   private void requireCapacity(String key) {
-    if (kv.size() >= KEYS_MAX && !kv.contains(key)) {
+    if (kv.size() >= KvStore.KEYS_MAX && !kv.contains(key)) {
       throw ApiException.badRequest(
-          "the limit of " + KEYS_MAX + " keys has been reached; delete some");
+          "the limit of " + KvStore.KEYS_MAX + " keys has been reached; delete some");
     }
   }
 

@@ -37,6 +37,12 @@ public final class KvStore implements AutoCloseable {
   public static final String TABLE = "discovery_kv";
   public static final int KEY_CHARS_MAX = 1024;
 
+  /// The largest value that fits into a request of the Consul API.
+  public static final int VALUE_BYTES_MAX = 512 << 10;
+
+  /// At this number of keys, a put of another key is rejected.
+  public static final int KEYS_MAX = 100_000;
+
   private static final System.Logger LOG = Component.logger(KvStore.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);

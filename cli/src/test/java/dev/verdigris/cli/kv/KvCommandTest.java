@@ -1,0 +1,112 @@
+package dev.verdigris.cli.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.cli.Cli;
+import dev.verdigris.cli.InProcessNode;
+import dev.verdigris.discovery.consulapi.kv.KvStore;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KvCommandTest {
+  private static InProcessNode node;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    node = new InProcessNode(directory, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void putsListsAndDeletesKeys() {
+    run(0, "put /a_/one blue", "");
+    run(0, "put a_/ü -", "two\nlines");
+    run(0, "put ab/other x", "");
+
+    assertThat(run(0, "get a_/ü", "")).isEqualTo("two\nlines\n");
+    assertThat(run(0, "list a_", "")).isEqualTo("a_/one\na_/ü\n");
+    assertThat(run(0, "delete a_", "")).isEqualTo("deleted 0 keys\n");
+    assertThat(run(0, "delete --recurse a_", "")).isEqualTo("deleted 2 keys\n");
+    assertThat(run(1, "get a_/one", "")).contains("does not exist");
+    assertThat(run(2, "delete --recurse ", "")).contains("The key is empty");
+    assertThat(run(0, "delete ab/other", "")).isEqualTo("deleted 1 key\n");
+  }
+
+  @Test
+  void exportReproducesAnImportOfConsulsFormat() {
+    String export =
+        """
+        [
+        \t{
+        \t\t"key": "x/",
+        \t\t"flags": 0,
+        \t\t"value": ""
+        \t},
+        \t{
+        \t\t"key": "x/binary",
+        \t\t"flags": 18446744073709551615,
+        \t\t"value": "AP8="
+        \t}
+        ]
+        """;
+
+    assertThat(run(0, "import -", export)).isEqualTo("imported 2 keys\n");
+    assertThat(run(0, "export x/", "")).isEqualTo(export);
+    run(0, "import --prefix copy -", export);
+    assertThat(run(1, "get copy/x/binary", "")).contains("--base64");
+    assertThat(run(0, "get --base64 copy/x/binary", "")).isEqualTo("AP8=\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"key": "d/2", "val                        | invalid JSON
+          {"key": "d/2", "value": "plain!!!"}]       | entry 2: the value must be
+          {"key": "d/2", "value": "AP8"}]            | entry 2: the value must be
+          {"key": "d/2", "value": 1234}]             | entry 2: the value must be
+          {"key": "d/2", "valeu": ""}]               | entry 2: expected an object
+          {"key": "d/2", "value": "", "flags": -1}]  | entry 2: the flags must be
+          {"key": "", "value": ""}]                  | entry 2: the key is empty
+          {"key": "d/1", "value": ""}]               | is repeated
+          """)
+  void damagedImportChangesNothing(String end, String message) {
+    assertThat(run(1, "import -", "[{\"key\": \"d/1\", \"value\": \"\"}, " + end))
+        .contains(message);
+    assertThat(run(0, "export d/", "")).isEqualTo("[]\n");
+  }
+
+  @Test
+  void limitsOfTheConsulApiApply() {
+    String tooMany =
+        IntStream.rangeClosed(0, KvStore.KEYS_MAX)
+            .mapToObj(i -> "{\"key\":\"l" + i + "\",\"value\":null}")
+            .collect(Collectors.joining(",", "[", "]"));
+
+    assertThat(run(1, "import -", tooMany)).contains("limit of 100000 keys");
+    assertThat(run(1, "put large -", "x".repeat(KvStore.VALUE_BYTES_MAX + 1))).contains("512 KiB");
+    assertThat(run(0, "list l", "")).isEmpty();
+  }
+
+  private static String run(int exitCode, String line, String input) {
+    var cli = new Cli();
+    int result =
+        cli.executeWithInput(
+            input.getBytes(StandardCharsets.UTF_8), node.arguments(("kv " + line).split(" ", -1)));
+    assertThat(result).as(cli.err()).isEqualTo(exitCode);
+    return cli.out() + cli.err();
+  }
+}
