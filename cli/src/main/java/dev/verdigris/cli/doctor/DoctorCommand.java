@@ -53,6 +53,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   private static final long CHECKED_BYTES_MAX = 256 << 20;
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(15);
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
 
@@ -65,13 +66,25 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
           "Check the database row by row, like `db check`, even if it is larger than 256 MiB.")
   private boolean checkData;
 
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE",
+      description =
+          "Instead of running the checks, create a ZIP file for a bug report, without secrets or"
+              + " rows.")
+  private @Nullable Path bundle;
+
   private final List<Finding> findings = new ArrayList<>();
   private final StringBuilder memoryTable = new StringBuilder();
 
   DoctorCommand() {}
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    if (bundle != null) {
+      writeBundle(bundle);
+      return ExitCode.OK;
+    }
     Target target = target();
     Config config = loadConfig(target);
     if (config != null) {
@@ -93,6 +106,20 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
     return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.FAULT)
         ? DbCheckCommand.EXIT_FINDINGS
         : ExitCode.OK;
+  }
+
+  private void writeBundle(Path file) throws IOException, InterruptedException {
+    if (json || checkData) {
+      throw usageError("--bundle cannot be combined with --json or --check-data");
+    } else if (Files.exists(file)) {
+      throw new CommandFailedException(file + " already exists; choose another name");
+    }
+    String unit =
+        options().regionalTarget() == null ? "verdigris.service" : "verdigris-gateway.service";
+    boolean hasSystemd = Files.isDirectory(Path.of("/run/systemd/system"));
+    printLine(new Bundle(target(), hasSystemd ? unit : null, BUNDLE_TIMEOUT).write(file));
+    printLine(
+        "Wrote " + file + ". It contains names, addresses and paths; read it before you share it.");
   }
 
   private void addFault(String problem, String fix) {

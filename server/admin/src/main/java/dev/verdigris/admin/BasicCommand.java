@@ -55,6 +55,10 @@ public enum BasicCommand implements AdminCommand {
   /// The replicated tables and their indexes, as SQL text.
   SCHEMA_SQL("Schema", "Sql"),
   LIST_LIVE_QUERIES("Subs", "List"),
+  /// The stack of each platform thread, as text.
+  THREADS("Threads"),
+  /// The end of the log, as text.
+  RECENT_LOG("Log", "Recent"),
   /// Restores the configured log filter.
   RESET_LOG_FILTER("Log", "Reset");
 

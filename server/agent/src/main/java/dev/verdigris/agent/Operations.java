@@ -8,6 +8,7 @@ import dev.verdigris.admin.BlameRow;
 import dev.verdigris.admin.RecoverRows;
 import dev.verdigris.config.EffectiveSetting;
 import dev.verdigris.logs.LogFilter;
+import dev.verdigris.logs.Logging;
 import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.store.database.Store;
@@ -101,6 +102,8 @@ final class Operations implements AdminHandler<AdminCommand> {
       case BasicCommand.LIST_LIVE_QUERIES -> replies.json(live.list());
       case AdminCommand.DescribeLiveQuery(var hash, var id) -> replies.json(live.info(hash, id));
       case AdminCommand.SetLogFilter(var filter) -> log.set(LogFilter.parse(filter), replies);
+      case BasicCommand.THREADS -> replies.json(ThreadDump.take());
+      case BasicCommand.RECENT_LOG -> replies.json(Logging.recent());
       case BasicCommand.RESET_LOG_FILTER -> log.reset(replies);
     }
   }

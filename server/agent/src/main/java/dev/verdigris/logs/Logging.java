@@ -61,6 +61,12 @@ public final class Logging {
     }
   }
 
+  /// Returns the end of this process's log, for a bug report.
+  public static String recent() {
+    NonBlockingOutput current = output;
+    return current == null ? "" : current.recent();
+  }
+
   private static NonBlockingOutput startOutput() {
     NonBlockingOutput current = output;
     if (current == null) {

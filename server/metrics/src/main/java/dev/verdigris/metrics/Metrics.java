@@ -113,7 +113,7 @@ public final class Metrics implements AutoCloseable {
   }
 
   /// Returns all metrics in the Prometheus text format.
-  synchronized String text(MetricsSnapshot now) {
+  public synchronized String text(MetricsSnapshot now) {
     snapshot = now;
     return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::correctTypeLine);
   }

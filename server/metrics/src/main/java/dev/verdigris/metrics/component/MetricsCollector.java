@@ -28,7 +28,7 @@ final class MetricsCollector implements MetricsSnapshot.Source {
   private final Sampler<Long> conflicts;
   private final Sampler<Long> discardedWrites;
 
-  private MetricsCollector(NodeContext node) {
+  MetricsCollector(NodeContext node) {
     this.node = node;
     freePages = new Sampler<>(() -> node.store().freePages().count(), 0L);
     conflicts = new Sampler<>(() -> node.store().conflictCount(), 0L);

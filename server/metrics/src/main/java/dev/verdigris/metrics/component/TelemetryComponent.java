@@ -1,5 +1,6 @@
 package dev.verdigris.metrics.component;
 
+import dev.verdigris.admin.AdminRoute;
 import dev.verdigris.component.ClientObserver;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
@@ -7,10 +8,12 @@ import dev.verdigris.config.Telemetry;
 import dev.verdigris.listener.ListenerTls;
 import dev.verdigris.metrics.Metrics;
 import dev.verdigris.metrics.MetricsServer;
+import dev.verdigris.metrics.MetricsSnapshot;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
 import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.node.runtime.MergeListener;
 import dev.verdigris.traces.Traces;
@@ -136,6 +139,24 @@ final class TelemetryComponent implements Component<Telemetry>, ClientObserver, 
       hasComponentMetrics = true;
     }
     return current;
+  }
+
+  @Override
+  public List<AdminRoute<?>> adminRoutes() {
+    return List.of(AdminRoute.of(TelemetrySection.METRICS, (_, replies) -> replies.json(scrape())));
+  }
+
+  private String scrape() throws InterruptedException {
+    Metrics current = metrics;
+    if (current == null) {
+      throw new IllegalStateException(
+          "metrics are not enabled; set telemetry.prometheus.bind_addr");
+    }
+    MetricsSnapshot snapshot = new MetricsCollector(context.node()).take();
+    if (snapshot == null) {
+      throw new NodeStoppingException();
+    }
+    return current.text(snapshot);
   }
 
   @Override

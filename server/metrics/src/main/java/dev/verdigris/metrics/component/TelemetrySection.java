@@ -1,5 +1,6 @@
 package dev.verdigris.metrics.component;
 
+import dev.verdigris.admin.AdminRequest;
 import dev.verdigris.component.Component;
 import dev.verdigris.component.ComponentContext;
 import dev.verdigris.component.ComponentType;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The `[telemetry]` configuration section: Prometheus metrics and OpenTelemetry traces.
 public final class TelemetrySection implements ComponentType<Telemetry> {
+  /// The admin request for the metrics, in the text format of Prometheus.
+  public static final AdminRequest METRICS = AdminRequest.named("Telemetry", "Metrics");
+
   private enum Source {
     FROM_ENV
   }
