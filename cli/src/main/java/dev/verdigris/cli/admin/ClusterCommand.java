@@ -2,9 +2,17 @@ package dev.verdigris.cli.admin;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.BasicCommand;
+import dev.verdigris.admin.JsonFields;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.cli.support.CommandGroup;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The `cluster` command, which inspects and changes a node's cluster membership.
@@ -16,8 +24,25 @@ import picocli.CommandLine.Parameters;
 public final class ClusterCommand extends CommandGroup {
   ClusterCommand() {}
 
-  @Command(name = "members", description = "List the other nodes that are up.")
-  void members() {
+  @Command(
+      name = "members",
+      description = "List the other nodes that are up, with their names and releases.")
+  void members(
+      @Option(names = "--table", description = "Print a table instead of JSON.") boolean isTable) {
+    if (isTable) {
+      List<Map<?, ?>> members = new ArrayList<>(JsonFields.objects(ask(BasicCommand.MEMBERS)));
+      members.sort(Comparator.comparing(each -> JsonFields.text(each, "name")));
+      printTable(
+          List.of("name", "release", "address", "actor"),
+          members,
+          each ->
+              Arrays.<@Nullable Object>asList(
+                  JsonFields.text(each, "name"),
+                  JsonFields.text(each, "release"),
+                  JsonFields.at(each, "state", "addr"),
+                  each.get("id")));
+      return;
+    }
     sendAndPrintList(
         BasicCommand.MEMBERS,
         "no other node is up; if you expected one, run `verdigris doctor` to find out why it is"

@@ -157,11 +157,8 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       AdminResponse stats = send(admin, BasicCommand.STATS).getFirst();
       checkPeers(admin, stats);
       AdminResponse queries = send(admin, BasicCommand.LIST_LIVE_QUERIES).getFirst();
-      findings.addAll(
-          DataChecks.examine(
-              stats.at("store"),
-              send(admin, BasicCommand.SCHEMA_STATE).getFirst(),
-              queries.list()));
+      AdminResponse schema = send(admin, BasicCommand.SCHEMA_STATE).getFirst();
+      findings.addAll(DataChecks.examine(stats.at("store"), schema, queries.list()));
       checkBackups(admin, stats);
       if (stats.has("memory")) { // 0.2.0 has no memory plan
         checkMemory(stats.at("memory"));
@@ -171,10 +168,13 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
       AdminResponse status = send(admin, BasicCommand.STATUS).getFirst();
       findings.addAll(DataChecks.conflicts(status));
       findings.addAll(DataChecks.unusedSpace(status));
+      findings.addAll(SetupChecks.localTables(Path.of(status.text("database")), schema));
+      findings.addAll(
+          SetupChecks.releases(status.text("version"), send(admin, BasicCommand.MEMBERS)));
       findings.addAll(OpenFileChecks.examine(status.number("pid")));
       // A revoked node rejects writes, and has reported why.
       return !ProblemChecks.has(problems, ProblemCode.CERTIFICATE_INVALID);
-    } catch (ClientException unreachable) {
+    } catch (ClientException | CommandFailedException unreachable) {
       addFault(
           String.valueOf(unreachable.getMessage()),
           "start the node (`systemctl start verdigris` or `verdigris agent`); if it is already"
@@ -192,8 +192,9 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
 
   private void checkPeers(AdminClient admin, AdminResponse stats) {
     List<AdminResponse> unreached = send(admin, BasicCommand.UNREACHABLE_PEERS);
-    var replaceable =
-        new ReplaceableHosts(send(admin, BasicCommand.MEMBERSHIP_STATES), certifiedNodes(admin));
+    List<AdminResponse> certified = certifiedNodes(admin);
+    findings.addAll(SetupChecks.signers(certified));
+    var replaceable = new ReplaceableHosts(send(admin, BasicCommand.MEMBERSHIP_STATES), certified);
     findings.addAll(
         PeerChecks.examine(
             stats,

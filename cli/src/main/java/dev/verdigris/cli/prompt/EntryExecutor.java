@@ -1,6 +1,7 @@
 package dev.verdigris.cli.prompt;
 
 import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.sql.RowCounts;
 import dev.verdigris.cli.sql.RowPrinter;
 import dev.verdigris.cli.sql.TerminalText;
 import dev.verdigris.client.RowSink;
@@ -66,15 +67,15 @@ final class EntryExecutor {
   }
 
   private void runTransaction(List<StatementText> changes, PrintWriter out) {
+    List<Statement> statements =
+        changes.stream().map(change -> Statement.of(change.text())).toList();
     TransactionResult result =
         api.transact(
-            changes.stream().map(change -> Statement.of(change.text())).toList(),
-            timeout,
-            notice -> out.println("Note: " + TerminalText.visible(notice)));
+            statements, timeout, notice -> out.println("Note: " + TerminalText.visible(notice)));
     result.returned().stream()
         .filter(returned -> !returned.columns().isEmpty())
         .forEach(returned -> format.printer(out, true).print(returned));
-    long rows = result.rowsAffected().stream().mapToLong(Long::longValue).sum();
+    long rows = RowCounts.of(statements, result).stream().mapToLong(Long::longValue).sum();
     out.println(count(rows, "row") + " changed in " + millis(result.seconds()));
   }
 

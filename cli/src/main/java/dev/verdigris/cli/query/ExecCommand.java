@@ -3,6 +3,7 @@ package dev.verdigris.cli.query;
 import dev.verdigris.cli.output.InfoLine;
 import dev.verdigris.cli.sql.CellText;
 import dev.verdigris.cli.sql.Format;
+import dev.verdigris.cli.sql.RowCounts;
 import dev.verdigris.cli.support.CliCommand;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Returned;
@@ -60,11 +61,12 @@ public final class ExecCommand extends CliCommand implements Callable<Integer> {
     }
     PrintWriter statusOut =
         format.supportsMultipleResults() ? out : err; // keeps machine-readable output clean
-    for (int i = 0; i < result.rowsAffected().size(); i++) {
+    List<Long> counts =
+        options().isCorrosionCompat() ? result.rowsAffected() : RowCounts.of(changes, result);
+    for (int i = 0; i < counts.size(); i++) {
       Returned returned = result.returned().get(i);
       if (returned.columns().isEmpty()) {
-        InfoLine.print(
-            statusOut, options().programName(), "Rows affected: " + result.rowsAffected().get(i));
+        InfoLine.print(statusOut, options().programName(), "Rows affected: " + counts.get(i));
       } else {
         format.printer(out, columns).print(returned);
       }

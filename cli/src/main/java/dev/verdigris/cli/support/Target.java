@@ -124,10 +124,7 @@ public record Target(
       if (DevNode.existsIn(context.directory())) {
         return client(DevNode.api(context.directory()).toBindAddress(), token(null));
       }
-      throw new CommandFailedException(
-          "no node specified and "
-              + context.defaultConfig()
-              + " does not exist; use --api-addr HOST:PORT or --config FILE");
+      throw noNode("--api-addr HOST:PORT");
     }
     Config config = read(List.of());
     ApiSettings settings = config.get(ApiSettings.class);
@@ -203,7 +200,26 @@ public record Target(
   }
 
   public AdminClient admin() {
-    return AdminClient.connect(adminSocket());
+    Path socket = adminSocket();
+    boolean isUnspecified =
+        configFile == null
+            && !Files.exists(context.defaultConfig())
+            && !hasOnlyAdminSocket()
+            && !DevNode.existsIn(context.directory());
+    if (isUnspecified && Files.notExists(socket)) {
+      throw noNode("--admin-path SOCKET");
+    }
+    return AdminClient.connect(socket);
+  }
+
+  private CommandFailedException noNode(String option) {
+    return new CommandFailedException(
+        "no node specified and %s does not exist; use %s or --config FILE; %s"
+            .formatted(
+                context.defaultConfig(),
+                option,
+                LocalClusterHint.find(
+                    context.directory(), Path.of(System.getProperty("java.io.tmpdir")))));
   }
 
   Path adminSocket() {

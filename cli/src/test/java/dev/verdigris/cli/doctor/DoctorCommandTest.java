@@ -76,6 +76,16 @@ class DoctorCommandTest {
   }
 
   @Test
+  void reportsLocalTable() {
+    var cli = new Cli();
+    String sql = "INSERT INTO t VALUES (1, 'a'); CREATE TABLE notes (a)";
+    assertThat(cli.execute("exec", "--config", config.toString(), sql)).isZero();
+    assertThat(cli.out()).containsSubsequence("Rows affected: 1", "Rows affected: 0");
+
+    assertFound(0, "1 table exists only on this node: notes\n");
+  }
+
+  @Test
   void reportsStoppedNode() {
     agent.close();
     assertFound(3, "cannot reach the admin socket", "start the node");

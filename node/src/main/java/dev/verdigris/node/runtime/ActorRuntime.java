@@ -74,6 +74,7 @@ import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -596,6 +597,11 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
   @Override
   public void addMergeListener(MergeListener listener) {
     applier.addListener(listener);
+  }
+
+  @Override
+  public void setMemberNames(Map<ActorId, String> names) {
+    driver.setMemberNames(names);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.node.loop.Inbox;
@@ -19,6 +20,7 @@ import dev.verdigris.wire.MessageCodec;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +38,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final ChangeApplier applier;
   private final Positions positions;
   private final StalenessHandler staleness;
-  private final DropLogAggregator eventLog =
-      new DropLogAggregator(System::nanoTime, EventLogger::log);
+  private final EventLogger logger = new EventLogger();
+  private final DropLogAggregator eventLog = new DropLogAggregator(System::nanoTime, logger::log);
 
   /// Created on the first send to a peer that accepts compressed frames.
   private @Nullable FrameCompressor compressor;
@@ -59,6 +61,11 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     this.staleness = storage.staleness();
     this.applier = applier;
     this.inbox = inbox;
+  }
+
+  /// Thread-safe.
+  void setMemberNames(Map<ActorId, String> names) {
+    logger.setNames(names);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// Logs the events of the protocol state machine.
@@ -21,13 +22,21 @@ final class EventLogger {
   /// Nodes whose clocks differ by more than this ignore each other.
   private static final Duration YEAR = Duration.ofDays(365);
 
-  private EventLogger() {}
+  private volatile Map<ActorId, String> names = Map.of();
 
-  static void log(Event event) {
+  void setNames(Map<ActorId, String> view) {
+    names = view;
+  }
+
+  void log(Event event) {
     switch (event) {
       case Event.MemberUp(var member) -> LOG.log(Level.INFO, "member up {0}", memberFields(member));
       case Event.MemberSuspected(var member, var accusers) ->
-          LOG.log(Level.INFO, "member suspected {0} by={1}", memberFields(member), accusers);
+          LOG.log(
+              Level.INFO,
+              "member suspected {0} by={1}",
+              memberFields(member),
+              accusers.stream().map(this::nameOrId).toList());
       case Event.MemberCleared(var member) ->
           LOG.log(Level.INFO, "member no longer suspected {0}", memberFields(member));
       case Event.PingUnanswered(var member) ->
@@ -81,13 +90,14 @@ final class EventLogger {
               end == SyncEnd.MALFORMED ? Level.WARNING : changesets > 0 ? Level.INFO : Level.DEBUG,
               "sync ended session={0} peer={1} end={2} changesets={3,number,#}",
               session.role() + "-" + session.number(),
-              peer,
+              nameOrId(peer),
               end,
               changesets);
       case Event.ClockDrift(var peer, var peerTime) ->
           logPeerClockAhead(
-              peer, Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
-      case Event.ClockBehind(var peer, var offset) -> logPeerClockBehind(peer, offset);
+              nameOrId(peer),
+              Duration.ofMillis(peerTime.unixMillis() - System.currentTimeMillis()));
+      case Event.ClockBehind(var peer, var offset) -> logPeerClockBehind(nameOrId(peer), offset);
       case Event.LocalClockSkewed(var ahead) -> logLocalClockSkewed(ahead);
       case Event.ClockSetBack(var from, var to) -> logClockSetBack(from, to);
       case Event.ClockUnset(var systemTime) ->
@@ -193,7 +203,7 @@ final class EventLogger {
             : ": no response yet");
   }
 
-  private static void logPeerClockAhead(ActorId peer, Duration offset) {
+  private static void logPeerClockAhead(String peer, Duration offset) {
     LOG.log(
         Level.WARNING,
         offset.compareTo(YEAR) < 0
@@ -204,7 +214,7 @@ final class EventLogger {
         seconds(offset.toMillis()));
   }
 
-  private static void logPeerClockBehind(ActorId peer, Duration offset) {
+  private static void logPeerClockBehind(String peer, Duration offset) {
     if (offset.isZero()) {
       LOG.log(Level.INFO, "peer clock is back in sync peer={0}", peer);
     } else {
@@ -228,7 +238,16 @@ final class EventLogger {
     return BigDecimal.valueOf(millis, 3).toPlainString();
   }
 
-  private static String memberFields(Identity member) {
-    return "actor=" + member.actor() + " address=" + member.address();
+  private String nameOrId(ActorId actor) {
+    return names.getOrDefault(actor, actor.toString());
+  }
+
+  private String memberFields(Identity member) {
+    String name = names.get(member.actor());
+    return (name == null ? "" : "name=" + name + " ")
+        + "actor="
+        + member.actor()
+        + " address="
+        + member.address();
   }
 }

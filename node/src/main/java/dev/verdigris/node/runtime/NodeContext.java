@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509CRL;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -159,6 +160,11 @@ public interface NodeContext {
   /// [Event.PingUnanswered], [Event.MemberDown] and [Event.Rejoined], for the rest of this
   /// actor's lifetime. It runs on the event loop and must not block.
   void addMembershipListener(Consumer<Event> listener);
+
+  /// Sets the names by which the log refers to members.
+  ///
+  /// @param names a live view that the event loop reads, so it must be thread-safe and never block
+  void setMemberNames(Map<ActorId, String> names);
 
   /// Returns the time of the hybrid logical clock.
   Timestamp hybridTime();

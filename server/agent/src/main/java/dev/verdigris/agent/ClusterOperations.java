@@ -22,23 +22,33 @@ import org.jspecify.annotations.Nullable;
 
 /// The admin commands for cluster membership: listing members, rejoining and changing the cluster
 /// ID.
-record ClusterOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNames) {
+record ClusterOperations(
+    NodeContext node,
+    Supplier<Map<ActorId, String>> nodeNames,
+    Supplier<Map<ActorId, String>> nodeReleases) {
   void listMembers(Replies replies) throws IOException, InterruptedException {
     Map<ActorId, String> names = nodeNames.get();
+    Map<ActorId, String> releases = nodeReleases.get();
     SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
     for (MemberView member : node.hosts()) {
       if (member.liveness().isActive()) {
         ActorId actor = member.identity().actor();
-        replies.json(named(memberJson(member, syncs.get(actor)), names.get(actor)));
+        replies.json(
+            withRelease(
+                named(memberJson(member, syncs.get(actor)), names.get(actor)),
+                releases.get(actor)));
       }
     }
   }
 
   void listMembershipStates(Replies replies) throws IOException, InterruptedException {
     replies.log("gathering membership states");
+    Map<ActorId, String> releases = nodeReleases.get();
     Map<ActorId, String> names = nodeNames.get();
     for (MemberView member : node.hosts()) {
-      replies.json(named(membershipState(member), names.get(member.identity().actor())));
+      ActorId actor = member.identity().actor();
+      replies.json(
+          withRelease(named(membershipState(member), names.get(actor)), releases.get(actor)));
     }
   }
 
@@ -56,6 +66,14 @@ record ClusterOperations(NodeContext node, Supplier<Map<ActorId, String>> nodeNa
       result.put("name", name);
     }
     return result;
+  }
+
+  private static Map<String, @Nullable Object> withRelease(
+      Map<String, @Nullable Object> json, @Nullable String release) {
+    if (release != null) {
+      json.put("release", release);
+    }
+    return json;
   }
 
   /// Replies with this node's own lag, followed by the lag of each active member.

@@ -273,6 +273,17 @@ final class ComponentSet implements ComponentContext {
     }
   }
 
+  /// Omits the releases that cannot be read.
+  Map<ActorId, String> nodeReleases() {
+    var releases = new TreeMap<ActorId, String>();
+    try {
+      all().forEach(component -> releases.putAll(component.nodeReleases()));
+      return releases;
+    } catch (StoreException | SqliteException _) {
+      return Map.of();
+    }
+  }
+
   Map<ActorId, String> readNodeNames() {
     var names = new TreeMap<ActorId, String>();
     all().forEach(component -> names.putAll(component.nodeNames()));

@@ -36,7 +36,7 @@ final class Operations implements AdminHandler<AdminCommand> {
     NodeContext node = components.node();
     this.store = node.store();
     this.reloader = reloader;
-    this.cluster = new ClusterOperations(node, components::nodeNames);
+    this.cluster = new ClusterOperations(node, components::nodeNames, components::nodeReleases);
     this.removal = new NodeRemoval(components);
     this.sync = new SyncOperations(node, components::nodeNames);
     this.schema = new SchemaOperations(reloader, node.schema(), store, node.problems());

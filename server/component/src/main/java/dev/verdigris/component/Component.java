@@ -76,6 +76,11 @@ public interface Component<C> extends AutoCloseable {
     return Map.of();
   }
 
+  /// Does the same for the releases of Verdigris that the nodes state.
+  default Map<ActorId, String> nodeReleases() {
+    return Map.of();
+  }
+
   /// Removes what this component keeps about a node that is permanently gone. Must be idempotent,
   /// and may block. Components are called in the order in which they start.
   ///

@@ -32,7 +32,7 @@ public final class CatalogPublisher {
 
   private static final String HOSTS =
       """
-      SELECT name, address, tagged_addresses, json_remove(meta, '$."verdigris-shares-checks"')
+      SELECT name, address, tagged_addresses, json_remove(meta, '$."verdigris-shares-checks"', '$."verdigris-release"')
       FROM discovery_nodes
       WHERE actor <> '' AND datacenter = (SELECT datacenter FROM discovery_nodes WHERE name = ?)
       """;

@@ -93,7 +93,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   }
 
   DiscoveryComponent(ComponentContext context, DiscoveryConfig config) {
-    this(context.node(), config, Long.MAX_VALUE, context::requestShutdown);
+    this(context.node(), context.version(), config, Long.MAX_VALUE, context::requestShutdown);
     var store = new QueryStore(node, catalog);
     queries = store;
     var shared =
@@ -107,7 +107,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
 
   /// Creates the component without front ends.
   DiscoveryComponent(
-      NodeContext node, DiscoveryConfig config, long catalogBytesMax, Runnable shutdown) {
+      NodeContext node,
+      String release,
+      DiscoveryConfig config,
+      long catalogBytesMax,
+      Runnable shutdown) {
     this.node = node;
     this.initial = config;
     String name = config.host().name();
@@ -122,6 +126,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
     this.registry =
         new RegistryService(
             node,
+            release,
             catalog,
             settings(config.limits()),
             DisabledDiscovery.registrationFile(node),
@@ -207,6 +212,7 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
       started.add("catalog memory", memory);
       node.store().defineBuiltInView(CatalogTables.INSTANCES_VIEW, CatalogTables.INSTANCES_SELECT);
       started.add("service registry", registry).start();
+      node.setMemberNames(registry.health().names());
       started
           .add("service definition files", files)
           .configure(initial.services(), initial.servicePaths());
@@ -330,6 +336,11 @@ final class DiscoveryComponent implements Component<DiscoveryConfig> {
   @Override
   public Map<ActorId, String> nodeNames() {
     return new NodeDirectory(node.store(), catalog, registry).names();
+  }
+
+  @Override
+  public Map<ActorId, String> nodeReleases() {
+    return new NodeDirectory(node.store(), catalog, registry).releases();
   }
 
   @Override

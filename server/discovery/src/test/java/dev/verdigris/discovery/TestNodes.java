@@ -140,7 +140,8 @@ final class TestNodes implements AutoCloseable {
                   ReaperConfig.OFF),
               (node, resources) -> {
                 if (isEnabled) {
-                  var started = new DiscoveryComponent(node, config, catalogBytesMax, () -> {});
+                  var started =
+                      new DiscoveryComponent(node, "test", config, catalogBytesMax, () -> {});
                   started.start();
                   resources.add("discovery", started::stop);
                   component = started;

@@ -24,6 +24,11 @@ public interface Environment {
 
   ActorId actor();
 
+  /// Returns the release of Verdigris that this node publishes, or an empty string for none.
+  default String release() {
+    return "";
+  }
+
   /// Returns the address at which peers reach this node.
   NodeAddress gossipAddress();
 

@@ -30,11 +30,13 @@ import dev.verdigris.time.Moment;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -69,6 +71,7 @@ public final class HealthTracker implements AutoCloseable {
   private final LongAdder probes = new LongAdder();
   private final AtomicInteger queuedPackets = new AtomicInteger();
   private final LongAdder droppedPackets = new LongAdder();
+  private final Map<ActorId, String> names = new ConcurrentHashMap<>();
   private volatile Failures failures = Failures.NONE;
 
   // Confined to the thread.
@@ -340,6 +343,12 @@ public final class HealthTracker implements AutoCloseable {
   public void setOwner(String name, @Nullable ActorId owner) {
     ActorId before = directory.setOwner(name, owner);
     if (before != null && !before.equals(owner)) {
+      names.remove(before, name);
+    }
+    if (owner != null) {
+      names.put(owner, name);
+    }
+    if (before != null && !before.equals(owner)) {
       protocol().onOwnerReplaced(before, owner, node.now());
       thread.editor().removeAnnounced(name, _ -> true);
     }
@@ -490,6 +499,11 @@ public final class HealthTracker implements AutoCloseable {
   private boolean hasLeft(String name) {
     ActorId owner = directory.ownerOf(name);
     return owner != null && protocol().hasLeft(owner);
+  }
+
+  /// Returns a live view of the owners' node names, which never blocks.
+  public Map<ActorId, String> names() {
+    return Collections.unmodifiableMap(names);
   }
 
   public String localName() {

@@ -167,7 +167,7 @@ public final class ForeignRows {
           }
           NodeRow stored = requireExternal(rows, name);
           var keys = new ArrayList<CatalogKey>();
-          var wanted = new NodeRow(host, null, false);
+          var wanted = new NodeRow(host, null, false, "");
           if (stored == null || (!keepNode && !stored.equals(wanted))) {
             rows.put(wanted);
             keys.add(CatalogKey.ofNode(name));

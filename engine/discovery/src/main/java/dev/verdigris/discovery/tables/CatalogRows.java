@@ -235,6 +235,9 @@ public final class CatalogRows {
   public void put(NodeRow row) {
     Node node = row.node();
     var meta = new TreeMap<>(node.meta());
+    if (!row.release().isEmpty()) {
+      meta.put(NodeRow.RELEASE_KEY, row.release());
+    }
     if (row.sharesChecks()) {
       meta.put(NodeRow.SHARES_CHECKS_KEY, "true");
     }

@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// @param owner the actor that writes the node's rows; null for an external node
 /// @param sharesChecks whether the row has the mark that every owner writes. Only release 0.4.0 reads it,
 ///     and tests nothing but the ports of an owner without it
-public record NodeRow(Node node, @Nullable ActorId owner, boolean sharesChecks) {
+/// @param release the owner's release of Verdigris; empty if it states none, as 0.5.0 does not
+public record NodeRow(Node node, @Nullable ActorId owner, boolean sharesChecks, String release) {
+  /// The key in the `meta` column that stores [#release]. It is no part of the node's metadata.
+  static final String RELEASE_KEY = "verdigris-release";
+
   /// The key in the `meta` column that stores [#sharesChecks]. It is no part of the node's metadata.
   static final String SHARES_CHECKS_KEY = "verdigris-shares-checks";
 }

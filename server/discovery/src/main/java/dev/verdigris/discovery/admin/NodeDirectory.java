@@ -15,24 +15,35 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Provides the catalog's node names to the server's commands, and removes retired nodes.
 /// Thread-safe.
 public record NodeDirectory(QueryExecutor store, Catalog catalog, Registry registry) {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
-  /// Reads the table, because a node that is not ready has no catalog yet.
   public Map<ActorId, String> names() {
+    return read(row -> row.node().name());
+  }
+
+  public Map<ActorId, String> releases() {
+    Map<ActorId, String> releases = read(NodeRow::release);
+    releases.values().removeIf(each -> !each.matches("[ -~]{1,64}")); // SQL can write any text
+    return releases;
+  }
+
+  /// Reads the table, because a node that is not ready has no catalog yet.
+  private Map<ActorId, String> read(Function<NodeRow, String> field) {
     return store.query(
         Deadline.after(READ_TIMEOUT),
         session -> {
-          var names = new HashMap<ActorId, String>();
+          var values = new HashMap<ActorId, String>();
           for (NodeRow row : new CatalogRows(session::prepare).nodes()) {
             if (row.owner() != null && Names.isNodeName(row.node().name())) {
-              names.put(row.owner(), row.node().name());
+              values.put(row.owner(), field.apply(row));
             }
           }
-          return names;
+          return values;
         });
   }
 

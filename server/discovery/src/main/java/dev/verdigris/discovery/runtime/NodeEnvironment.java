@@ -24,7 +24,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The [Environment] of a real node: its clocks, threads and sockets.
-record NodeEnvironment(NodeContext node, CatalogStore store, Probes probes, BugReporter bugs)
+record NodeEnvironment(
+    NodeContext node, String release, CatalogStore store, Probes probes, BugReporter bugs)
     implements Environment {
   private interface Query<T> {
     T get() throws InterruptedException;

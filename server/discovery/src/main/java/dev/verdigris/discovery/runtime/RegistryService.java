@@ -68,6 +68,7 @@ public final class RegistryService implements Registry, AutoCloseable {
   /// @param shutdown stops the process after this node has left
   public RegistryService(
       NodeContext node,
+      String release,
       MemoryCatalog catalog,
       RegistrySettings settings,
       Path file,
@@ -82,7 +83,9 @@ public final class RegistryService implements Registry, AutoCloseable {
     probes = new NetworkProbes(authorities);
     registry =
         new LocalRegistry(
-            new NodeEnvironment(node, new NodeStore(node, file), probes, bugs), catalog, settings);
+            new NodeEnvironment(node, release, new NodeStore(node, file), probes, bugs),
+            catalog,
+            settings);
     externalChecks = new ExternalChecks(catalog, this, authorities, settings, bugs);
   }
 
