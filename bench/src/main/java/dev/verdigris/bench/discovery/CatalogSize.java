@@ -159,7 +159,7 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
         loop.perSecond(), (cluster.cpuSeconds() - cpu) * 1e6 / loop.requests());
   }
 
-  private static void registerAll(Cluster cluster, List<Service> services) throws IOException {
+  static void registerAll(Cluster cluster, List<Service> services) throws IOException {
     int slots = Lookups.CONCURRENCY;
     List<String> bodies =
         services.stream()

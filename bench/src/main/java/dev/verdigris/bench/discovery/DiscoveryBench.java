@@ -82,6 +82,7 @@ public final class DiscoveryBench {
       case LARGE_SERVICE -> "a service of 5";
       case CATALOG_SIZE, CATALOG_REGISTER -> "1,000 instances";
       case CATALOG_JOIN -> "a tenth of the instances";
+      case HISTORY -> "without a history";
       case STALE_RETURN -> "a snapshot join";
     };
   }
@@ -107,6 +108,10 @@ public final class DiscoveryBench {
       case CATALOG_SIZE -> catalogSize().lookups();
       case CATALOG_REGISTER -> catalogSize().register();
       case CATALOG_JOIN -> catalogSize().join();
+      case HISTORY -> {
+        stopClusters();
+        yield new HistoryCost(settings, sandbox).measure();
+      }
       case STALE_RETURN -> {
         stopClusters();
         yield StaleReturn.measure(settings, sandbox);

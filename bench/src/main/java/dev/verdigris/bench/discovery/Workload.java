@@ -17,6 +17,7 @@ public enum Workload {
   CATALOG_SIZE("catalog-size"),
   CATALOG_REGISTER("catalog-register"),
   CATALOG_JOIN("catalog-join"),
+  HISTORY("history"),
   STALE_RETURN("stale-return");
 
   private final String label;
