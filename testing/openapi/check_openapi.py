@@ -16,7 +16,10 @@ CONFIG = Path(__file__).resolve().with_name("schemathesis.toml")
 def main() -> None:
     token = secrets.token_hex(16)
     with workspace("openapi") as directory, PlainNode(directory / "node", SCHEMA) as node:
-        node.configure(f'api.authorization.bearer-token = "{token}"')
+        node.configure(f"""
+            api.authorization.bearer-token = "{token}"
+            discovery = {{ node_name = "a", dns_addr = [], consul_api_addr = [] }}
+        """)
         node.start()
         command = ["schemathesis", f"--config-file={CONFIG}", "run", f"{node.url}/v1/openapi.json"]
         env = environment({"OPENAPI_TOKEN": token})
