@@ -99,6 +99,7 @@ export class TestNode {
       Address: host,
       Port: Number(port),
       Tags: tags,
+      Meta: { version: "1.4" },
       Check: check,
     });
   }

@@ -147,7 +147,7 @@ browserTest("signing in needs a valid token, which lasts until signing out", asy
   await screenshot(page, "sign-in-rejected");
   await page.getByLabel("Token").fill(` ${TOKENS.admin} `);
   await press(page, "Sign in");
-  await region(page, "Members").waitFor();
+  await region(page, "Recent changes").waitFor();
   await page.reload();
   await press(page, "Sign out");
   await page.reload();
@@ -228,6 +228,101 @@ browserTest("the cluster view handles 1,000 members", async (page) => {
   await seeAll(rows(table), /^00000807.*1,200 versions 42 s ago/, /^00000407.*5 missing/, /^00000007.*In sync/);
   await page.getByLabel("Filter members").fill("10.0.1.151");
   await seeAll(rows(table), /^00000407/);
+});
+
+browserTest("the overview leads from a failing instance to its host and its timeline", async (page) => {
+  await open(page, ams, "");
+  await seeAll(rows(region(page, "Failing instances")), /^Criticalweb-2.*version=1.4.*503/, /^Warningcheckout-3/);
+  await see(region(page, "Recent changes"), "503 Service Unavailable");
+  await review(page, "overview");
+  await follow(page, "fra");
+  await seeAll(rows(page), /^Criticalweb-2/, /checkout-2/);
+  await seeAll(page.getByRole("group", { name: "Release" }), /^Release\d\S+Of/);
+  await review(page, "host");
+  await follow(page, "web");
+  const bar = region(page, "Timeline").getByRole("listitem").filter({ hasText: "web-1" });
+  await ams.setHealth("web-1", "critical", MARKUP);
+  await see(region(page, "Recent changes"), MARKUP);
+  await ams.setHealth("web-1", "passing", "OK");
+  await bar.locator(".left_out[title*='<img'] ~ .returned").first().waitFor();
+  await review(page, "timeline");
+});
+
+browserTest("the overview and the timeline handle the failure of 1,000 hosts", async (page) => {
+  const hosts = Array.from({ length: 1000 }, (_, i) => `host-${i}`);
+  const now = Date.now();
+  const minutesAgo = (/** @type {number} */ minutes) => now - minutes * 60_000;
+  const left = {
+    change: "left",
+    service: "fleet",
+    id: "fleet",
+    datacenter: "dc1",
+    before: "returned",
+    after: "left_out",
+  };
+  const entries = [
+    { change: "gap", since: minutesAgo(20), time: minutesAgo(10), reason: "this node was paused" },
+    ...hosts.map((node) => ({
+      ...left,
+      node,
+      time: minutesAgo(90),
+      since: minutesAgo(90),
+      reason: "its agent is down",
+      count: 1,
+      event: 1,
+    })),
+  ];
+  const members = hosts.map((name) => ({ actor_id: name, address: "192.0.2.1:8787", state: "down" }));
+  await page.route("**/api/members", (route) => route.fulfill({ json: { members, unreachable: [] } }));
+  await page.route("**/discovery/history*", (route) =>
+    route.fulfill({ json: { begins: minutesAgo(600), now, next: 0, entries } }),
+  );
+  await open(page, fra, "overview");
+  await see(region(page, "Down and suspected hosts"), "1–50 of 1,000");
+  await seeAll(
+    region(page, "Recent changes").getByRole("listitem"),
+    /^GapFor 10 min/,
+    /^Left1,000 instances of fleet on 1,000 nodes/,
+  );
+  await press(page, "999 more");
+  await see(page, "on host-999: its agent is down");
+  await follow(page, "fleet");
+  await see(region(page, "Timeline"), "1–50 of 1,000");
+  await seeAll(region(page, "Timeline").getByRole("listitem").first(), /^fleet host-070 min out$/);
+  await screenshot(page, "timeline-1000");
+});
+
+browserTest("10,000 keys can be browsed, and one created, edited and deleted", async (page) => {
+  await fra.write(
+    "INSERT INTO discovery_kv (key, value) SELECT 'bulk/' || value, x'00ff' FROM generate_series(1, 10000)",
+  );
+  await open(page, fra, "keys");
+  await follow(page, "bulk/");
+  await see(page, "1–50 of 10,000");
+  await page.getByLabel("Find a key").fill("9999");
+  await follow(page, "9999");
+  assert.equal(await page.getByLabel("Value in hexadecimal").inputValue(), "00FF");
+  await page.getByLabel("Find a key").fill("");
+
+  await press(page, "New key");
+  await page.getByLabel("Key", { exact: true }).fill("bulk/1");
+  await page.getByLabel("Value").fill(MARKUP);
+  await press(page, "Save");
+  await see(page, "The key already exists");
+  await page.getByLabel("Key", { exact: true }).fill("bulk/it's");
+  await press(page, "Save");
+  await region(page, "bulk/it's").getByLabel("Value").fill("grün");
+  assert.equal(await fra.consul("GET", "kv/bulk/it's?raw"), MARKUP);
+  await fra.consul("PUT", "kv/bulk/it's", 1);
+  await see(page, "The key has changed since");
+  await review(page, "keys");
+  await press(page, "Save");
+  await see(page, "Saved.");
+  assert.equal(await fra.consul("GET", "kv/bulk/it's?raw"), "grün");
+  await see(page, "1–50 of 10,001");
+  await press(page, "Delete");
+  await press(page, "Delete the key");
+  await see(page, "1–50 of 10,000");
 });
 
 browserTest("the services view puts failing instances first, filters them and updates live", async (page) => {
@@ -459,6 +554,9 @@ browserTest("a user with grants sees only what they allow, until the token is re
   await follow(page, "Services");
   await see(page, "You do not have access");
   await review(page, "services-forbidden");
+  await follow(page, "Keys");
+  await see(page, "discovery_kv");
+  assert.equal(await page.getByRole("button", { name: "New key" }).count(), 0);
   await follow(page, "Activity");
   await see(page, "For admins only");
   await screenshot(page, "activity-restricted");
@@ -540,6 +638,10 @@ browserTest("a failed node, its instances and the problems of this node are show
   await see(region(page, "Problems"), "broken.json");
   await see(page.getByRole("banner"), "Degraded");
   await review(page, "cluster-problems");
+  await follow(page, "Overview");
+  await see(region(page, "Down and suspected hosts"), "lon");
+  await see(region(page, "Problems"), "broken.json");
+  await screenshot(page, "overview-problems");
 });
 
 browserTest("the page reports that its node is gone, and continues after a restart", async (page) => {

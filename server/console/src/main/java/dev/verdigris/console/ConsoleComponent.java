@@ -70,9 +70,16 @@ final class ConsoleComponent implements Component<ConsoleConfig> {
 
   private Map<String, Object> session(Identity user) {
     return Map.of(
-        "user", user.name(),
-        "role", user.role().name().toLowerCase(Locale.ROOT),
-        "version", context.version());
+        "user",
+        user.name(),
+        "role",
+        user.role().name().toLowerCase(Locale.ROOT),
+        "version",
+        context.version(),
+        "has_discovery",
+        context.webRoutes().stream().anyMatch(each -> each.path().startsWith("/v1/discovery/")),
+        "may_write_keys",
+        user.hasRole(Role.WRITE) && user.mayWriteTable("discovery_kv"));
   }
 
   private WebRoute publicRoute(String path, WebRoute.Handler handler) {

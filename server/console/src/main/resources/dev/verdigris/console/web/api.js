@@ -15,7 +15,7 @@
  * @property {{ change_id: number }} [eob] ends a batch of whole transactions
  * @property {ErrorBody} [error]
  */
-/** @typedef {{ user: string, role: "read" | "write" | "admin", version: string }} Session */
+/** @typedef {{ user: string, role: "read" | "write" | "admin", version: string, has_discovery: boolean, may_write_keys: boolean }} Session */
 /** @typedef {{ rows_affected: number, time: number, columns?: string[], rows?: Value[][], notices?: string[] }} WriteResult */
 
 const TOKEN_KEY = "verdigris.token";

@@ -6,7 +6,7 @@ import { Chart } from "./chart.js";
 import { code, div, li, p, span, strong, ul } from "./dom.js";
 import { bytes, capitalize, count, dateTime, duration, matches, plural, short } from "./format.js";
 import { usePolled } from "./hooks.js";
-import { useNodeNames } from "./node-names.js";
+import { hostLink, useNodes } from "./node-names.js";
 import { Regions } from "./regions.js";
 import { healthOf } from "./status.js";
 import {
@@ -37,7 +37,7 @@ import {
  * @property {number | null} report_age_ms
  */
 /** @typedef {{ address: string, reason: string, ms: number }} Unreachable */
-/** @typedef {Peer & { name: string, isLocal?: boolean }} Member */
+/** @typedef {Peer & { name: string, release?: string, hasPage: boolean, isLocal?: boolean }} Member */
 
 const POLL_PAUSE_MS = 2000;
 const UNREACHABLE_SHOWN_MAX = 5;
@@ -45,7 +45,7 @@ const UNREACHABLE_SHOWN_MAX = 5;
 /** A cluster of at least this size also gets an overview with one marker per member. */
 const OVERVIEW_MEMBERS_MIN = 20;
 
-const TONES = /** @type {const} */ ({ down: "critical", suspect: "warning", alive: "good" });
+export const TONES = /** @type {const} */ ({ down: "critical", suspect: "warning", alive: "good" });
 const RANKS = { down: 0, suspect: 1, alive: 2 };
 
 /** @type {import("./chart.js").ChartSpec} */
@@ -77,17 +77,23 @@ const COLUMNS = [
   {
     name: "Node",
     sortKey: (member) => member.name,
-    cell: (member) => div("inline", strong("", member.name), member.isLocal && chip("this node")),
+    cell: (member) =>
+      div(
+        "inline",
+        strong("", member.hasPage ? hostLink(member.name) : member.name),
+        member.isLocal && chip("this node"),
+      ),
   },
   {
     name: "State",
     sortKey: (member) => RANKS[member.state],
     cell: ({ state }) => badge(TONES[state], capitalize(state)),
   },
+  { name: "Release", sortKey: (member) => member.release ?? "", cell: (member) => member.release ?? unknown() },
   { name: "Address", sortKey: (member) => member.address, cell: (member) => span("mono", member.address) },
   { name: "Actor ID", cell: (member) => span("mono muted", member.actor_id) },
   {
-    name: "Version",
+    name: "Transactions",
     kind: "number",
     help: "The number of the member's latest transaction that this node knows of",
     sortKey: (member) => member.head,
@@ -117,24 +123,31 @@ const COLUMNS = [
   },
 ];
 
-/** @param {{ status: import("./status.js").StatusHistory }} props */
-export function ClusterView({ status: { data: status, error, samples } }) {
-  /** @type {import("./hooks.js").Polled<{ members: Peer[], unreachable: Unreachable[] }>} */
-  const peers = usePolled("members", POLL_PAUSE_MS);
-  const nameOf = useNodeNames();
+/** @returns {import("./hooks.js").Polled<{ members: Peer[], unreachable: Unreachable[] }>} */
+export function usePeers() {
+  return usePolled("members", POLL_PAUSE_MS);
+}
+
+/** @param {{ status: import("./status.js").StatusHistory, session: import("./api.js").Session }} props */
+export function ClusterView({ status: { data: status, error, samples }, session }) {
+  const peers = usePeers();
+  const nodeOf = useNodes();
   if (!status)
     return div("stack", pageHeader("Cluster", "Members, health and replication"), div("card", pending(error)));
 
   /** @param {{ actor_id: string }} member */
-  const name = ({ actor_id: actor }) => nameOf(actor) ?? actor.slice(0, 8);
+  const describe = ({ actor_id: actor }) => ({ name: actor.slice(0, 8), hasPage: !!nodeOf(actor), ...nodeOf(actor) });
   /** @type {Member[] | undefined} */
   const members = peers.data && [
-    { ...localMember(status), name: name(status) },
-    ...peers.data.members.map((peer) => ({ ...peer, name: name(peer) })),
+    { ...localMember(status), ...describe(status), release: session.version },
+    ...peers.data.members.map((peer) => ({ ...peer, ...describe(peer) })),
   ];
   return div(
     "stack",
-    pageHeader("Cluster", `Members, health and replication, as ${nameOf(status.actor_id) ?? status.address} sees them`),
+    pageHeader(
+      "Cluster",
+      `Members, health and replication, as ${nodeOf(status.actor_id)?.name ?? status.address} sees them`,
+    ),
     stats(status, peers.data?.members ?? []),
     problems(status.problems, peers.data?.unreachable ?? []),
     div("columns", h(Chart, { spec: WRITE_RATE, samples }), h(Chart, { spec: DELAY, samples })),
@@ -197,7 +210,7 @@ function stats(status, peers) {
  * @param {import("./status.js").Problem[]} current
  * @param {Unreachable[]} unreachable
  */
-function problems(current, unreachable) {
+export function problems(current, unreachable) {
   const omitted = unreachable.length - UNREACHABLE_SHOWN_MAX;
   const items = [
     ...current.map(({ critical, code: name, message, since }) =>
@@ -231,7 +244,9 @@ function Members({ members }) {
   const byName = members.toSorted((a, b) => compareText(a.name, b.name));
   const shown = byName
     .filter(
-      (member) => (!state || member.state === state) && matches(filter, member.name, member.address, member.actor_id),
+      (member) =>
+        (!state || member.state === state) &&
+        matches(filter, member.name, member.address, member.actor_id, member.release ?? ""),
     )
     .sort((a, b) => RANKS[a.state] - RANKS[b.state]);
   return card(

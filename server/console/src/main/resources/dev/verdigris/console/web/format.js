@@ -82,6 +82,19 @@ export function literal(value) {
   return typeof value === "string" ? `'${value.replaceAll("'", "''")}'` : display(value);
 }
 
+/**
+ * Reads metadata. Users can write the catalog with SQL, so the text may be anything.
+ * @param {string} json
+ * @returns {[key: string, value: string][]}
+ */
+export function parsePairs(json) {
+  try {
+    return Object.entries(JSON.parse(json)).filter(([, value]) => typeof value === "string");
+  } catch {
+    return [];
+  }
+}
+
 /** @param {string} name */
 export function identifier(name) {
   return `"${name.replaceAll('"', '""')}"`;

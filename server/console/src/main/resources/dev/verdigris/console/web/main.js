@@ -8,6 +8,9 @@ import { ClusterView } from "./cluster.js";
 import { DataView } from "./data.js";
 import { a, button, div, header, icon, img, main, nav, span } from "./dom.js";
 import { href, usePath, usePrefersDark } from "./hooks.js";
+import { HostView } from "./host.js";
+import { KeysView } from "./keys.js";
+import { Overview } from "./overview.js";
 import { ServicesView } from "./services.js";
 import { SignIn, unavailable } from "./sign-in.js";
 import { healthOf, useStatus } from "./status.js";
@@ -18,8 +21,10 @@ import { badge, chip, loading, notice } from "./widgets.js";
 const THEME_KEY = "verdigris.theme";
 
 const VIEWS = /** @type {const} */ ([
+  ["overview", "Overview"],
   ["cluster", "Cluster"],
   ["services", "Services"],
+  ["keys", "Keys"],
   ["data", "Data"],
   ["activity", "Activity"],
 ]);
@@ -62,7 +67,8 @@ function App() {
 /** @param {{ session: Session, signOut: () => void }} props */
 function Console({ session, signOut }) {
   const [first, ...path] = usePath();
-  const [view, title] = VIEWS.find(([name]) => name === first) ?? VIEWS[0];
+  const views = VIEWS.filter(([name]) => session.has_discovery || (name !== "overview" && name !== "keys"));
+  const [view, title] = views.find(([name]) => name === first) ?? views[0] ?? VIEWS[0];
   const status = useStatus();
   const [draft, setDraft] = useState("");
   useEffect(() => {
@@ -70,7 +76,10 @@ function Console({ session, signOut }) {
   }, [title]);
 
   const content = {
-    cluster: () => h(ClusterView, { status }),
+    overview: () => h(Overview, { status }),
+    cluster: () =>
+      path[0] ? h(HostView, { key: path[0], name: path[0], status }) : h(ClusterView, { status, session }),
+    keys: () => h(KeysView, { prefix: path[0] ?? "", selected: path[1], mayWrite: session.may_write_keys }),
     services: () => h(ServicesView, { service: path[0] ?? "" }),
     data: () => h(DataView, { path, session, draft, setDraft }),
     activity: () => h(ActivityView, { session }),
@@ -84,14 +93,14 @@ function Console({ session, signOut }) {
       span("brand", img({ src: "icon.svg", alt: "" }), "Verdigris"),
       nav(
         { "aria-label": "Views" },
-        VIEWS.map(([name, text]) =>
+        views.map(([name, text]) =>
           a({ href: href(name), "aria-current": name === view ? "page" : undefined }, icon(name), text),
         ),
       ),
       div(
         "toolbar",
         span({ class: "mono muted", title: "The node that serves this page" }, location.host),
-        health,
+        span({ title: "The health of this node, not of the services" }, health),
         h(ThemeButton, {}),
         token.get() && [span("", session.user), chip(session.role), button({ onClick: signOut }, "Sign out")],
       ),

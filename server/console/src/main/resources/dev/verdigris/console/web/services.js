@@ -4,9 +4,12 @@ import { h } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { a, button, code, div, icon, li, nav, pre, span, strong, ul } from "./dom.js";
 import { Explanations } from "./explanations.js";
-import { capitalize, count, dateTime, display, matches, plural } from "./format.js";
+import { capitalize, count, dateTime, display, literal, matches, parsePairs, plural } from "./format.js";
+import { changesCard, useHistory } from "./history.js";
 import { href } from "./hooks.js";
+import { hostLink } from "./node-names.js";
 import { existingRows, useQuery } from "./rows.js";
+import { Timeline } from "./timeline.js";
 import {
   badge,
   card,
@@ -25,14 +28,14 @@ import {
 /** @typedef {"passing" | "warning" | "critical"} Health */
 /** @typedef {"instances" | "checks" | "why"} Tab */
 /** @typedef {{ node: string, id: string, name: string, instance: string, type: string, status: Health, output: string, changedAt: number }} Check */
-/** @typedef {{ service: string, node: string, id: string, address: string, tags: string[], datacenter: string, status: Health, checks: Check[] }} Instance */
+/** @typedef {{ service: string, node: string, id: string, address: string, tags: string[], meta: string, datacenter: string, status: Health, checks: Check[] }} Instance */
 
 const ROWS_MAX = 200_000;
 const SERVICES_SHOWN_MAX = 200;
 
 /** The last column is whether the instance is unreachable, which alone makes it critical without a critical check. */
 const INSTANCES = {
-  sql: `SELECT service, node, id, address, port, tags, datacenter, status,
+  sql: `SELECT service, node, id, address, port, tags, datacenter, status, meta,
   status = 'critical' AND NOT EXISTS (
     SELECT 1 FROM discovery_checks c
     WHERE c.node = i.node AND c.service_id IN (i.id, '') AND c.status NOT IN ('passing', 'warning')
@@ -42,7 +45,7 @@ FROM discovery_instances i`,
   rowsMax: ROWS_MAX,
 };
 const CHECKS = {
-  sql: "SELECT node, id, name, service_id, type, status, output, changed_at FROM discovery_checks",
+  sql: "SELECT node, id, name, service_id, type, status, iif(type = 'maintenance', notes, output), changed_at FROM discovery_checks",
   isLive: true,
   rowsMax: ROWS_MAX,
 };
@@ -59,6 +62,9 @@ const RANKS = { critical: 0, warning: 1, passing: 2 };
 /** @param {{ status: Health }} item */
 const statusBadge = ({ status }) => badge(TONES[status], capitalize(status));
 
+/** @param {Instance} instance */
+const labelsOf = ({ tags, meta }) => [...tags, ...parsePairs(meta).map((pair) => pair.join("="))];
+
 /**
  * Long output scrolls, so the keyboard must be able to reach it.
  * @param {string} text
@@ -69,16 +75,20 @@ function outputBlock(text) {
 }
 
 /** @type {import("./widgets.js").Column<Instance>[]} */
-const INSTANCE_COLUMNS = [
+export const INSTANCE_COLUMNS = [
   { name: "Status", sortKey: (each) => RANKS[each.status], cell: statusBadge },
   {
     name: "Instance",
     sortKey: (each) => each.id,
-    cell: (each) => [strong("", each.id), div("small muted", each.service)],
+    cell: (each) => [strong("", each.id), div("small", a({ href: href("services", each.service) }, each.service))],
   },
-  { name: "Node", sortKey: (each) => each.node, cell: (each) => [each.node, div("small muted", each.datacenter)] },
+  {
+    name: "Node",
+    sortKey: (each) => each.node,
+    cell: (each) => [hostLink(each.node), div("small muted", each.datacenter)],
+  },
   { name: "Address", sortKey: (each) => each.address, cell: (each) => span("mono", each.address) },
-  { name: "Tags", cell: (each) => div("inline wrap", each.tags.map(chip)) },
+  { name: "Tags and metadata", cell: (each) => div("inline wrap", labelsOf(each).map(chip)) },
   { name: "Checks", kind: "wide", cell: ({ checks }) => h(InstanceChecks, { checks }) },
 ];
 
@@ -95,7 +105,7 @@ const CHECK_COLUMNS = [
     sortKey: (each) => each.instance,
     cell: (each) => each.instance || span("muted", "Whole node"),
   },
-  { name: "Node", sortKey: (each) => each.node, cell: (each) => each.node },
+  { name: "Node", sortKey: (each) => each.node, cell: (each) => hostLink(each.node) },
   {
     name: "Since",
     sortKey: (each) => each.changedAt,
@@ -104,16 +114,24 @@ const CHECK_COLUMNS = [
   { name: "Output", kind: "wide", cell: (each) => outputBlock(each.output) },
 ];
 
+/**
+ * Follows the catalog, or the part of it that is on one node or is failing.
+ * @param {{ node?: string, onlyFailing?: boolean }} part
+ */
+export function useCatalog({ node, onlyFailing }) {
+  const where = node ? ` WHERE node = ${literal(node)}` : onlyFailing ? " WHERE status <> 'passing'" : "";
+  const instanceRows = useQuery(useMemo(() => ({ ...INSTANCES, sql: INSTANCES.sql + where }), [where]));
+  const checkRows = useQuery(useMemo(() => ({ ...CHECKS, sql: CHECKS.sql + where }), [where]));
+  return {
+    ...useMemo(() => join(instanceRows.result, checkRows.result), [instanceRows.result, checkRows.result]),
+    error: instanceRows.error ?? checkRows.error,
+    isLoaded: !!instanceRows.result && !!checkRows.result,
+  };
+}
+
 /** @param {{ service: string }} props the selected service, or an empty string for all */
 export function ServicesView({ service }) {
-  const instanceRows = useQuery(INSTANCES);
-  const checkRows = useQuery(CHECKS);
-  const { instances, checks } = useMemo(
-    () => join(instanceRows.result, checkRows.result),
-    [instanceRows.result, checkRows.result],
-  );
-  const error = instanceRows.error ?? checkRows.error;
-  const isLoaded = instanceRows.result && checkRows.result;
+  const { instances, checks, error, isLoaded } = useCatalog({});
   const header = pageHeader(
     "Services",
     "Instances and their health checks, failing ones first",
@@ -131,7 +149,7 @@ export function ServicesView({ service }) {
       : pending(error);
     return div("stack", header, div("card", state));
   }
-  if (instances.length + checks.length === 0) {
+  if (instances.length + checks.length === 0 && !service) {
     const command = code("command", "verdigris service register --name web --port 9000");
     return div(
       "stack",
@@ -171,13 +189,22 @@ export function ServicesView({ service }) {
     div(
       "split",
       h(ServiceList, { services, selected: service }),
-      h(Catalog, {
-        key: service ? "one" : "all",
-        service,
-        instances: selected,
-        checks: service ? [...new Set(selected.flatMap((instance) => instance.checks))].sort(failingFirst) : checks,
-      }),
+      service
+        ? h(Service, { key: service, service, instances: selected })
+        : h(Catalog, { title: "All services", instances, checks }),
     ),
+  );
+}
+
+/** @param {{ service: string, instances: Instance[] }} props `service` must not change */
+function Service({ service, instances }) {
+  const history = useHistory({ service });
+  const checks = [...new Set(instances.flatMap((instance) => instance.checks))].sort(failingFirst);
+  return div(
+    "stack",
+    history.data && h(Timeline, { page: history.data, instances }),
+    h(Catalog, { title: service, service, instances, checks }),
+    changesCard(history),
   );
 }
 
@@ -212,9 +239,8 @@ function ServiceList({ services, selected }) {
   );
 }
 
-/** @param {{ service: string, instances: Instance[], checks: Check[] }} props */
-function Catalog({ service, instances, checks }) {
-  const title = service || "All services";
+/** @param {{ title: string, service?: string, instances: Instance[], checks: Check[] }} props */
+export function Catalog({ title, service = "", instances, checks }) {
   const [tab, setTab] = useState(/** @type {Tab} */ ("instances"));
   const [status, setStatus] = useState(/** @type {"" | "failing" | "passing"} */ (""));
   const [filter, setFilter] = useState("");
@@ -252,7 +278,7 @@ function Catalog({ service, instances, checks }) {
       searchField("Filter by name, node or tag", filter, setFilter),
     ],
     tab === "instances" &&
-      table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...each.tags]),
+      table(INSTANCE_COLUMNS, instances, (each) => [each.service, each.address, each.datacenter, ...labelsOf(each)]),
     tab === "checks" && table(CHECK_COLUMNS, checks, (each) => [each.name, each.instance, each.output]),
     tab === "why" &&
       h(Explanations, {
@@ -331,12 +357,13 @@ function join(instanceRows, checkRows) {
   const byOwner = Map.groupBy(checks, (check) => keyOf(check.node, check.instance));
   /** @type {Instance[]} */
   const instances = rows.map(
-    ([service = "", node = "", id = "", host = "", port, tags = "", datacenter = "", status]) => ({
+    ([service = "", node = "", id = "", host = "", port, tags = "", datacenter = "", status, meta = ""]) => ({
       service,
       node,
       id,
       address: port === "0" ? host : `${host.includes(":") ? `[${host}]` : host}:${port}`,
       tags: parseTags(tags),
+      meta,
       datacenter,
       status: toHealth(status),
       checks: [...(byOwner.get(keyOf(node, "")) ?? []), ...(byOwner.get(keyOf(node, id)) ?? [])].sort(failingFirst),
@@ -353,7 +380,7 @@ const failingFirst = (a, b) =>
   RANKS[a.status] - RANKS[b.status] || compareText(a.id, b.id) || compareText(a.node, b.node);
 
 /** @type {(node: string, id: string) => string} */
-const keyOf = (node, id) => JSON.stringify([node, id]);
+export const keyOf = (node, id) => JSON.stringify([node, id]);
 
 /** @type {(status: string | undefined) => Health} */
 const toHealth = (status) => (status === "passing" || status === "warning" ? status : "critical");
