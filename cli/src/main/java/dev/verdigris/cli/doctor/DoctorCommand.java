@@ -53,7 +53,7 @@ public final class DoctorCommand extends CliCommand implements Callable<Integer>
   private static final long CHECKED_BYTES_MAX = 256 << 20;
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(30);
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
 
