@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// | any but down | it is declared down | down. If a peer reports that, and this node has no suspicion: suspected, and down after [#DOUBT_PERIOD] |
 /// | suspected, down | it is alive | returned |
 /// | returned | it is suspected | suspected, or down if it has been down in this outage |
-/// | returned | its generation is unchanged, its current log is complete, or the [wait][#ANNOUNCEMENT_WAIT] is over | resuming |
+/// | returned | its generation is unchanged, its current log is complete and announces no restart, or the [wait][#ANNOUNCEMENT_WAIT] is over | resuming |
 /// | resuming | none of its instances is [unsettled][#unsettled] | supervising |
 /// | any | its log says that this generation has left | down, and no instance is kept |
 /// | down after leaving | it is a member, and its log no longer says so | returned |
@@ -567,7 +567,8 @@ final class OwnerMonitor implements Sweep.Owners {
   }
 
   /// A refuted suspicion ends an outage at once. A new generation may be a restart, which has made
-  /// the owner's earlier results obsolete, so its log must first say what it has checked.
+  /// the owner's earlier results obsolete, so its log must first say what it has checked. An owner that
+  /// rejoins while it shuts down runs no more checks.
   private void endOutageIfSupervising(Owner owner, @Nullable HealthLog log, Moment now) {
     Outage outage = owner.outage;
     Identity member = owner.identity;
@@ -579,7 +580,7 @@ final class OwnerMonitor implements Sweep.Owners {
       Duration wait = owner.hasAnnounced ? ANNOUNCEMENT_WAIT : FIRST_ANNOUNCEMENT_WAIT;
       boolean isSupervising =
           member.generation().equals(outage.generation)
-              || (log != null && log.isComplete() && Gossip.isCurrent(log, member))
+              || (log != null && log.isComplete() && Gossip.isCurrent(log, member) && !log.announcesRestart())
               || now.isAfter(outage.returnedAt.plus(wait));
       setMember(awaited, owner.actor, !isSupervising);
       if (!isSupervising) {

@@ -103,6 +103,25 @@ class WideFaultRulesTest implements InstanceDirectory {
     assertThat(verdictOn(1)).isEqualTo(Verdict.SUPERVISED);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, DROPPED", "false, SUPERVISED"})
+  void ownerThatRejoinsBringsItsInstancesBackUnlessItIsStopping(boolean isStopping, Verdict expected) {
+    receivePresences(MEMBERS);
+    suspect(1);
+    report(new Event.MemberDown(member(1), Event.DownReason.REPORTED));
+    run(1);
+    var next = new Timestamp(2L << 32);
+    if (isStopping) {
+      receive(1, 2, new HealthEntry.Restart("", 30_000));
+    }
+
+    receive(1, isStopping ? 3 : 2, new HealthEntry.Presence(next, false));
+    report(new Event.MemberUp(member(1).withGeneration(next, ClusterId.DEFAULT)));
+
+    run(2);
+    assertThat(verdictOn(1)).isEqualTo(expected);
+  }
+
   @Test
   void nodeThatLacksMostLogsSendsADigestInEveryRoundForTwoSeconds() {
     receivePresences(MEMBERS / 4);
