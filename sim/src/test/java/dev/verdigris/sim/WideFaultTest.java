@@ -71,6 +71,26 @@ class WideFaultTest {
     }
   }
 
+  @Test
+  void memberThatHasReturnedIsNoLongerStoredAsDown() {
+    try (var cluster = new DiscoveryCluster(12, 1)) {
+      DiscoveryHost first = cluster.hosts.getFirst();
+      cluster.hosts.forEach(cluster::start);
+      cluster.world.run(Duration.ofSeconds(8));
+      cluster.powerOff(cluster.hosts.getLast());
+      cluster.world.run(Duration.ofMinutes(1));
+      cluster.start(cluster.hosts.getLast());
+      cluster.world.run(Duration.ofSeconds(3));
+      cluster.powerOff(first);
+
+      cluster.start(first);
+
+      assertThat(Objects.requireNonNull(first.agent).members())
+          .hasSize(11)
+          .allMatch(member -> member.liveness().isActive());
+    }
+  }
+
   /// Some owners are declared down before any of their silent probers is suspected.
   @Test
   void instancesStayWhenMostAgentsFallSilentAtOnce() {

@@ -580,7 +580,10 @@ final class OwnerMonitor implements Sweep.Owners {
       Duration wait = owner.hasAnnounced ? ANNOUNCEMENT_WAIT : FIRST_ANNOUNCEMENT_WAIT;
       boolean isSupervising =
           member.generation().equals(outage.generation)
-              || (log != null && log.isComplete() && Gossip.isCurrent(log, member) && !log.announcesRestart())
+              || (log != null
+                  && log.isComplete()
+                  && Gossip.isCurrent(log, member)
+                  && !log.announcesRestart())
               || now.isAfter(outage.returnedAt.plus(wait));
       setMember(awaited, owner.actor, !isSupervising);
       if (!isSupervising) {

@@ -22,10 +22,16 @@ final class MemberPersistence {
   private static final int SAVED_PER_UNSAVED_MEMBER = 32;
 
   private List<PersistedMember> saved;
+  private long savedActive;
   private int skippedPeriods;
 
   MemberPersistence(List<PersistedMember> saved) {
     this.saved = List.copyOf(saved);
+    savedActive = countActive(saved);
+  }
+
+  private static long countActive(List<PersistedMember> members) {
+    return members.stream().filter(each -> each.update().liveness().isActive()).count();
   }
 
   static void startTimer(Consumer<? super Effect> out) {
@@ -41,7 +47,7 @@ final class MemberPersistence {
   /// Returns whether the cluster has grown too much to wait for the timer. After a power failure, this
   /// node might otherwise know none of the survivors.
   boolean isOutgrownBy(int peers) {
-    return peers > Math.max(FEW_PEERS_MAX, saved.size() + saved.size() / SAVED_PER_UNSAVED_MEMBER);
+    return peers > Math.max(FEW_PEERS_MAX, savedActive + savedActive / SAVED_PER_UNSAVED_MEMBER);
   }
 
   /// Call this once per [#PERIOD].
@@ -62,6 +68,7 @@ final class MemberPersistence {
   void saveIfChanged(List<PersistedMember> members, Consumer<? super Effect> out) {
     if (!members.equals(saved)) {
       saved = List.copyOf(members);
+      savedActive = countActive(members);
       skippedPeriods = 0;
       out.accept(new Effect.SaveMembers(saved));
     }

@@ -105,7 +105,8 @@ class WideFaultRulesTest implements InstanceDirectory {
 
   @ParameterizedTest
   @CsvSource({"true, DROPPED", "false, SUPERVISED"})
-  void ownerThatRejoinsBringsItsInstancesBackUnlessItIsStopping(boolean isStopping, Verdict expected) {
+  void ownerThatRejoinsBringsItsInstancesBackUnlessItIsStopping(
+      boolean isStopping, Verdict expected) {
     receivePresences(MEMBERS);
     suspect(1);
     report(new Event.MemberDown(member(1), Event.DownReason.REPORTED));
