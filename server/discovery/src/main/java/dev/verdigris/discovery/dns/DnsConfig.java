@@ -10,6 +10,8 @@ import java.util.List;
 /// @param onlyPassing whether to leave out instances with a warning
 /// @param udpBytesMax the size limit of a UDP response to a client with EDNS
 /// @param recursors the servers that resolve the host names of instances; may be empty
+/// @param forwards whether they also get the queries for other domains
+/// @param forwardNetworks the clients whose queries are forwarded, besides those on loopback
 public record DnsConfig(
     List<InetSocketAddress> addresses,
     String domain,
@@ -18,7 +20,9 @@ public record DnsConfig(
     boolean nearestFirst,
     int udpBytesMax,
     List<SqlZone> zones,
-    List<InetSocketAddress> recursors) {
+    List<InetSocketAddress> recursors,
+    boolean forwards,
+    List<Network> forwardNetworks) {
 
   /// A zone that is defined by a query.
   ///
@@ -29,5 +33,29 @@ public record DnsConfig(
     addresses = List.copyOf(addresses);
     zones = List.copyOf(zones);
     recursors = List.copyOf(recursors);
+    forwardNetworks = List.copyOf(forwardNetworks);
+  }
+
+  /// Creates settings without forwarding.
+  public DnsConfig(
+      List<InetSocketAddress> addresses,
+      String domain,
+      int ttlSeconds,
+      boolean onlyPassing,
+      boolean nearestFirst,
+      int udpBytesMax,
+      List<SqlZone> zones,
+      List<InetSocketAddress> recursors) {
+    this(
+        addresses,
+        domain,
+        ttlSeconds,
+        onlyPassing,
+        nearestFirst,
+        udpBytesMax,
+        zones,
+        recursors,
+        false,
+        List.of());
   }
 }

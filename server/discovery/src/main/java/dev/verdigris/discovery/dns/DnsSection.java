@@ -55,6 +55,12 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
       Key.of("discovery.dns_recursors", Types.listOf(DnsSection::recursor))
           .orElse(List.of())
           .reloadable();
+  private static final Key<Boolean> FORWARD =
+      Key.of("discovery.dns_forward", Types.FLAG).orElse(false).reloadable();
+  private static final Key<List<Network>> FORWARD_NETWORKS =
+      Key.of("discovery.dns_forward_networks", Types.listOf(DnsSection::network))
+          .orElse(List.of())
+          .reloadable();
   private static final Key<String> ZONE_NAME =
       Key.of(ZONES + ".*.name", DnsSection::domain).required().reloadable();
   private static final Key<String> ZONE_QUERY =
@@ -65,6 +71,15 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
   private static InetSocketAddress recursor(Setting setting) throws InvalidValueException {
     InetAddress ip = NetUtil.createInetAddressFromIpAddressString(Types.TEXT.read(setting));
     return ip == null ? Types.ADDRESS.read(setting) : new InetSocketAddress(ip, DNS_PORT);
+  }
+
+  private static Network network(Setting setting) throws InvalidValueException {
+    Network network = Network.parse(Types.TEXT.read(setting));
+    if (network == null) {
+      throw new InvalidValueException(
+          setting, "a network with a prefix length above 0, such as \"172.17.0.0/16\"");
+    }
+    return network;
   }
 
   private static String domain(Setting setting) throws InvalidValueException {
@@ -110,6 +125,8 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         NEAREST_FIRST,
         UDP_BYTES_MAX,
         RECURSORS,
+        FORWARD,
+        FORWARD_NETWORKS,
         ZONE_NAME,
         ZONE_QUERY,
         ZONE_TTL);
@@ -120,6 +137,9 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
     List<String> zones = values.names(ZONES);
     if (zones.size() > ZONES_MAX) {
       values.reject(ZONES + " has " + zones.size() + " zones, but the limit is " + ZONES_MAX);
+    }
+    if (values.find(FORWARD).orElse(false) && values.find(RECURSORS).orElse(List.of()).isEmpty()) {
+      values.reject(FORWARD.path() + " needs at least one server in " + RECURSORS.path());
     }
     var domains = new HashSet<String>();
     values.find(DOMAIN).ifPresent(domains::add);
@@ -167,7 +187,9 @@ public final class DnsSection implements FrontEndType<DnsConfig> {
         values.get(NEAREST_FIRST),
         Math.toIntExact(values.find(UDP_BYTES_MAX).orElse(udpBytesMax)),
         values.names(ZONES).stream().map(zone -> zone(values, zone)).toList(),
-        values.get(RECURSORS));
+        values.get(RECURSORS),
+        values.get(FORWARD),
+        values.get(FORWARD_NETWORKS));
   }
 
   private static DnsConfig.SqlZone zone(Values values, String zone) {

@@ -228,7 +228,10 @@ final class DnsServer implements AutoCloseable {
       }
       CompletableFuture<byte[]> response =
           responder.respond(
-              ByteBufUtil.getBytes(packet.content()), Transport.UDP, context.executor());
+              ByteBufUtil.getBytes(packet.content()),
+              Transport.UDP,
+              packet.sender().getAddress(),
+              context.executor());
       InetSocketAddress client = packet.sender();
       if (response != null && response.isDone()) {
         write(context, client, response.join());
@@ -281,7 +284,11 @@ final class DnsServer implements AutoCloseable {
         return;
       }
       CompletableFuture<byte[]> response =
-          responder.respond(ByteBufUtil.getBytes(frame), Transport.TCP, context.executor());
+          responder.respond(
+              ByteBufUtil.getBytes(frame),
+              Transport.TCP,
+              ((InetSocketAddress) context.channel().remoteAddress()).getAddress(),
+              context.executor());
       if (response == null) {
         disconnect(context.channel());
         return;

@@ -6,6 +6,7 @@ import dev.verdigris.discovery.frontend.LatencyTiers;
 import dev.verdigris.discovery.queries.QueryIndex;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.ExtendedFlags;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
+import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
@@ -70,6 +72,12 @@ final class Responder {
       new Answer.Failure(
           Rcode.NOTIMP, ExtendedErrorCodeOption.NOT_SUPPORTED, "only queries are supported");
 
+  private static final Answer.Failure NOT_FORWARDED =
+      new Answer.Failure(
+          Rcode.SERVFAIL,
+          ExtendedErrorCodeOption.NO_REACHABLE_AUTHORITY,
+          "the recursors have failed, or too many queries wait for them");
+
   private static final Name ARPA = Name.fromConstantString("arpa.");
 
   private final Catalog catalog;
@@ -78,6 +86,7 @@ final class Responder {
   private final boolean nearestFirst;
   private final int udpBytesMax;
   private final @Nullable Recursors recursors;
+  private final @Nullable Forwarder forwarder;
   private final DnsStats stats;
   private final RandomGenerator random = new SplittableRandom();
   private boolean hasFailed;
@@ -99,6 +108,7 @@ final class Responder {
     this.nearestFirst = config.nearestFirst();
     this.udpBytesMax = config.udpBytesMax();
     this.recursors = config.recursors().isEmpty() ? null : new Recursors(config.recursors());
+    this.forwarder = config.forwards() ? new Forwarder(config, Forwarder.Limits.DEFAULT) : null;
     this.stats = stats;
   }
 
@@ -108,7 +118,7 @@ final class Responder {
   ///
   /// @param thread runs tasks on the thread that uses this responder
   @Nullable CompletableFuture<byte[]> respond(
-      byte[] message, Transport transport, Executor thread) {
+      byte[] message, Transport transport, InetAddress client, Executor thread) {
     Header header = header(message);
     // Answering a response could start an endless exchange with another server.
     if (header == null || header.getFlag(Flags.QR)) {
@@ -121,7 +131,7 @@ final class Responder {
           new ResponseWriter(header, null, null, PLAIN_UDP_BYTES_MAX),
           header.getOpcode() == Opcode.QUERY ? Rcode.FORMERR : Rcode.NOTIMP);
     }
-    var exchange = new Exchange(header, query, transport, thread);
+    var exchange = new Exchange(header, query, transport, client, thread);
     try {
       return exchange.respond();
     } catch (RuntimeException bug) {
@@ -210,12 +220,15 @@ final class Responder {
     private final @Nullable OPTRecord edns;
     private final int bytesMax;
     private final boolean isPlainUdp;
+    private final boolean offersRecursion;
     private boolean isNearestFirst = nearestFirst;
 
     /// Null once the query has waited for another region, which it does only once.
     private @Nullable Executor thread;
 
-    private Exchange(Header header, Query query, Transport transport, Executor thread) {
+    private Exchange(
+        Header header, Query query, Transport transport, InetAddress client, Executor thread) {
+      this.offersRecursion = forwarder != null && forwarder.serves(client);
       this.thread = thread;
       this.header = header;
       this.question = query.question();
@@ -242,17 +255,38 @@ final class Responder {
       }
       Zone zone = zoneOf(question.getName());
       if (zone == null && !question.getName().subdomain(ARPA)) {
-        return fail(Answer.NOT_AUTHORITATIVE);
+        return forwardOr(Answer.NOT_AUTHORITATIVE);
       } else if (!catalog.isReady()) {
-        return fail(NOT_READY);
+        return zone == null ? forwardOr(NOT_READY) : fail(NOT_READY);
       }
       return zone == null ? respondInReverse() : respondFrom(zone);
+    }
+
+    private CompletableFuture<byte[]> forwardOr(Answer.Failure refusal) {
+      if (forwarder == null || !offersRecursion || !header.getFlag(Flags.RD)) {
+        return fail(refusal);
+      }
+      return forwarder
+          .forward(header, question, edns)
+          .thenApply(this::finishForwarded)
+          .exceptionallyCompose(_ -> fail(NOT_FORWARDED));
+    }
+
+    /// May run on any thread.
+    private byte[] finishForwarded(Message response) {
+      OPTRecord own = ownEdns(Rcode.NOERROR, null);
+      if (own != null) {
+        response.addRecord(own, Section.ADDITIONAL);
+      }
+      byte[] bytes = response.toWire(bytesMax);
+      stats.countResponse(response.getRcode());
+      return bytes;
     }
 
     private CompletableFuture<byte[]> respondInReverse() {
       Rdata pointer = catalogZone.pointer(question.getName());
       if (pointer == null) {
-        return fail(Answer.NOT_AUTHORITATIVE);
+        return forwardOr(Answer.NOT_AUTHORITATIVE);
       }
       ResponseWriter response = authoritativeWriter();
       if (question.getType() == Type.PTR || question.getType() == Type.ANY) {
@@ -409,8 +443,16 @@ final class Responder {
     }
 
     private ResponseWriter writer(int rcode, @Nullable EDNSOption reason) {
+      var response = new ResponseWriter(header, question, ownEdns(rcode, reason), bytesMax);
+      if (offersRecursion) {
+        response.setRecursionAvailable();
+      }
+      return response;
+    }
+
+    private @Nullable OPTRecord ownEdns(int rcode, @Nullable EDNSOption reason) {
       if (edns == null) {
-        return new ResponseWriter(header, question, null, bytesMax);
+        return null;
       }
       var options = new ArrayList<EDNSOption>();
       List<EDNSOption> subnets = edns.getOptions(EDNSOption.Code.CLIENT_SUBNET);
@@ -421,9 +463,7 @@ final class Responder {
       if (reason != null) {
         options.add(reason);
       }
-      var own =
-          new OPTRecord(udpBytesMax, rcode >> 4, 0, edns.getFlags() & ExtendedFlags.DO, options);
-      return new ResponseWriter(header, question, own, bytesMax);
+      return new OPTRecord(udpBytesMax, rcode >> 4, 0, edns.getFlags() & ExtendedFlags.DO, options);
     }
   }
 }

@@ -117,6 +117,10 @@ final class ResponseWriter {
     header.setFlag(Flags.AA);
   }
 
+  void setRecursionAvailable() {
+    header.setFlag(Flags.RA);
+  }
+
   boolean hasAddress() {
     return hasAddress;
   }

@@ -86,7 +86,10 @@ final class DnsFixture {
 
   Message send(Message query, Transport transport) {
     return parse(
-        Objects.requireNonNull(responder.respond(query.toWire(), transport, Runnable::run)).join());
+        Objects.requireNonNull(
+                responder.respond(
+                    query.toWire(), transport, InetAddress.getLoopbackAddress(), Runnable::run))
+            .join());
   }
 
   Message send(String name, String type) {

@@ -9,6 +9,7 @@ import dev.verdigris.discovery.catalog.MemoryCatalog;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
 import dev.verdigris.discovery.regions.TestCoverage;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,7 +114,9 @@ class RegionZoneTest {
     coverage.missing = arrival;
     byte[] query = DnsFixture.query("red.web.service.eu.consul", "A").toWire();
     var response =
-        Objects.requireNonNull(dns.responder.respond(query, Transport.UDP, Runnable::run));
+        Objects.requireNonNull(
+            dns.responder.respond(
+                query, Transport.UDP, InetAddress.getLoopbackAddress(), Runnable::run));
     assertThat(response).isNotDone();
 
     ((MemoryCatalog) eu)

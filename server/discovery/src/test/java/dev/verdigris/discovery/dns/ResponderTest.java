@@ -198,7 +198,9 @@ class ResponderTest {
     "class CH, 1234 0000 0001 0000 0000 0000 06636f6e73756c00 00100003, REFUSED"
   })
   void rejectsAMessageThatIsNotAPlainQuery(String description, String hex, String rcode) {
-    var response = dns.responder.respond(bytes(hex), Transport.UDP, Runnable::run);
+    var response =
+        dns.responder.respond(
+            bytes(hex), Transport.UDP, InetAddress.getLoopbackAddress(), Runnable::run);
 
     Message parsed = parse(Objects.requireNonNull(response).join());
     assertThat(Rcode.string(parsed.getRcode())).as(description).isEqualTo(rcode);
@@ -209,8 +211,14 @@ class ResponderTest {
   void ignoresResponsesAndMessagesWithoutAHeader() {
     byte[] response = bytes("1234 8000 0001 0000 0000 0000 016100 00010001");
 
-    assertThat(dns.responder.respond(response, Transport.UDP, Runnable::run)).isNull();
-    assertThat(dns.responder.respond(new byte[11], Transport.UDP, Runnable::run)).isNull();
+    assertThat(
+            dns.responder.respond(
+                response, Transport.UDP, InetAddress.getLoopbackAddress(), Runnable::run))
+        .isNull();
+    assertThat(
+            dns.responder.respond(
+                new byte[11], Transport.UDP, InetAddress.getLoopbackAddress(), Runnable::run))
+        .isNull();
     assertThat(dns.stats.dropped).hasValue(2);
   }
 
@@ -251,7 +259,9 @@ class ResponderTest {
   }
 
   private void checkResponse(byte[] message) {
-    var pending = dns.responder.respond(message, Transport.UDP, Runnable::run);
+    var pending =
+        dns.responder.respond(
+            message, Transport.UDP, InetAddress.getLoopbackAddress(), Runnable::run);
     if (message.length < 12 || message[2] < 0) {
       assertThat(pending).isNull();
       return;

@@ -1,0 +1,179 @@
+package dev.verdigris.discovery.dns;
+
+import static dev.verdigris.discovery.dns.DnsFixture.query;
+import static dev.verdigris.discovery.dns.DnsFixture.summary;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.verdigris.component.sockets.SocketBinder;
+import dev.verdigris.discovery.queries.QueryIndex;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Section;
+
+/// The recursor is a second server, whose domain is `test`. The addresses of clients are only arguments.
+@Timeout(120)
+class ForwarderTest {
+  private static final Duration NEVER = Duration.ofMinutes(5);
+
+  private final DnsFixture dns = DnsFixture.ready();
+  private final DnsFixture remote = DnsFixture.ready();
+  private DnsServer recursor;
+
+  @BeforeEach
+  void start() throws IOException {
+    recursor =
+        new DnsServer(
+            List.of(DnsFixture.ANY_PORT),
+            responder(remote, config("test", List.of())),
+            DnsServer.TcpLimits.DEFAULT,
+            remote.stats,
+            SocketBinder.withoutStore(),
+            CompletableFuture.completedFuture(null));
+    dns.responder = responder(dns, config("consul", recursor.addresses()));
+  }
+
+  @AfterEach
+  void stop() {
+    recursor.close();
+  }
+
+  private static Responder responder(DnsFixture fixture, DnsConfig config) {
+    return new Responder(fixture.catalog, () -> QueryIndex.EMPTY, List.of(), config, fixture.stats);
+  }
+
+  private static DnsConfig config(String domain, List<InetSocketAddress> recursors) {
+    return new DnsConfig(
+        List.of(),
+        domain,
+        30,
+        false,
+        true,
+        1_232,
+        List.of(),
+        recursors,
+        !recursors.isEmpty(),
+        List.of(Objects.requireNonNull(Network.parse("192.0.2.128/25"))));
+  }
+
+  /// Repeats a query that has timed out on a busy machine.
+  private Message send(Message query, Transport transport, String client) {
+    return DnsFixture.await()
+        .until(
+            () ->
+                DnsFixture.parse(
+                    Objects.requireNonNull(
+                            dns.responder.respond(
+                                query.toWire(),
+                                transport,
+                                InetAddress.ofLiteral(client),
+                                Runnable::run))
+                        .join()),
+            response -> response.getRcode() != Rcode.SERVFAIL);
+  }
+
+  private static CompletableFuture<Message> forward(Forwarder forwarder, String name) {
+    Message query = query(name, "A");
+    return forwarder.forward(query.getHeader(), query.getQuestion(), null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1, b.node.test, A 10.0.0.2",
+    "::1, none.node.test, NXDOMAIN",
+    "192.0.2.128, b.node.test, A 10.0.0.2",
+    "192.0.2.255, b.node.test, A 10.0.0.2",
+    "192.0.2.127, b.node.test, REFUSED",
+    "::c000:280, b.node.test, REFUSED",
+    "192.0.2.1, 9.2.0.192.in-addr.arpa, REFUSED"
+  })
+  void forwardsOnlyForLoopbackAndListedNetworks(String client, String name, String expected) {
+    Message query = query(name, "A");
+    Message response = send(query, Transport.UDP, client);
+
+    assertThat(summary(response)).isEqualTo(expected);
+    assertThat(response.getHeader().getID()).isEqualTo(query.getHeader().getID());
+    assertThat(response.getHeader().getFlag(Flags.RA)).isEqualTo(!expected.equals("REFUSED"));
+    assertThat(response.getHeader().getFlag(Flags.AA)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0/0", "::/0", "10.0.0.0/33", "10.0.0.0", "host/8", ""})
+  void rejectsInvalidOrUnlimitedNetwork(String text) {
+    assertThat(Network.parse(text)).isNull();
+  }
+
+  @Test
+  void doesNotForwardItsOwnDomainOrZoneTransfers() {
+    assertThat(dns.lookup("none.service.consul", "A")).isEqualTo("NXDOMAIN");
+    assertThat(dns.lookup("test", "AXFR")).isEqualTo("REFUSED");
+    assertThat(remote.stats.responses(Rcode.REFUSED)).isZero();
+  }
+
+  @Test
+  void largeResponseIsTruncatedOverUdpAndCompleteOverTcp() {
+    remote.registerMany("big", 200);
+    Message query = query("big.service.test", "A");
+
+    assertThat(send(query, Transport.UDP, "::1").getHeader().getFlag(Flags.TC)).isTrue();
+    assertThat(send(query, Transport.TCP, "::1").getSection(Section.ANSWER)).hasSize(200);
+  }
+
+  @Test
+  void loopEndsAfterOneRound() {
+    recursor.setResponder(responder(remote, config("test", recursor.addresses())));
+    var forwarder =
+        new Forwarder(
+            config("consul", recursor.addresses()), new Forwarder.Limits(1, 1, NEVER, NEVER));
+
+    assertThatThrownBy(forward(forwarder, "loop.example")::join)
+        .hasMessageContaining("all recursors have failed");
+    assertThat(remote.stats.responses(Rcode.SERVFAIL)).isBetween(1L, 2L);
+  }
+
+  @Test
+  void silentRecursorIsSkipped() throws IOException {
+    try (var silent = new DatagramSocket(DnsFixture.ANY_PORT)) {
+      var both =
+          List.of(
+              (InetSocketAddress) silent.getLocalSocketAddress(), recursor.addresses().getFirst());
+      var forwarder =
+          new Forwarder(
+              config("consul", both), new Forwarder.Limits(1, 1, Duration.ofMillis(1), NEVER));
+
+      assertThat(summary(forward(forwarder, "b.node.test").join())).isEqualTo("A 10.0.0.2");
+      assertThat(summary(forward(forwarder, "a.node.test").join())).isEqualTo("A 10.0.0.1");
+    }
+  }
+
+  @Test
+  void queriesBeyondTheLimitsFailAtOnce() throws IOException {
+    try (var silent = new DatagramSocket(DnsFixture.ANY_PORT)) {
+      var forwarder =
+          new Forwarder(
+              config("consul", List.of((InetSocketAddress) silent.getLocalSocketAddress())),
+              new Forwarder.Limits(1, 2, NEVER, NEVER));
+
+      assertThat(forward(forwarder, "a.test")).isNotDone();
+      assertThat(forward(forwarder, "b.test")).isCompletedExceptionally();
+      assertThat(forward(forwarder, "A.test")).isNotDone();
+      assertThat(forward(forwarder, "a.test")).isCompletedExceptionally();
+    }
+  }
+}
