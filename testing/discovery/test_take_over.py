@@ -1,7 +1,6 @@
 """The steps of docs/guides/moving-from-consul.md, on a Consul cluster of three hosts."""
 
 import json
-import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from functools import partial
@@ -235,6 +234,9 @@ def test_host_moves_only_when_nothing_is_in_the_way(directory: Path) -> None:
         assert "obstacle: check service:web" in refused
 
         take_over: list[str | Path] = ["consul", "take-over", "--consul-config", host.consul_config]
+        assert "add --accept sessions" in host.verdigris(*take_over, "--accept=mesh", status=1)
+        assert "has not moved" in host.verdigris("consul", "finish", status=1)
+        take_over.append("--accept=sessions")
         assert "Would take over 4 instances" in host.verdigris(*take_over, "--dry-run")
         assert "has not moved" in host.verdigris(*take_over, "--exec", "false", status=1)
         assert host.verdigris("query", "SELECT id FROM discovery_services") == "consul\n"
@@ -248,10 +250,9 @@ def test_host_moves_only_when_nothing_is_in_the_way(directory: Path) -> None:
         assert "already moved" in host.verdigris(*take_over)
         assert "is a Verdigris node" in host.verdigris("consul", "import", status=1)
 
+        host.verdigris("consul", "finish")
+        assert "final" in host.verdigris(*take_over, "--undo", status=1)
         host.node.stop()
-        for file in (host.directory / "config.d").iterdir():
-            file.write_text(re.sub(r"\[consul]\n(.+\n)+", "", file.read_text()))
-        (host.directory / "data/pki/consul-token").unlink()
         host.start_node()
         host.verdigris("reload")
         for service in ("api", "web"):

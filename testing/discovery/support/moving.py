@@ -2,6 +2,7 @@
 
 import json
 import re
+import ssl
 import subprocess
 import uuid
 from collections.abc import Callable, Iterator, Mapping
@@ -18,6 +19,7 @@ from harness.waiting import await_true
 from harness.web import Response, request
 
 HTTP_PORT = 8500
+HTTPS_PORT = 8501
 DNS_PORT = 8600
 NODE_HTTP_PORT = 18500
 
@@ -46,6 +48,7 @@ class Host:
         }
         self.node = Node(name, directory)
         self.processes: list[Process] = []
+        self.tls: ssl.SSLContext | None = None
         tokens = {"agent": MANAGEMENT_TOKEN, "default": DEFAULT_TOKEN}
         settings = {
             "node_name": name,
@@ -95,11 +98,13 @@ class Host:
         method: str = "GET",
         body: object = None,
         token: str = MANAGEMENT_TOKEN,
-        port: int = HTTP_PORT,
+        port: int | None = None,
     ) -> Response:
         """Sends a request for a path below /v1/. An empty token is not sent."""
         headers = {"X-Consul-Token": token} if token else {}
-        return request(port, method, f"/v1/{path}", body, headers, self.ip)
+        port = port or (HTTPS_PORT if self.tls else HTTP_PORT)
+        tls = self.tls if port == HTTPS_PORT else None
+        return request(port, method, f"/v1/{path}", body, headers, self.ip, tls)
 
     def write(self, path: str, body: object = None, method: str = "PUT") -> Any:
         response = self.call(path, method, body)
@@ -140,7 +145,8 @@ class Host:
 
         def is_ready() -> bool:
             self.node.process.require_running()
-            return bool(self.call("status/leader", port=NODE_HTTP_PORT).json())
+            admin = (self.directory / "data/pki/admin-token").read_text().strip()
+            return bool(self.call("status/leader", token=admin, port=NODE_HTTP_PORT).json())
 
         await_true("the node to start", is_ready)
 

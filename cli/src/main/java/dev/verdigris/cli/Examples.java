@@ -128,6 +128,7 @@ final class Examples {
                   "verdigris consul import --dry-run",
                   "verdigris consul compare",
                   "verdigris consul take-over --exec 'systemctl disable --now consul'",
+                  "verdigris consul finish",
                   "verdigris consul sync")),
           Map.entry("import", List.of("verdigris import --from corrosion.db --to verdigris.db")),
           Map.entry(

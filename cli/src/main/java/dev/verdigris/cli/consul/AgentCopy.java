@@ -1,6 +1,6 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ServicePorts;
 import dev.verdigris.discovery.definition.CheckDefinition;
 import dev.verdigris.discovery.definition.DefinitionWriter;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes the registrations of a Consul agent or a node equal to those of the other, through the agent API.
 ///
 /// @param present what `target` has now
-record AgentCopy(AgentState wanted, AgentState present, ConsulHttp target) {
+record AgentCopy(AgentState wanted, AgentState present, ConsulClient target) {
   /// Registers what differs, with its present status, and copies maintenances and the status of TTL checks.
   ///
   /// @param renewsTtls whether to report also the TTL checks whose status is the same
@@ -41,12 +41,12 @@ record AgentCopy(AgentState wanted, AgentState present, ConsulHttp target) {
       if (state.isMaintenance()
           && (before == null || !before.notes().equals(state.notes()))
           && isCopied(state.serviceId())) {
-        setMaintenance(state, "true&reason=" + ConsulHttp.encode(state.notes()));
+        setMaintenance(state, "true&reason=" + ConsulClient.encode(state.notes()));
       } else if (before != null
           && before.type().equals("ttl")
           && (renewsTtls || before.status() != state.status())) {
         target.put(
-            "agent/check/update/" + ConsulHttp.encode(state.id()),
+            "agent/check/update/" + ConsulClient.encode(state.id()),
             Map.of("Status", state.status().label(), "Output", state.output()));
       }
     }
@@ -69,12 +69,12 @@ record AgentCopy(AgentState wanted, AgentState present, ConsulHttp target) {
           present.services().containsKey(check.serviceId())
               && !wanted.instances().contains(check.serviceId());
       if (!goesWithService && !wanted.states().containsKey(id) && isRemovable.test(id)) {
-        target.put("agent/check/deregister/" + ConsulHttp.encode(id), null);
+        target.put("agent/check/deregister/" + ConsulClient.encode(id), null);
       }
     }
     for (String id : present.services().keySet()) {
       if (!wanted.instances().contains(id) && isRemovable.test(id)) {
-        target.put("agent/service/deregister/" + ConsulHttp.encode(id), null);
+        target.put("agent/service/deregister/" + ConsulClient.encode(id), null);
       }
     }
   }
@@ -118,7 +118,7 @@ record AgentCopy(AgentState wanted, AgentState present, ConsulHttp target) {
     String subject =
         check.serviceId().isEmpty()
             ? "agent/maintenance"
-            : "agent/service/maintenance/" + ConsulHttp.encode(check.serviceId());
+            : "agent/service/maintenance/" + ConsulClient.encode(check.serviceId());
     target.put(subject + "?enable=" + enable, null);
   }
 }

@@ -14,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The configuration files of a Consul agent, which have what its API does not reveal.
 ///
@@ -26,15 +28,23 @@ import java.util.stream.Stream;
 /// @param checks the checks that they define, by ID
 /// @param errors why a node would reject some of them
 /// @param ignoredFields the fields of definitions that have no effect in a node
+/// @param settings the scalar values by their dotted keys, of which the last file's applies
 record AgentFiles(
     List<Path> paths,
     Set<String> instances,
     Map<String, CheckDefinition> checks,
     List<String> errors,
-    Set<String> ignoredFields) {
+    Set<String> ignoredFields,
+    Map<String, String> settings) {
   static AgentFiles read(List<Path> paths) throws IOException {
     var files =
-        new AgentFiles(paths, new TreeSet<>(), new TreeMap<>(), new ArrayList<>(), new TreeSet<>());
+        new AgentFiles(
+            paths,
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new ArrayList<>(),
+            new TreeSet<>(),
+            new TreeMap<>());
     for (Path path : paths) {
       for (Path file : list(path)) {
         files.add(file);
@@ -67,6 +77,7 @@ record AgentFiles(
           "cannot read Consul's configuration in " + file + ": " + unreadable.getMessage());
     }
 
+    addSettings("", document);
     ignoredFields.addAll(FileSyntax.ignoredFields(document));
     try {
       Definitions defined = Definitions.file(document, true);
@@ -78,5 +89,30 @@ record AgentFiles(
     } catch (InvalidDefinitionException invalid) {
       errors.add(file + ": " + invalid.getMessage());
     }
+  }
+
+  private void addSettings(String key, @Nullable Object value) {
+    switch (value) {
+      case null -> {}
+      case Map<?, ?> object ->
+          object.forEach(
+              (name, member) -> addSettings((key.isEmpty() ? "" : key + ".") + name, member));
+      case List<?> blocks -> blocks.forEach(each -> addSettings(key, each));
+      default -> settings.put(key.toLowerCase(Locale.ROOT), value.toString());
+    }
+  }
+
+  /// Returns the value of the first of these keys that is set, or an empty string.
+  String setting(String... keys) {
+    return Stream.of(keys)
+        .flatMap(key -> Stream.ofNullable(settings.get(key)))
+        .findFirst()
+        .orElse("");
+  }
+
+  /// Keeps the settings, which include tokens, out of messages.
+  @Override
+  public String toString() {
+    return paths.toString();
   }
 }

@@ -3,7 +3,6 @@ package dev.verdigris.cli.consul;
 import static dev.verdigris.admin.JsonFields.flag;
 import static dev.verdigris.admin.JsonFields.number;
 import static dev.verdigris.admin.JsonFields.text;
-import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.cli.output.Toml;
 import dev.verdigris.cli.support.CommandFailedException;
@@ -11,24 +10,24 @@ import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.discovery.definition.GoDuration;
 import dev.verdigris.discovery.definition.Names;
-import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings with which a node runs beside its host's Consul agent.
 public final class BesideConsul {
   /// Sorts first, so that the operator's own files override it.
-  private static final String FILE = "00-consul.toml";
+  static final String FILE = "00-consul.toml";
 
-  private static final int API_PORT = 18_500;
+  static final int API_PORT = 18_500;
   private static final int DNS_PORT = 18_600;
 
   private final ConsulConfig client;
@@ -50,7 +49,7 @@ public final class BesideConsul {
   public static BesideConsul read(Map<String, String> environment)
       throws IOException, TlsException {
     ConsulConfig client = ConsulEnvironment.read(environment, null);
-    ConsulAgent agent = ConsulAgent.read(ConsulSetup.http(client));
+    ConsulAgent agent = ConsulAgent.read(ConsulSetup.client(client));
     if (!Names.isNodeName(agent.name())) {
       throw new CommandFailedException(
           "the Consul agent's name "
@@ -81,8 +80,8 @@ public final class BesideConsul {
     ConfigFragment fragment = ConfigFragment.of(config, FILE);
     var lines = new ArrayList<String>();
     lines.add("# Written by --from-consul, from the settings of this host's Consul agent.");
-    addMirror(lines, secrets);
-    addDiscovery(lines, secrets);
+    addMirror(lines, new CopiedSecrets(secrets));
+    addDiscovery(lines, new CopiedSecrets(secrets));
     addDns(lines);
     if (agent.isServer()) {
       lines.addAll(
@@ -97,39 +96,46 @@ public final class BesideConsul {
     return fragment.file();
   }
 
-  private void addMirror(List<String> lines, Path secrets) throws IOException, TlsException {
+  private void addMirror(List<String> lines, CopiedSecrets secrets)
+      throws IOException, TlsException {
     lines.add("[consul]");
     lines.add("node = " + Toml.quote(name()));
     lines.add("migration = " + Toml.quote(agent.isServer() ? "publish" : "mirror"));
     lines.add("client.address = " + Toml.quote(client.address()));
     String token = client.token();
     if (token != null) {
-      lines.add(
-          "client.token-file = "
-              + store(secrets.resolve("consul-token"), token.getBytes(StandardCharsets.UTF_8)));
+      add(lines, "client.token-file", secrets.store(CopiedSecrets.CLIENT + "token", token));
     }
+    String basicAuth = client.basicAuth();
+    if (basicAuth != null) {
+      add(
+          lines,
+          "client.basic_auth-file",
+          secrets.store(CopiedSecrets.CLIENT + "basic-auth", basicAuth));
+    }
+    add(lines, "client.namespace", client.namespace());
+    add(lines, "client.partition", client.partition());
     ConsulConfig.Tls tls = client.tls();
     if (tls == null) {
       return;
     }
     lines.addAll(List.of("", "[consul.client.tls]"));
+    add(lines, "server_name", tls.serverName());
+    if (tls.isInsecure()) {
+      lines.add("insecure = true");
+    }
     if (tls.caFile() != null) {
-      lines.add(
-          "ca_file = " + store(secrets.resolve("consul-ca"), Files.readAllBytes(tls.caFile())));
+      add(lines, "ca_file", secrets.copyAuthorities(CopiedSecrets.CLIENT, tls.caFile()));
     }
     if (tls.own() != null) {
-      lines.add(
-          "cert_file = "
-              + store(
-                  secrets.resolve("consul-certificate"),
-                  Files.readAllBytes(tls.own().certificate())));
-      lines.add(
-          "key_file = "
-              + store(secrets.resolve("consul-key"), Files.readAllBytes(tls.own().key())));
+      KeyFiles copy = secrets.copyKeyPair(CopiedSecrets.CLIENT, tls.own());
+      add(lines, "cert_file", copy.certificate());
+      add(lines, "key_file", copy.key());
     }
   }
 
-  private void addDiscovery(List<String> lines, Path secrets) throws IOException, TlsException {
+  private void addDiscovery(List<String> lines, CopiedSecrets secrets)
+      throws IOException, TlsException {
     lines.addAll(List.of("", "[discovery]"));
     lines.add("datacenter = " + Toml.quote(datacenter()));
     lines.add("advertise_addr = " + Toml.quote(address()));
@@ -139,28 +145,34 @@ public final class BesideConsul {
     }
     lines.add("translate_wan_addrs = " + flag(agent.settings(), "TranslateWANAddrs"));
     lines.add("node_meta = " + ConfigFragment.list(ApiEntries.nodeMeta(agent.self()).entrySet()));
-    lines.add("consul_api_addr = " + Toml.quote(loopback() + ":" + API_PORT));
+    if (agent.guardsApi()) {
+      lines.add("consul_api_addr = []");
+    }
+    add(
+        lines,
+        agent.guardsApi() ? "consul_api_admin_addr" : "consul_api_addr",
+        loopback() + ":" + API_PORT);
     if (!agent.hasAcls()) {
       lines.add("consul_api_anonymous = \"write\" # Consul has no ACLs.");
     } else if (!defaultToken.isEmpty()) {
-      lines.add(
-          "consul_api_default_token-file = "
-              + store(
-                  secrets.resolve("consul-default-token"),
-                  defaultToken.getBytes(StandardCharsets.UTF_8)));
+      add(
+          lines,
+          "consul_api_default_token-file",
+          secrets.store("consul-default-token", defaultToken));
     }
   }
 
   private void addDns(List<String> lines) {
     Map<String, @Nullable Object> settings = agent.settings();
     Duration ttl = GoDuration.parse(text(settings.get("DNSServiceTTL"), "*"));
-    lines.add("dns_addr = " + Toml.quote(loopback() + ":" + DNS_PORT));
+    boolean showsAllNames = !agent.hasAcls() && !agent.listeners("DNSAddrs").isEmpty();
+    lines.add("dns_addr = " + (showsAllNames ? Toml.quote(loopback() + ":" + DNS_PORT) : "[]"));
     lines.add("dns_domain = " + Toml.quote(domain()));
     lines.add("dns_only_passing = " + flag(settings, "DNSOnlyPassing"));
     lines.add(
         "dns_ttl_secs = "
             + (ttl == null ? 0 : Math.min(ttl.toSeconds(), Duration.ofDays(1).toSeconds())));
-    lines.add("dns_recursors = " + ConfigFragment.list(texts(settings, "DNSRecursors")));
+    lines.add("dns_recursors = " + ConfigFragment.list(agent.recursors()));
   }
 
   private String domain() {
@@ -170,16 +182,17 @@ public final class BesideConsul {
 
   /// Returns the agent's loopback address, which differs between agents that share a machine.
   private String loopback() {
-    return agent.listeners("HTTPAddrs").stream()
+    return Stream.concat(
+            agent.listeners("HTTPAddrs").stream(), agent.listeners("HTTPSAddrs").stream())
         .filter(each -> each.startsWith("127."))
         .map(each -> each.substring(0, each.indexOf(':')))
         .findFirst()
         .orElse("127.0.0.1");
   }
 
-  /// Returns the file's name as a TOML value.
-  private static String store(Path file, byte[] content) throws IOException, TlsException {
-    CertificateFiles.writeSecret(file, content);
-    return Toml.quote(file);
+  private static void add(List<String> lines, String key, @Nullable Object value) {
+    if (value != null) {
+      lines.add(key + " = " + Toml.quote(value));
+    }
   }
 }

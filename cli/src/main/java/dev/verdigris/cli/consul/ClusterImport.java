@@ -1,12 +1,15 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.consul.ConsulClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +20,22 @@ final class ClusterImport {
   /// @param excluded prefixes of keys to leave out, besides those of earlier imports
   record Options(boolean isDryRun, boolean overwrites, boolean writesBack, List<String> excluded) {}
 
+  /// What an import has read.
+  ///
+  /// @param conflicts the number of items that it has left as they are
+  /// @param acls null if Consul has none
+  record Result(
+      int conflicts,
+      Keys keys,
+      List<Dataset> others,
+      @Nullable ConsulAcls acls,
+      ImportLedger ledger) {}
+
   private final ConsulAgent consul;
   private final LocalNode node;
   private final Options options;
   private final Report report;
   private final Progress progress;
-  private int conflicts;
 
   ClusterImport(
       ConsulAgent consul, LocalNode node, Options options, Report report, Progress progress) {
@@ -33,46 +46,61 @@ final class ClusterImport {
     this.progress = progress;
   }
 
-  /// Returns the number of conflicts, whose items it leaves as they are.
-  int run() throws IOException {
+  Result run() throws IOException {
     node.requireDatacenterOf(consul);
     ConsulAcls acls = ConsulAcls.requireFullView(consul);
     ImportLedger ledger = ImportLedger.open(node, consul);
     var excluded = new HashSet<>(ImportLedger.excludedPrefixes(node));
     excluded.addAll(options.excluded());
+    // Before Consul is read: what a concurrent import records later would look as if Consul had
+    // deleted it.
+    NodeKeys ours = NodeKeys.readAll(node);
+    var recorded = new HashMap<String, Map<String, ImportPlan.Recorded>>();
+    for (String kind : List.of(Queries.KIND, ExternalNodes.KIND, Tokens.KIND)) {
+      recorded.put(kind, ImportLedger.read(node, kind));
+    }
     Keys keys = Keys.read(consul.api(), excluded, progress);
     if (keys.inConsul().size() > Keys.KEYS_MAX) {
       throw new CommandFailedException(
           "Consul has %d keys, but the limit is %d; leave some out with `verdigris consul import --exclude PREFIX`"
               .formatted(keys.inConsul().size(), Keys.KEYS_MAX));
     }
-    var datasets =
-        new ArrayList<Dataset>(
-            List.of(keys, Queries.read(consul.api()), ExternalNodes.read(consul.api())));
-    if (acls != null) {
-      datasets.add(Tokens.read(consul.api(), acls, progress));
-    }
+    List<Dataset> others = readOthers(consul.api(), acls, progress);
     list("leaving out", "the keys with the prefix", new TreeSet<>(excluded));
     if (!options.isDryRun()) {
       ledger.begin(options.excluded());
     }
-    for (Dataset each : datasets) {
-      copy(each, ledger);
+    int conflicts = copy(keys, ours.hashes(), ours.recorded(), ledger);
+    for (Dataset each : others) {
+      conflicts +=
+          copy(
+              each, each.readNode(node), Objects.requireNonNull(recorded.get(each.kind())), ledger);
     }
-    return conflicts;
+    return new Result(conflicts, keys, others, acls, ledger);
   }
 
-  private void copy(Dataset data, ImportLedger ledger) throws IOException {
+  /// Reads everything but the keys, always in the same order.
+  static List<Dataset> readOthers(ConsulClient api, @Nullable ConsulAcls acls, Progress progress)
+      throws IOException {
+    var datasets = new ArrayList<Dataset>(List.of(Queries.read(api), ExternalNodes.read(api)));
+    if (acls != null) {
+      datasets.add(Tokens.read(api, acls.withoutCache(), progress));
+    }
+    return datasets;
+  }
+
+  /// Returns the number of conflicts.
+  private int copy(
+      Dataset data,
+      Map<String, String> ours,
+      Map<String, ImportPlan.Recorded> recorded,
+      ImportLedger ledger)
+      throws IOException {
     String kind = data.kind();
     Map<String, String> inConsul = data.inConsul();
     ImportPlan plan =
-        ImportPlan.of(
-            inConsul,
-            data.readNode(node),
-            ImportLedger.read(node, kind),
-            ledger.source(),
-            options.overwrites());
-    var outcomes = new Recorder(kind, ledger);
+        ImportPlan.of(inConsul, ours, recorded, ledger.source(), options.overwrites());
+    var outcomes = new ImportRecorder(kind, ledger, report, progress);
     data.unsupported()
         .forEach((name, reason) -> report.line("skipped " + kind + " " + name + ": " + reason));
     plan.conflicts().forEach(outcomes::conflicted);
@@ -114,34 +142,12 @@ final class ClusterImport {
           kind,
           plan.changedHere().stream().filter(keys::isExcluded).toList());
     }
+    return outcomes.conflicts();
   }
 
   private void list(String action, String kind, Collection<String> names) {
     if (!names.isEmpty()) {
       report.line(action + " " + kind + " " + Report.some(names));
-    }
-  }
-
-  private final class Recorder implements Dataset.Outcomes {
-    private final String kind;
-    private final ImportLedger ledger;
-    private long done;
-
-    Recorder(String kind, ImportLedger ledger) {
-      this.kind = kind;
-      this.ledger = ledger;
-    }
-
-    @Override
-    public void copied(String name, @Nullable String hash) {
-      ledger.record(kind, name, hash);
-      progress.update("copying each " + kind, ++done);
-    }
-
-    @Override
-    public void conflicted(String name, String reason) {
-      conflicts++;
-      report.line("conflict in " + kind + " " + name + ": " + reason);
     }
   }
 }

@@ -7,7 +7,7 @@ import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.PublishedNodes;
 import dev.verdigris.consul.ServicePorts;
 import dev.verdigris.discovery.definition.QueryDefinition;
@@ -33,10 +33,10 @@ final class Comparison {
     List<Map<String, String>> ask() throws IOException;
   }
 
-  private final ConsulHttp consul;
+  private final ConsulClient consul;
   private final LocalNode node;
 
-  Comparison(ConsulHttp consul, LocalNode node) {
+  Comparison(ConsulClient consul, LocalNode node) {
     this.consul = consul;
     this.node = node;
   }
@@ -99,7 +99,7 @@ final class Comparison {
   }
 
   /// Specifies the datacenter, so that a service does not fail over.
-  private Map<String, String> catalog(ConsulHttp api) throws IOException {
+  private Map<String, String> catalog(ConsulClient api) throws IOException {
     String datacenter = node.discovery().host().datacenter();
     var answers = new HashMap<String, String>();
     for (Map<?, ?> each : objects(api.get("catalog/nodes"))) {
@@ -115,9 +115,9 @@ final class Comparison {
           objects(
               api.get(
                   "health/service/"
-                      + ConsulHttp.encode(name)
+                      + ConsulClient.encode(name)
                       + "?dc="
-                      + ConsulHttp.encode(datacenter)))) {
+                      + ConsulClient.encode(datacenter)))) {
         String question = "instance " + instanceOf(each);
         if (ApiEntries.isPublished(each.get("Node")) || !answers.containsKey(question)) {
           answers.put(question, describe(each));
@@ -160,7 +160,7 @@ final class Comparison {
         : text(node, "Node");
   }
 
-  private static Map<String, String> queries(ConsulHttp api) throws IOException {
+  private static Map<String, String> queries(ConsulClient api) throws IOException {
     var answers = new HashMap<String, String>();
     Queries queries = Queries.read(api);
     queries
@@ -170,7 +170,7 @@ final class Comparison {
     for (Map.Entry<String, QueryDefinition> each : queries.definitions().entrySet()) {
       answers.put("query " + each.getKey(), JsonTree.toText(each.getValue().toJson()));
       if (each.getValue().template() == null) {
-        Object result = api.get("query/" + ConsulHttp.encode(each.getKey()) + "/execute");
+        Object result = api.get("query/" + ConsulClient.encode(each.getKey()) + "/execute");
         answers.put(
             "result of the query " + each.getKey(),
             objects(at(result, "Nodes")).stream()

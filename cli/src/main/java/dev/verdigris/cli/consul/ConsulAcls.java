@@ -14,8 +14,8 @@ import dev.verdigris.access.Resource;
 import dev.verdigris.access.Role;
 import dev.verdigris.cli.security.PolicyFiles;
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -38,17 +38,22 @@ final class ConsulAcls {
 
   private static final String MANAGEMENT_POLICY = "00000000-0000-0000-0000-000000000001";
 
-  private final ConsulHttp api;
+  private final ConsulClient api;
   private final String datacenter;
   private final boolean allowsByDefault;
 
   /// The policies and roles that have been read, by path.
   private final Map<String, Map<String, @Nullable Object>> linked = new HashMap<>();
 
-  ConsulAcls(ConsulHttp api, String datacenter, boolean allowsByDefault) {
+  ConsulAcls(ConsulClient api, String datacenter, boolean allowsByDefault) {
     this.api = api;
     this.datacenter = datacenter;
     this.allowsByDefault = allowsByDefault;
+  }
+
+  /// Returns an instance that reads the policies and roles again.
+  ConsulAcls withoutCache() {
+    return new ConsulAcls(api, datacenter, allowsByDefault);
   }
 
   /// Verifies that the agent's token can read everything. Older releases omit what it cannot without
@@ -75,7 +80,8 @@ final class ConsulAcls {
         }
       }
       // No release says that it has omitted these queries.
-      Object listed = consul.api().get("acl/token/" + ConsulHttp.encode(text(token, "AccessorID")));
+      Object listed =
+          consul.api().get("acl/token/" + ConsulClient.encode(text(token, "AccessorID")));
       if (text(listed, "SecretID").equals(HIDDEN_SECRET)) {
         throw new CommandFailedException(
             "the Consul token cannot read the secrets of tokens, or queries without a name"
@@ -89,8 +95,8 @@ final class ConsulAcls {
   }
 
   /// A client's `default_policy` is `allow` if it is unset, whatever the servers enforce.
-  private static boolean serversAllowByDefault(ConsulHttp api) throws IOException {
-    ConsulHttp anonymous = api.withToken(ANONYMOUS_SECRET);
+  private static boolean serversAllowByDefault(ConsulClient api) throws IOException {
+    ConsulClient anonymous = api.withToken(ANONYMOUS_SECRET);
     try {
       anonymous.get("operator/raft/configuration");
       anonymous.find("kv/" + UUID.randomUUID());
@@ -100,6 +106,23 @@ final class ConsulAcls {
         return false;
       }
       throw rejected;
+    }
+  }
+
+  /// Returns whether a token is known to read all services and nodes.
+  ///
+  /// @param secret empty for the anonymous token
+  boolean readsWholeCatalog(String secret) throws IOException {
+    try {
+      Object token =
+          secret.isEmpty()
+              ? api.get("acl/token/" + Tokens.ANONYMOUS_ACCESSOR)
+              : api.withToken(secret).get("acl/token/self");
+      var user = new Identity("consul", Role.READ, false, null, policyOf(token));
+      return user.allowsAll(Access.READ, Resource.SERVICE, "")
+          && user.allowsAll(Access.READ, Resource.NODE, "");
+    } catch (ConsulException | InvalidDefinitionException _) {
+      return false;
     }
   }
 
@@ -187,7 +210,8 @@ final class ConsulAcls {
       String name = text(template, "TemplateName");
       Map<String, @Nullable Object> variables = entries(template.get("TemplateVariables"));
       if (seen.add(List.of(name, variables)) && appliesHere(template)) {
-        String path = "acl/templated-policy/preview/" + ConsulHttp.encode(name).replace("%2F", "/");
+        String path =
+            "acl/templated-policy/preview/" + ConsulClient.encode(name).replace("%2F", "/");
         rules.addAll(parse(api.send("POST", path, variables)));
       }
     }
@@ -213,7 +237,7 @@ final class ConsulAcls {
   }
 
   private Map<String, @Nullable Object> read(String prefix, Map<?, ?> link) throws IOException {
-    String path = prefix + ConsulHttp.encode(text(link, "ID"));
+    String path = prefix + ConsulClient.encode(text(link, "ID"));
     Map<String, @Nullable Object> found = linked.get(path);
     if (found == null) {
       found = entries(api.get(path));

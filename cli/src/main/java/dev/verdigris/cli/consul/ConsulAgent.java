@@ -9,8 +9,8 @@ import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
 import dev.verdigris.cli.support.CommandFailedException;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// @param self the response. Consul does not promise a stable `DebugConfig`, so each of its fields has
 ///     a default
 /// @param members the agent's view of its datacenter
-record ConsulAgent(ConsulHttp api, Map<String, @Nullable Object> self, List<Map<?, ?>> members) {
+record ConsulAgent(ConsulClient api, Map<String, @Nullable Object> self, List<Map<?, ?>> members) {
   private static final long ALIVE = 1;
 
-  static ConsulAgent read(ConsulHttp api) throws IOException {
+  static ConsulAgent read(ConsulClient api) throws IOException {
     Map<String, @Nullable Object> self = entries(api.get("agent/self"));
     if (isVerdigris(self)) {
       throw new CommandFailedException(
@@ -102,7 +102,7 @@ record ConsulAgent(ConsulHttp api, Map<String, @Nullable Object> self, List<Map<
       String secret = hasAcls() ? text(api.withToken(null).get("acl/token/self"), "SecretID") : "";
       return secret.equals(ConsulAcls.ANONYMOUS_SECRET) ? "" : secret;
     } catch (ConsulException rejected) {
-      if (rejected.status() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+      if (rejected.isRateLimit() || rejected.status() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
         throw rejected;
       }
       return "";
@@ -115,6 +115,18 @@ record ConsulAgent(ConsulHttp api, Map<String, @Nullable Object> self, List<Map<
         .filter(each -> each.startsWith("tcp://"))
         .map(each -> each.substring("tcp://".length()))
         .toList();
+  }
+
+  /// Returns whether more than a token decides who may use the API: a certificate, the permissions of a
+  /// socket, or `http_config`. A further port with plain HTTP would bypass that.
+  boolean guardsApi() {
+    return listeners("HTTPAddrs").isEmpty()
+        || !texts(settings(), "AllowWriteHTTPFrom").isEmpty()
+        || !texts(settings(), "HTTPBlockEndpoints").isEmpty();
+  }
+
+  List<String> recursors() {
+    return texts(settings(), "DNSRecursors");
   }
 
   /// Returns null if the agent stores nothing, as with `-dev`.

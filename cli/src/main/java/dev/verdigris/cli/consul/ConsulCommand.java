@@ -6,14 +6,16 @@ import dev.verdigris.cli.support.Interruption;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ApiRows;
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -34,14 +36,19 @@ public final class ConsulCommand extends CommandGroup {
       description =
           "List what a move from the local Consul agent's datacenter carries over, what needs a"
               + " decision, and what is not supported. Needs no node, and changes nothing. Exits"
-              + " with 1 if something in use is not supported.")
-  int check(@Mixin ConsulConfigOption configuration) throws IOException, TlsException {
+              + " with 1 if something in use is neither supported nor accepted.")
+  int check(@Mixin ConsulConfigOption configuration, @Mixin AcceptOption accept)
+      throws IOException, TlsException {
+    Set<Loss.Kind> accepted = accept.kinds();
     ConsulAgent consul =
         ConsulAgent.read(
-            ConsulSetup.http(ConsulEnvironment.read(target().context().environment(), null)));
-    Findings found = MoveCheck.run(consul, AgentFiles.read(configuration.paths()), progress());
+            ConsulSetup.client(ConsulEnvironment.read(target().context().environment(), null)));
+    Findings found =
+        MoveCheck.run(consul, AgentFiles.read(configuration.paths()), Set.of(), progress());
     found.print(report());
-    return found.unsupported().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    return found.losses().stream().map(Loss::kind).allMatch(accepted::contains)
+        ? ExitCode.OK
+        : ExitCode.SOFTWARE;
   }
 
   @Command(
@@ -70,7 +77,8 @@ public final class ConsulCommand extends CommandGroup {
             isDryRun, overwrites, writesBack, excluded == null ? List.of() : excluded);
     int conflicts =
         new ClusterImport(ConsulAgent.read(consulBeside(node)), node, options, report(), progress())
-            .run();
+            .run()
+            .conflicts();
     if (conflicts > 0) {
       printNotice(
           "verdigris: conflicts: " + conflicts + "; make both sides equal, or add --overwrite");
@@ -103,6 +111,7 @@ public final class ConsulCommand extends CommandGroup {
               + " stops, and serve the agent's ports.")
   void takeOver(
       @Mixin ConsulConfigOption configuration,
+      @Mixin AcceptOption accept,
       @Option(
               names = "--exec",
               paramLabel = "COMMAND",
@@ -118,7 +127,7 @@ public final class ConsulCommand extends CommandGroup {
       @Option(
               names = "--force",
               description =
-                  "Move the host despite the differences, conflicts and losses that are listed.")
+                  "Accept all losses, including those that admit clients that Consul rejects.")
           boolean isForced)
       throws IOException, TlsException, InterruptedException {
     LocalNode node = LocalNode.of(target());
@@ -136,13 +145,22 @@ public final class ConsulCommand extends CommandGroup {
       if (isUndo) {
         new TakeOverUndo(move).run();
       } else {
-        new TakeOver(move, isForced).run();
+        new TakeOver(move, isForced ? EnumSet.allOf(Loss.Kind.class) : accept.kinds()).run();
       }
     }
   }
 
-  private ConsulHttp consulBeside(LocalNode node) throws IOException, TlsException {
-    return ConsulSetup.http(
+  @Command(
+      name = "finish",
+      description =
+          "Make this host's move final: remove the settings, token and key with which the node"
+              + " connected to Consul.")
+  void finish() throws IOException {
+    Cleanup.run(LocalNode.of(target()), report());
+  }
+
+  private ConsulClient consulBeside(LocalNode node) throws TlsException {
+    return ConsulSetup.client(
         ConsulEnvironment.read(
             target().context().environment(), node.config().get(ConsulConfig.class)));
   }

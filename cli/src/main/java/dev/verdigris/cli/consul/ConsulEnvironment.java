@@ -8,6 +8,7 @@ import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,25 +28,55 @@ final class ConsulEnvironment {
     if (configured != null && token == null) {
       token = configured.token();
     }
+    ConsulConfig.Tls tls;
     if (configured != null && address == null) {
-      return settings(configured.address(), configured.tls(), token);
+      address = configured.address();
+      tls = configured.tls();
+    } else {
+      String url = Objects.requireNonNullElse(address, DEFAULT_ADDRESS).strip();
+      address = url.replaceFirst("^https?://", "").replaceFirst("/$", "");
+      boolean isSocket = address.startsWith(ConsulConfig.UNIX + "/");
+      boolean isSecure = url.startsWith("https://") || isTrue(variables, "CONSUL_HTTP_SSL", false);
+      if (!isSocket && !address.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
+        throw new CommandFailedException(
+            "CONSUL_HTTP_ADDR must be a host and a port, as in "
+                + DEFAULT_ADDRESS
+                + ", or unix:///PATH");
+      }
+      tls = isSecure && !isSocket ? tls(variables) : null;
     }
-    String url = Objects.requireNonNullElse(address, DEFAULT_ADDRESS).strip();
-    boolean isSecure =
-        url.startsWith("https://")
-            || List.of("true", "1").contains(variables.getOrDefault("CONSUL_HTTP_SSL", ""));
-    String hostAndPort = url.replaceFirst("^https?://", "").replaceFirst("/$", "");
-    if (!hostAndPort.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
-      throw new CommandFailedException(
-          "CONSUL_HTTP_ADDR must be a host and a port, as in " + DEFAULT_ADDRESS);
+    String auth = variables.get("CONSUL_HTTP_AUTH");
+    String namespace = variables.get("CONSUL_NAMESPACE");
+    String partition = variables.get("CONSUL_PARTITION");
+    if (configured != null) {
+      auth = auth == null ? configured.basicAuth() : auth;
+      namespace = namespace == null ? configured.namespace() : namespace;
+      partition = partition == null ? configured.partition() : partition;
     }
-    return settings(hostAndPort, isSecure ? tls(variables) : null, token);
+    return new ConsulConfig(
+        true,
+        address,
+        tls,
+        token,
+        namespace,
+        partition,
+        null,
+        null,
+        List.of(),
+        List.of(),
+        ConsulConfig.Migration.NONE,
+        auth == null || auth.contains(":") ? auth : auth + ":");
   }
 
-  private static ConsulConfig settings(
-      String address, ConsulConfig.@Nullable Tls tls, @Nullable String token) {
-    return new ConsulConfig(
-        true, address, tls, token, null, null, null, null, List.of(), List.of());
+  /// Accepts the spellings of Go's `ParseBool`.
+  private static boolean isTrue(Map<String, String> variables, String name, boolean byDefault) {
+    return switch (variables
+        .getOrDefault(name, String.valueOf(byDefault))
+        .toLowerCase(Locale.ROOT)) {
+      case "1", "t", "true" -> true;
+      case "0", "f", "false" -> false;
+      default -> throw new CommandFailedException(name + " must be true or false");
+    };
   }
 
   private static @Nullable String token(Map<String, String> variables) {
@@ -64,9 +95,15 @@ final class ConsulEnvironment {
   private static ConsulConfig.Tls tls(Map<String, String> variables) {
     Path certificate = path(variables, "CONSUL_CLIENT_CERT");
     Path key = path(variables, "CONSUL_CLIENT_KEY");
+    if ((certificate == null) != (key == null)) {
+      throw new CommandFailedException("set both CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY");
+    }
+    String name = variables.get("CONSUL_TLS_SERVER_NAME");
     return new ConsulConfig.Tls(
-        path(variables, "CONSUL_CACERT"),
-        certificate == null || key == null ? null : new KeyFiles(certificate, key, null));
+        path(variables, variables.containsKey("CONSUL_CACERT") ? "CONSUL_CACERT" : "CONSUL_CAPATH"),
+        certificate == null || key == null ? null : new KeyFiles(certificate, key, null),
+        name == null ? null : name.replaceFirst("^([^:]+):\\d+$", "$1"),
+        !isTrue(variables, "CONSUL_HTTP_SSL_VERIFY", true));
   }
 
   private static @Nullable Path path(Map<String, String> variables, String name) {

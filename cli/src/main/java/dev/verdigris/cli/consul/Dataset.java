@@ -1,7 +1,9 @@
 package dev.verdigris.cli.consul;
 
 import dev.verdigris.access.TokenHash;
+import dev.verdigris.client.Statement;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,12 @@ interface Dataset {
   interface Outcomes {
     /// @param hash what both sides now have; null if the item is deleted
     void copied(String name, @Nullable String hash);
+
+    /// Runs a change of keys, and records them in the same transaction.
+    ///
+    /// @param hashes by key; empty for a deleted one
+    /// @param replaced those of the keys that had another value
+    void commit(Statement change, Map<String, String> hashes, Collection<String> replaced);
 
     void conflicted(String name, String reason);
   }

@@ -5,8 +5,8 @@ import static dev.verdigris.admin.JsonFields.entries;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.ExternalDefinition;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes of the catalog that have no agent, each with its services and checks.
 record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) implements Dataset {
+  static final String KIND = "external node";
 
   /// The parts of `catalog/register` requests, with services and checks by ID.
   record Entry(
@@ -41,7 +42,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
     }
   }
 
-  static ExternalNodes read(ConsulHttp api) throws IOException {
+  static ExternalNodes read(ConsulClient api) throws IOException {
     var agents = new HashSet<String>();
     objects(api.get("agent/members")).forEach(each -> agents.add(text(each, "Name")));
     var checks = new HashMap<String, List<Map<?, ?>>>();
@@ -56,7 +57,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
       String name = text(node, "Node");
       if (!agents.contains(name) && !ApiEntries.isPublished(node)) {
         try {
-          Object services = at(api.get("catalog/node/" + ConsulHttp.encode(name)), "Services");
+          Object services = at(api.get("catalog/node/" + ConsulClient.encode(name)), "Services");
           external.nodes.put(name, entry(node, services, checks.getOrDefault(name, List.of())));
         } catch (InvalidDefinitionException invalid) {
           external.unsupported.put(name, String.valueOf(invalid.getMessage()));
@@ -110,7 +111,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
 
   @Override
   public String kind() {
-    return "external node";
+    return KIND;
   }
 
   @Override
@@ -148,7 +149,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
   }
 
   /// A service is registered together with its checks, because it would be passing without them.
-  private static void register(ConsulHttp api, Entry entry) throws IOException {
+  private static void register(ConsulClient api, Entry entry) throws IOException {
     for (String id : Stream.concat(Stream.of(""), entry.services.keySet().stream()).toList()) {
       Map<String, @Nullable Object> request = entries(entry.node);
       request.put("Service", entry.services.get(id));
@@ -161,7 +162,7 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
     }
   }
 
-  private static void removeOthers(ConsulHttp api, String name, Entry present, Entry wanted)
+  private static void removeOthers(ConsulClient api, String name, Entry present, Entry wanted)
       throws IOException {
     for (String id : present.services.keySet()) {
       if (!wanted.services.containsKey(id)) {

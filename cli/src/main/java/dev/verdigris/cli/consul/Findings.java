@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// What `consul check` has found.
-record Findings(List<String> carried, List<String> decisions, List<String> unsupported) {
+record Findings(List<String> carried, List<String> decisions, List<Loss> losses) {
   Findings() {
     this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
@@ -12,7 +12,7 @@ record Findings(List<String> carried, List<String> decisions, List<String> unsup
   void print(Report report) {
     print(report, "Carries over:", carried);
     print(report, "Needs a decision:", decisions);
-    print(report, "In use, but not supported:", unsupported);
+    print(report, "In use, but not supported:", losses.stream().map(Loss::toString).toList());
   }
 
   private static void print(Report report, String title, List<String> lines) {

@@ -1,6 +1,6 @@
 package dev.verdigris.cli.consul;
 
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.model.Check;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isInterrupted whether the operator has pressed Ctrl-C
 record HostMove(
     LocalNode node,
-    ConsulHttp consul,
+    ConsulClient consul,
     AgentFiles files,
     @Nullable String command,
     boolean isDryRun,
@@ -55,8 +55,7 @@ record HostMove(
     return () -> !process.isAlive() && process.exitValue() != 0;
   }
 
-  /// Imports, and returns the number of conflicts.
-  int importData(ConsulAgent agent, boolean writesBack) throws IOException {
+  ClusterImport.Result importData(ConsulAgent agent, boolean writesBack) throws IOException {
     return new ClusterImport(
             agent,
             node,
@@ -72,6 +71,7 @@ record HostMove(
   void returnToMirror(TakeOverFile file, Predicate<String> isRemovable) throws IOException {
     var nothing = new AgentState(Set.of(), Map.of(), Map.of(), Map.of(), List.of());
     file.apply("");
+    CopiedSecrets.of(node.config()).delete(CopiedSecrets.HTTPS);
     new AgentCopy(nothing, AgentState.ofNode(node), node.api()).removeUnwanted(isRemovable);
     if (isRemovable.test(Check.NODE_MAINTENANCE_ID)) {
       node.api().put("agent/maintenance?enable=false", null);

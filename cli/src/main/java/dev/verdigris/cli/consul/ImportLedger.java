@@ -12,13 +12,15 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The table `consul_imports`, which records what imports have copied, and from where. Not thread-safe.
 ///
-/// A row is written after its item. If that is interrupted, the next import finds both sides equal.
+/// A key's row commits with the key, so that other imports see both or neither. Any other row is written
+/// after its item. If that is interrupted, the next import finds both sides equal.
 final class ImportLedger {
   private static final int BATCH_ROWS = 2_000;
 
@@ -27,6 +29,13 @@ final class ImportLedger {
 
   /// The kind of the rows whose names are the prefixes of keys that are not imported.
   private static final String EXCLUDED = "excluded";
+
+  /// The kind of the row that has the index up to which take-overs have followed a source's keys.
+  private static final String INDEX = "index";
+
+  /// With a key, the kind of its receipts, whose names are the hashes of imported values. After concurrent
+  /// imports, a key and its own row can have different winners. Receipts do not overwrite each other.
+  static final String RECEIPT = "receipt:";
 
   private final LocalNode node;
   private final String source;
@@ -95,26 +104,57 @@ final class ImportLedger {
     }
   }
 
+  /// Returns the highest index of Consul whose keys a take-over has copied, or 0.
+  long followedIndex() {
+    ImportPlan.Recorded row = read(node, INDEX).get(source);
+    return row == null ? 0 : Long.parseLong(row.hash());
+  }
+
+  void recordFollowedIndex(long index) {
+    record(INDEX, source, Long.toString(index));
+    flush();
+  }
+
+  /// See [Dataset.Outcomes#commit].
+  void commit(Statement change, Map<String, String> hashes, Collection<String> replaced) {
+    hashes.forEach((key, hash) -> pending.add(List.of(Keys.KIND, key, hash)));
+    replaced.forEach(
+        key -> pending.add(List.of(RECEIPT + key, Objects.requireNonNull(hashes.get(key)), "-")));
+    node.execute(Stream.concat(Stream.of(change), takePending().stream()).toList());
+  }
+
   void flush() {
-    if (pending.isEmpty()) {
-      return;
+    if (!pending.isEmpty()) {
+      node.execute(takePending());
     }
+  }
+
+  private List<Statement> takePending() {
     String rows = JsonTree.toText(pending);
     pending.clear();
-    node.execute(
-        """
-        INSERT INTO consul_imports (kind, name, source, hash)
-        SELECT value ->> 0, value ->> 1, ?2, value ->> 2 FROM json_each(?1) WHERE value ->> 2 <> ''
-        ON CONFLICT DO UPDATE SET source = excluded.source, hash = excluded.hash
-        WHERE (source, hash) <> (excluded.source, excluded.hash)
-        """,
-        rows,
-        source);
-    node.execute(
-        """
-        DELETE FROM consul_imports WHERE (kind, name) IN (
-          SELECT value ->> 0, value ->> 1 FROM json_each(?) WHERE value ->> 2 = '')
-        """,
-        rows);
+    return List.of(
+        Statement.of(
+            """
+            DELETE FROM consul_imports WHERE kind IN (
+              SELECT ?2 || (value ->> 1) FROM json_each(?1) WHERE value ->> 0 = ?3)
+            """,
+            rows,
+            RECEIPT,
+            Keys.KIND),
+        Statement.of(
+            """
+            INSERT INTO consul_imports (kind, name, source, hash)
+            SELECT value ->> 0, value ->> 1, ?2, value ->> 2 FROM json_each(?1) WHERE value ->> 2 <> ''
+            ON CONFLICT DO UPDATE SET source = excluded.source, hash = excluded.hash
+            WHERE (source, hash) <> (excluded.source, excluded.hash)
+            """,
+            rows,
+            source),
+        Statement.of(
+            """
+            DELETE FROM consul_imports WHERE (kind, name) IN (
+              SELECT value ->> 0, value ->> 1 FROM json_each(?) WHERE value ->> 2 = '')
+            """,
+            rows));
   }
 }

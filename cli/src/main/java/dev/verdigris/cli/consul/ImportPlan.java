@@ -3,6 +3,7 @@ package dev.verdigris.cli.consul;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -51,6 +52,15 @@ record ImportPlan(
           overwrites);
     }
     return plan;
+  }
+
+  /// Drops all other names from the plan.
+  void retain(Set<String> names) {
+    writes.keySet().retainAll(names);
+    deletes.keySet().retainAll(names);
+    settled.retainAll(names);
+    changedHere.retainAll(names);
+    conflicts.keySet().retainAll(names);
   }
 
   /// An absent item has an empty hash.

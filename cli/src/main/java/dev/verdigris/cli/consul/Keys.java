@@ -1,13 +1,12 @@
 package dev.verdigris.cli.consul;
 
-import static dev.verdigris.admin.JsonFields.entries;
 import static dev.verdigris.admin.JsonFields.number;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.client.Statement;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.consulapi.kv.KvStore;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
@@ -15,29 +14,34 @@ import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// The KV store. Only hashes stay in memory, so Consul is read a second time for the values.
 ///
 /// @param excluded the prefixes of the keys that are left out on Consul's side
+/// @param inConsul once a plan is applied, what the node has received of each planned key
 /// @param locked the keys that a session holds
 record Keys(
-    ConsulHttp consul,
+    ConsulClient consul,
     Set<String> excluded,
     Map<String, String> inConsul,
     Map<String, String> unsupported,
     List<String> locked)
     implements Dataset {
+  static final String KIND = "key";
+
   /// The limits of the node's Consul API.
   static final int KEYS_MAX = 100_000;
 
@@ -45,14 +49,14 @@ record Keys(
 
   private static final int BATCH_KEYS = 1_000;
   private static final int BATCH_CHARS = 1 << 20;
-  private static final String ALL = "kv/?recurse&consistent";
+  static final String ALL = "kv/?recurse&consistent";
   private static final String SELECT = "SELECT key, lower(hex(value)), flags FROM discovery_kv";
 
   /// Matches an empty, `.` or `..` segment, which Consul removes from a key.
   private static final Pattern UNCLEAN_PATH = Pattern.compile("(^|/)(/|\\.\\.?(/|\\z))");
 
   /// @param hex the value
-  private record Entry(String key, String hex, long flags) {
+  record Entry(String key, String hex, long flags) {
     static Entry of(@Nullable Object json) {
       byte[] value = Base64.getDecoder().decode(text(json, "Value"));
       return new Entry(text(json, "Key"), HexFormat.of().formatHex(value), number(json, "Flags"));
@@ -65,13 +69,28 @@ record Keys(
           row.get(2) instanceof Long flags ? flags : 0);
     }
 
+    /// Returns why a node cannot store this entry, or null if it can.
+    @Nullable String objection() {
+      if (key.length() > KvStore.KEY_CHARS_MAX || key.indexOf('\0') >= 0) {
+        return "a key may have 1,024 characters, and no NUL character";
+      }
+      return hex.length() / 2 > VALUE_BYTES_MAX ? "its value is larger than 512 KiB" : null;
+    }
+
     String hash() {
       return Dataset.hash(flags + " " + hex);
     }
   }
 
-  static Keys read(ConsulHttp consul, Set<String> excluded, Progress progress) throws IOException {
-    var keys = new Keys(consul, excluded, new HashMap<>(), new TreeMap<>(), new ArrayList<>());
+  /// Supplies the values of a plan.
+  interface Source {
+    void forEach(Consumer<Entry> sink) throws IOException;
+  }
+
+  static Keys read(ConsulClient consul, Set<String> excluded, Progress progress)
+      throws IOException {
+    var keys =
+        new Keys(consul, excluded, new ConcurrentHashMap<>(), new TreeMap<>(), new ArrayList<>());
     consul.forEach(
         ALL,
         json -> {
@@ -86,10 +105,9 @@ record Keys(
     if (isExcluded(entry.key)) {
       return;
     }
-    if (entry.key.length() > KvStore.KEY_CHARS_MAX || entry.key.indexOf('\0') >= 0) {
-      unsupported.put(entry.key, "a key may have 1,024 characters, and no NUL character");
-    } else if (entry.hex.length() / 2 > VALUE_BYTES_MAX) {
-      unsupported.put(entry.key, "its value is larger than 512 KiB");
+    String objection = entry.objection();
+    if (objection != null) {
+      unsupported.put(entry.key, objection);
     } else {
       inConsul.put(entry.key, entry.hash());
     }
@@ -104,37 +122,29 @@ record Keys(
 
   @Override
   public String kind() {
-    return "key";
+    return KIND;
   }
 
   @Override
   public Map<String, String> readNode(LocalNode node) {
-    return hashes(node, Statement.of(SELECT));
+    return NodeKeys.readAll(node).hashes();
   }
 
-  private static Map<String, String> hashes(LocalNode node, Statement query) {
-    var hashes = new HashMap<String, String>();
-    node.query(
-        query,
-        row -> {
-          Entry entry = Entry.ofRow(row);
-          hashes.put(entry.key, entry.hash());
-        });
-    return hashes;
+  @Override
+  public void apply(LocalNode node, ImportPlan plan, Outcomes outcomes) throws IOException {
+    apply(node, plan, outcomes, sink -> consul.forEach(ALL, json -> sink.accept(Entry.of(json))));
   }
 
   /// Deletes last, so that nothing is deleted if Consul fails.
-  @Override
-  public void apply(LocalNode node, ImportPlan plan, Outcomes outcomes) throws IOException {
-    var batch = new ArrayList<Entry>();
+  void apply(LocalNode node, ImportPlan plan, Outcomes outcomes, Source source) throws IOException {
+    var batch = new HashMap<String, Entry>();
     var chars = new AtomicLong();
     if (!plan.writes().isEmpty()) {
-      consul.forEach(
-          ALL,
-          json -> {
-            if (plan.writes().containsKey(text(json, "Key"))) {
-              batch.add(Entry.of(json));
-              if (chars.addAndGet(batch.getLast().hex.length()) >= BATCH_CHARS
+      source.forEach(
+          entry -> {
+            if (plan.writes().containsKey(entry.key)) {
+              batch.put(entry.key, entry);
+              if (chars.addAndGet(entry.hex.length()) >= BATCH_CHARS
                   || batch.size() >= BATCH_KEYS) {
                 write(node, batch, plan, outcomes);
                 batch.clear();
@@ -146,48 +156,63 @@ record Keys(
     }
     for (List<String> keys :
         plan.deletes().keySet().stream().gather(Gatherers.windowFixed(BATCH_KEYS)).toList()) {
-      Set<String> unchanged = unchanged(node, keys, plan.deletes(), outcomes);
-      node.execute(
-          "DELETE FROM discovery_kv WHERE key IN (SELECT value FROM json_each(?))",
-          JsonTree.toText(unchanged));
-      unchanged.forEach(key -> outcomes.copied(key, null));
+      Map<String, String> due =
+          stillDue(
+              node,
+              keys.stream().collect(Collectors.toMap(key -> key, _ -> "")),
+              plan.deletes(),
+              outcomes);
+      outcomes.commit(
+          Statement.of(
+              "DELETE FROM discovery_kv WHERE key IN (SELECT value FROM json_each(?))",
+              JsonTree.toText(due.keySet())),
+          due,
+          List.of());
     }
   }
 
-  private static void write(LocalNode node, List<Entry> batch, ImportPlan plan, Outcomes outcomes) {
-    Set<String> unchanged =
-        unchanged(node, batch.stream().map(Entry::key).toList(), plan.writes(), outcomes);
-    List<Entry> entries = batch.stream().filter(each -> unchanged.contains(each.key)).toList();
-    node.execute(
-        """
-        INSERT INTO discovery_kv (key, value, flags)
-        SELECT j.value ->> 0, unhex(j.value ->> 1), j.value ->> 2 FROM json_each(?) j WHERE true
-        ON CONFLICT DO UPDATE SET value = excluded.value, flags = excluded.flags
-        """,
-        JsonTree.toText(
-            entries.stream()
-                .map(each -> List.<Object>of(each.key, each.hex, each.flags))
-                .toList()));
-    entries.forEach(each -> outcomes.copied(each.key, each.hash()));
+  private void write(LocalNode node, Map<String, Entry> batch, ImportPlan plan, Outcomes outcomes) {
+    Map<String, String> hashes =
+        batch.values().stream().collect(Collectors.toMap(Entry::key, Entry::hash));
+    inConsul.putAll(hashes);
+    Map<String, String> due = stillDue(node, hashes, plan.writes(), outcomes);
+    List<List<Object>> rows =
+        batch.values().stream()
+            .filter(each -> due.containsKey(each.key))
+            .map(each -> List.<Object>of(each.key, each.hex, each.flags))
+            .toList();
+    outcomes.commit(
+        Statement.of(
+            """
+            INSERT INTO discovery_kv (key, value, flags)
+            SELECT j.value ->> 0, unhex(j.value ->> 1), j.value ->> 2 FROM json_each(?) j WHERE true
+            ON CONFLICT DO UPDATE SET value = excluded.value, flags = excluded.flags
+            """,
+            JsonTree.toText(rows)),
+        due,
+        due.keySet().stream().filter(key -> !"".equals(plan.writes().get(key))).toList());
   }
 
-  /// Returns the keys that no client has written since the plan was made, and reports the others.
-  private static Set<String> unchanged(
-      LocalNode node, List<String> keys, Map<String, String> planned, Outcomes outcomes) {
-    Map<String, String> present =
-        hashes(
-            node,
-            Statement.of(
-                SELECT + " WHERE key IN (SELECT value FROM json_each(?))", JsonTree.toText(keys)));
-    var unchanged = new HashSet<String>();
-    for (String key : keys) {
-      if (present.getOrDefault(key, "").equals(planned.get(key))) {
-        unchanged.add(key);
-      } else {
-        outcomes.conflicted(key, "it was written in Verdigris during the import");
-      }
-    }
-    return unchanged;
+  /// Returns those of the wanted hashes whose keys are unchanged since the plan. Another import's write is no
+  /// conflict, and stays because it may be the newer one.
+  private Map<String, String> stillDue(
+      LocalNode node, Map<String, String> wanted, Map<String, String> planned, Outcomes outcomes) {
+    NodeKeys present = NodeKeys.read(node, wanted.keySet());
+    var due = new HashMap<String, String>();
+    wanted.forEach(
+        (key, hash) -> {
+          String ours = present.hashOf(key);
+          if (ours.equals(planned.get(key))) {
+            due.put(key, hash);
+          } else if (present.isImported(key)) {
+            inConsul.put(key, ours);
+          } else if (ours.equals(hash)) {
+            outcomes.copied(key, hash);
+          } else {
+            outcomes.conflicted(key, "it was written in Verdigris during the import");
+          }
+        });
+    return due;
   }
 
   /// Copies the node's value or deletion of a key to Consul, unless Consul's has changed meanwhile.
@@ -210,13 +235,11 @@ record Keys(
   }
 
   private void copyToConsul(LocalNode node, String key, Outcomes outcomes) throws IOException {
-    String path = "kv/" + ConsulHttp.encode(key);
+    String path = "kv/" + ConsulClient.encode(key);
     List<Map<?, ?>> theirs = objects(consul.find(path + "?consistent"));
     var ours = new ArrayList<Entry>();
     node.query(Statement.of(SELECT + " WHERE key = ?", key), row -> ours.add(Entry.ofRow(row)));
-    boolean isDone =
-        Objects.equals(
-            theirs.isEmpty() ? null : Entry.of(theirs.getFirst()).hash(), inConsul.get(key));
+    boolean isDone = Objects.equals(hashOf(theirs), inConsul.get(key));
     if (isDone) {
       String conditional =
           path + "?cas=" + (theirs.isEmpty() ? 0 : number(theirs.getFirst(), "ModifyIndex"));
@@ -229,10 +252,16 @@ record Keys(
                   HexFormat.of().parseHex(ours.getFirst().hex));
       isDone = Boolean.TRUE.equals(result);
     }
-    if (isDone) {
-      outcomes.copied(key, ours.isEmpty() ? null : ours.getFirst().hash());
+    String hash = ours.isEmpty() ? null : ours.getFirst().hash();
+    // Another import may have written the same value.
+    if (isDone || Objects.equals(hash, hashOf(objects(consul.find(path + "?consistent"))))) {
+      outcomes.copied(key, hash);
     } else {
       outcomes.conflicted(key, "it was written in Consul during the import");
     }
+  }
+
+  private static @Nullable String hashOf(List<Map<?, ?>> response) {
+    return response.isEmpty() ? null : Entry.of(response.getFirst()).hash();
   }
 }

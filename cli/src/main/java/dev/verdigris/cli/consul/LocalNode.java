@@ -8,7 +8,7 @@ import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.consulapi.ConsulApiConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
 import java.io.IOException;
@@ -16,19 +16,20 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The running node on this host, as the steps of a move use it.
 ///
 /// @param api its Consul API, at an address that it does not take from Consul
-record LocalNode(Target target, Config config, ConsulHttp api, VerdigrisClient sql) {
+record LocalNode(Target target, Config config, ConsulClient api, VerdigrisClient sql) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   static LocalNode of(Target target) throws IOException {
     Config config = target.nodeConfig();
     DiscoveryConfig discovery = config.get(DiscoveryConfig.class);
-    List<InetSocketAddress> addresses = discovery.frontEnd(ConsulApiConfig.class).addresses();
+    List<InetSocketAddress> addresses = discovery.frontEnd(ConsulApiConfig.class).plainAddresses();
     if (config.get(ConsulConfig.class).migration() == ConsulConfig.Migration.NONE
         || !discovery.isEnabled()
         || addresses.isEmpty()) {
@@ -40,7 +41,7 @@ record LocalNode(Target target, Config config, ConsulHttp api, VerdigrisClient s
     return new LocalNode(
         target,
         config,
-        new ConsulHttp("Verdigris", address, null, target.token()),
+        ConsulClient.ofNode(address, target.token()),
         target.api().requiringReadyNode());
   }
 
@@ -52,8 +53,15 @@ record LocalNode(Target target, Config config, ConsulHttp api, VerdigrisClient s
     sql.query(query, TIMEOUT, rows::accept);
   }
 
-  void execute(String statement, Object... parameters) {
-    sql.transact(List.of(Statement.of(statement, parameters)), TIMEOUT);
+  void execute(List<Statement> transaction) {
+    sql.transact(transaction, TIMEOUT);
+  }
+
+  ConfigFragment fragment(String name) {
+    return ConfigFragment.of(
+        Objects.requireNonNullElse(target.configFile(), target.context().defaultConfig())
+            .toAbsolutePath(),
+        name);
   }
 
   List<@Nullable Object> ask(AdminRequest request) {

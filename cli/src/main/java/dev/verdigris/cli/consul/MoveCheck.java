@@ -8,8 +8,8 @@ import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 import static dev.verdigris.admin.JsonFields.texts;
 
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.definition.Probe;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,12 @@ final class MoveCheck {
           "terminating-gateway",
           "api-gateway");
 
+  /// Matches the errors of a Consul in which a feature is unknown or turned off.
+  private static final Pattern FEATURE_ABSENT =
+      Pattern.compile("invalid config entry kind|(Connect|peering) must be enabled");
+
   private final ConsulAgent consul;
-  private final ConsulHttp api;
+  private final ConsulClient api;
   private final Findings found = new Findings();
 
   private MoveCheck(ConsulAgent consul) {
@@ -44,22 +49,29 @@ final class MoveCheck {
     this.api = consul.api();
   }
 
-  static Findings run(ConsulAgent consul, AgentFiles files, Progress progress) throws IOException {
+  /// @param excluded the prefixes of the keys that do not move
+  static Findings run(ConsulAgent consul, AgentFiles files, Set<String> excluded, Progress progress)
+      throws IOException {
     var check = new MoveCheck(consul);
     ConsulAcls acls = ConsulAcls.requireFullView(consul);
-    check.checkKeys(Keys.read(consul.api(), Set.of(), progress));
+    check.checkKeys(Keys.read(consul.api(), excluded, progress));
     check.checkCatalog();
-    check.checkAccess(acls, progress);
+    check.checkAccess(acls, files, progress);
     check.checkFeatures();
     check.checkHost(files);
     return check.found;
+  }
+
+  private void addLoss(Loss.Kind kind, String description) {
+    found.losses().add(kind.of(description));
   }
 
   private void count(Dataset data) {
     found.carried().add(data.kind() + ": " + data.inConsul().size() + ", with `consul import`");
     data.unsupported()
         .forEach(
-            (name, reason) -> found.unsupported().add(data.kind() + " " + name + ": " + reason));
+            (name, reason) ->
+                addLoss(Loss.Kind.SKIPPED_ITEMS, data.kind() + " " + name + ": " + reason));
   }
 
   private void checkKeys(Keys keys) {
@@ -70,19 +82,17 @@ final class MoveCheck {
           .add("there are more than " + Keys.KEYS_MAX + " keys; import with --exclude PREFIX");
     }
     if (keys.inConsul().keySet().stream().anyMatch(key -> key.endsWith("core/keyring"))) {
-      found
-          .unsupported()
-          .add(
-              "Vault's storage: it needs locks; move it to another backend, and import with"
-                  + " --exclude for its path");
+      addLoss(
+          Loss.Kind.VAULT,
+          "Vault's storage: it needs locks; move it to another backend, and import with"
+              + " --exclude for its path");
     }
     if (!keys.locked().isEmpty()) {
-      found
-          .unsupported()
-          .add(
-              "locks on "
-                  + Report.some(keys.locked())
-                  + "; keep Consul for their programs, or use etcd");
+      addLoss(
+          Loss.Kind.SESSIONS,
+          "locks on "
+              + Report.some(keys.locked())
+              + "; keep Consul for their programs, or use etcd");
     }
   }
 
@@ -128,7 +138,8 @@ final class MoveCheck {
     }
   }
 
-  private void checkAccess(@Nullable ConsulAcls acls, Progress progress) throws IOException {
+  private void checkAccess(@Nullable ConsulAcls acls, AgentFiles files, Progress progress)
+      throws IOException {
     if (acls == null) {
       found
           .decisions()
@@ -138,38 +149,36 @@ final class MoveCheck {
       return;
     }
     count(Tokens.read(api, acls, progress));
-    found
-        .decisions()
-        .add(
-            "DNS has no token, and will show all services; keep its port closed to clients that"
-                + " must not see them");
+    String dnsToken = files.setting("acl.tokens.dns");
+    if (!consul.listeners("DNSAddrs").isEmpty()
+        && !acls.readsWholeCatalog(dnsToken.isEmpty() ? consul.defaultToken() : dnsToken)) {
+      addLoss(
+          Loss.Kind.DNS_ACLS,
+          "ACLs hide names from the agent's DNS, but a node's shows all services and nodes; keep"
+              + " its port closed to clients that must not see them");
+    }
     if (flag(consul.settings(), "ACLEnableKeyListPolicy")) {
-      found
-          .decisions()
-          .add(
-              "enable_key_list_policy has no equivalent: a token can list the keys that it can"
-                  + " read");
+      addLoss(
+          Loss.Kind.KEY_LISTING,
+          "enable_key_list_policy has no equivalent: a token can list the keys that it can"
+              + " read");
     }
     List<String> methods = names("acl/auth-methods", "Name");
     if (!methods.isEmpty()) {
-      found
-          .unsupported()
-          .add(
-              "the auth methods "
-                  + Report.some(methods)
-                  + ", as for Nomad's workload identities; give their clients static tokens");
+      addLoss(
+          Loss.Kind.AUTH_METHODS,
+          "the auth methods "
+              + Report.some(methods)
+              + ", as for Nomad's workload identities; give their clients static tokens");
     }
   }
 
   private void checkFeatures() throws IOException {
     List<String> sessions = names("session/list", "Node");
     if (!sessions.isEmpty()) {
-      found
-          .unsupported()
-          .add(
-              "sessions on "
-                  + Report.some(sessions)
-                  + "; keep Consul for their programs, or use etcd");
+      addLoss(
+          Loss.Kind.SESSIONS,
+          "sessions on " + Report.some(sessions) + "; keep Consul for their programs, or use etcd");
     }
     var mesh = new ArrayList<>(names("connect/intentions", "DestinationName"));
     for (String kind : MESH_ENTRIES) {
@@ -179,32 +188,30 @@ final class MoveCheck {
         .filter(name -> name.endsWith("-sidecar-proxy"))
         .forEach(mesh::add);
     if (!mesh.isEmpty()) {
-      found
-          .unsupported()
-          .add(
-              "the service mesh, for "
-                  + Report.some(new TreeSet<>(mesh))
-                  + "; keep Consul, or let Envoy and gRPC use xDS");
+      addLoss(
+          Loss.Kind.MESH,
+          "the service mesh, for "
+              + Report.some(new TreeSet<>(mesh))
+              + "; keep Consul, or let Envoy and gRPC use xDS");
     }
     List<String> peers = names("peerings", "Name");
     if (!peers.isEmpty()) {
-      found
-          .unsupported()
-          .add("cluster peering with " + Report.some(peers) + "; connect the clusters as regions");
+      addLoss(
+          Loss.Kind.PEERING,
+          "cluster peering with " + Report.some(peers) + "; connect the clusters as regions");
     }
     if (Stream.concat(names("namespaces", "Name").stream(), names("partitions", "Name").stream())
         .anyMatch(name -> !name.equals("default"))) {
-      found
-          .unsupported()
-          .add(
-              "namespaces or partitions; only the default ones move, so give the others clusters of"
-                  + " their own");
+      addLoss(
+          Loss.Kind.NAMESPACES,
+          "namespaces or partitions; only the default ones move, so give the others clusters of"
+              + " their own");
     }
     List<String> events = names("event/list", "Name");
     if (!events.isEmpty()) {
-      found
-          .unsupported()
-          .add("the events " + Report.some(events) + "; write a key or a row, and watch that");
+      addLoss(
+          Loss.Kind.EVENTS,
+          "the events " + Report.some(events) + "; write a key or a row, and watch that");
     }
   }
 
@@ -213,8 +220,10 @@ final class MoveCheck {
     try {
       return objects(api.get(path)).stream().map(each -> text(each, field)).distinct().toList();
     } catch (ConsulException rejected) {
-      if (rejected.status() == HttpURLConnection.HTTP_FORBIDDEN) {
-        found.decisions().add("the token cannot read /v1/" + path + ", so that was not checked");
+      String message = String.valueOf(rejected.getMessage());
+      if (rejected.status() != HttpURLConnection.HTTP_NOT_FOUND
+          && !FEATURE_ABSENT.matcher(message).find()) {
+        addLoss(Loss.Kind.UNCHECKED, "a feature may be in use: " + message);
       }
       return List.of();
     }
@@ -227,8 +236,16 @@ final class MoveCheck {
         .add(
             "on this host: %d instances and %d checks, with `consul take-over`"
                 .formatted(state.instances().size(), state.states().size()));
-    found.unsupported().addAll(state.losses());
-    found.unsupported().addAll(lossesOfHost(consul));
+    state.losses().forEach(each -> addLoss(Loss.Kind.DEFINITIONS, each));
+    AgentHttps https = AgentHttps.read(consul, files, found.losses()::add);
+    if (https != null) {
+      found
+          .carried()
+          .add(
+              "the HTTPS port"
+                  + (https.clientCa() == null ? "" : ", which requires client certificates"));
+    }
+    checkSettings();
     if (!files.ignoredFields().isEmpty()) {
       found
           .decisions()
@@ -248,51 +265,57 @@ final class MoveCheck {
               "DNS has one TTL, which will be that of service_ttl \"*\"; for another one, use a"
                   + " prepared query");
     }
-    if (!texts(consul.settings(), "DNSRecursors").isEmpty()) {
-      found
-          .decisions()
-          .add(
-              "recursors will resolve only the host names of instances; send only Consul's domain"
-                  + " to this port");
+    if (!consul.recursors().isEmpty()) {
+      found.carried().add("the recursors, for DNS clients on loopback");
+      if (!consul.listeners("DNSAddrs").stream()
+          .allMatch(each -> each.startsWith("127.") || each.startsWith("[::1]"))) {
+        addLoss(
+            Loss.Kind.REMOTE_RECURSION,
+            "recursors for DNS clients outside loopback, such as containers; list their networks in"
+                + " the node's discovery.dns_forward_networks");
+      }
     }
   }
 
-  /// Returns what the clients of this host's agent would lose by a take-over.
-  static List<String> lossesOfHost(ConsulAgent consul) {
-    var losses = new ArrayList<String>();
+  private void checkSettings() {
     Map<String, @Nullable Object> settings = consul.settings();
     if (!objects(settings.get("Watches")).isEmpty()) {
-      losses.add(
+      addLoss(
+          Loss.Kind.WATCHES,
           "the agent's watches; run each as a `consul watch` process, which works with a node");
     }
-    if (!consul.listeners("HTTPSAddrs").isEmpty()) {
-      losses.add(
-          "the HTTPS port is not taken over; afterwards, set [discovery.consul_api_tls] and restart"
-              + " the node");
-    }
-    if (texts(settings, "HTTPAddrs").stream().anyMatch(each -> each.startsWith("unix:"))) {
-      losses.add("the Unix socket of the HTTP API; point its clients at a port");
+
+    if (Stream.concat(texts(settings, "HTTPAddrs").stream(), texts(settings, "HTTPSAddrs").stream())
+        .anyMatch(each -> each.startsWith("unix:"))) {
+      addLoss(
+          Loss.Kind.UNIX_SOCKET, "the Unix socket of the HTTP API; point its clients at a port");
     }
     if (!texts(settings, "AllowWriteHTTPFrom").isEmpty()) {
-      losses.add("http_config.allow_write_http_from; limit writes with tokens or a firewall");
+      addLoss(
+          Loss.Kind.WRITE_NETWORKS,
+          "http_config.allow_write_http_from; limit writes with tokens or a firewall");
     }
     if (!texts(settings, "HTTPBlockEndpoints").isEmpty()) {
-      losses.add("http_config.block_endpoints; limit access with policies");
+      addLoss(
+          Loss.Kind.BLOCKED_ENDPOINTS, "http_config.block_endpoints; limit access with policies");
     }
     if (!entries(settings.get("HTTPResponseHeaders")).isEmpty()) {
-      losses.add("http_config.response_headers; add them in a proxy");
+      addLoss(Loss.Kind.RESPONSE_HEADERS, "http_config.response_headers; add them in a proxy");
     }
     if (flag(settings, "EnableAgentTLSForChecks")) {
-      losses.add(
+      addLoss(
+          Loss.Kind.CHECK_TLS,
           "enable_agent_tls_for_checks; use a script check for a service that needs the agent's"
               + " certificate or CA");
     }
     if (!text(settings, "DNSAltDomain").isEmpty()) {
-      losses.add("alt_domain; use one domain");
+      addLoss(Loss.Kind.ALT_DOMAIN, "alt_domain; use one domain");
     }
-    if (number(settings, "DNSPort") > 0 && number(settings, "DNSPort") < PRIVILEGED_PORTS) {
-      losses.add("DNS on a privileged port; give the node CAP_NET_BIND_SERVICE first");
+    if (Stream.of("DNSPort", "HTTPPort", "HTTPSPort")
+        .mapToLong(each -> number(settings, each))
+        .anyMatch(port -> port > 0 && port < PRIVILEGED_PORTS)) {
+      addLoss(
+          Loss.Kind.PRIVILEGED_PORT, "a port below 1024; give the node CAP_NET_BIND_SERVICE first");
     }
-    return losses;
   }
 }

@@ -3,8 +3,8 @@ package dev.verdigris.cli.consul;
 import static dev.verdigris.admin.JsonFields.objects;
 import static dev.verdigris.admin.JsonFields.text;
 
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.discovery.definition.QueryDefinition;
 import dev.verdigris.jsontree.JsonTree;
@@ -25,8 +25,9 @@ record Queries(
     Map<String, String> unsupported,
     List<String> withToken)
     implements Dataset {
+  static final String KIND = "query";
 
-  static Queries read(ConsulHttp api) throws IOException {
+  static Queries read(ConsulClient api) throws IOException {
     var queries = new Queries(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
     for (Map<?, ?> json : objects(api.get("query"))) {
       String id = text(json, "ID");
@@ -44,7 +45,7 @@ record Queries(
 
   @Override
   public String kind() {
-    return "query";
+    return KIND;
   }
 
   @Override
@@ -67,13 +68,19 @@ record Queries(
   @Override
   public void apply(LocalNode node, ImportPlan plan, Outcomes outcomes) throws IOException {
     for (String id : plan.deletes().keySet()) {
-      node.api().send("DELETE", "query/" + ConsulHttp.encode(id), null);
+      try {
+        node.api().send("DELETE", "query/" + ConsulClient.encode(id), null);
+      } catch (ConsulException rejected) {
+        if (read(node.api()).definitions.containsKey(id)) { // Otherwise another import was first.
+          throw rejected;
+        }
+      }
       outcomes.copied(id, null);
     }
     for (String id : plan.writes().keySet()) {
       QueryDefinition query = Objects.requireNonNull(definitions.get(id));
       try {
-        node.api().send("POST", "query?id=" + ConsulHttp.encode(id), query.toJson());
+        node.api().send("POST", "query?id=" + ConsulClient.encode(id), query.toJson());
         outcomes.copied(id, hash(query));
       } catch (ConsulException rejected) {
         if (rejected.status() != HttpURLConnection.HTTP_BAD_REQUEST) {

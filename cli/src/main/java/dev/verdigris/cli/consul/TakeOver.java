@@ -3,16 +3,23 @@ package dev.verdigris.cli.consul;
 import static dev.verdigris.admin.JsonFields.at;
 import static dev.verdigris.admin.JsonFields.entries;
 
+import dev.verdigris.access.TokenHash;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.ClientException;
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.PublishedNodes;
+import dev.verdigris.discovery.consulapi.ConsulApiConfig;
+import dev.verdigris.discovery.dns.DnsConfig;
+import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +33,18 @@ final class TakeOver {
   private final HostMove move;
   private final LocalNode node;
   private final TakeOverFile file;
-  private final boolean isForced;
+  private final Set<Loss.Kind> accepted;
 
-  TakeOver(HostMove move, boolean isForced) {
+  TakeOver(HostMove move, Set<Loss.Kind> accepted) {
     this.move = move;
     this.node = move.node();
     this.file = new TakeOverFile(node);
-    this.isForced = isForced;
+    this.accepted = accepted;
   }
 
-  void run() throws IOException, InterruptedException {
+  void run() throws IOException, TlsException, InterruptedException {
     switch (file.stage()) {
-      case MOVED -> move.report().line("This host has already moved.");
+      case MOVED, FINISHED -> move.report().line("This host has already moved.");
       case RETURNING ->
           throw new CommandFailedException(
               "an undo was interrupted; complete it with --undo first");
@@ -45,19 +52,21 @@ final class TakeOver {
     }
   }
 
-  private void takeOver(ConsulAgent agent) throws IOException, InterruptedException {
+  private void takeOver(ConsulAgent agent) throws IOException, TlsException, InterruptedException {
     if (!agent.name().equals(node.discovery().host().name())) {
       throw new CommandFailedException(
           move.consul() + " is the agent " + agent.name() + ", which is not this host's");
     }
     AgentState state = AgentState.ofConsul(agent, move.files());
-    requireNoObstacles(agent, state);
+    requireAccepted(losses(agent));
+    ClusterImport.Result imported = move.importData(agent, false);
+    requireAccepted(differences(agent, imported));
+    AgentHttps https = hasOwnHttps() ? null : AgentHttps.read(agent, move.files(), _ -> {});
     String addresses =
-        String.join(
-            ", ",
-            Stream.concat(
-                    agent.listeners("HTTPAddrs").stream(), agent.listeners("DNSAddrs").stream())
-                .toList());
+        Stream.of("HTTPAddrs", "HTTPSAddrs", "DNSAddrs")
+            .filter(field -> https != null || !field.equals("HTTPSAddrs"))
+            .flatMap(field -> agent.listeners(field).stream())
+            .collect(Collectors.joining(", "));
     String subject =
         "%d instances, %d checks and %s"
             .formatted(state.instances().size(), state.states().size(), addresses);
@@ -65,10 +74,30 @@ final class TakeOver {
       move.report().line("Would take over " + subject + ".");
       return;
     }
-    var follower = new Follower(agent, move, state.losses());
+    String omission = switchOver(agent, new Follower(agent, move, state.losses()), imported, https);
+    move.report()
+        .line("Took over " + subject + ". Keep the Consul agent from starting at the next boot.");
+    if (omission != null) {
+      throw new CommandFailedException(
+          "the host has moved without some of Consul's last changes: " + omission);
+    }
+  }
+
+  /// Returns why some of Consul's last changes were not copied, or null.
+  private @Nullable String switchOver(
+      ConsulAgent agent,
+      Follower follower,
+      ClusterImport.Result imported,
+      @Nullable AgentHttps https)
+      throws IOException, TlsException, InterruptedException {
+    var changes = new ImportFollower(move, imported);
+    AgentHttps loaded;
     boolean hasStopped = false;
-    try {
+    try (changes) {
+      changes.start();
       prepare(agent, follower);
+      loaded = https == null ? null : loadCertificate(https);
+
       awaitStop(follower);
       hasStopped = true;
     } finally {
@@ -77,42 +106,109 @@ final class TakeOver {
         move.report().line("This host has not moved, and the node mirrors it again.");
       }
     }
-    takePorts(agent);
-    move.report()
-        .line("Took over " + subject + ". Keep the Consul agent from starting at the next boot.");
+    try {
+      return changes.finish();
+    } catch (IOException | ClientException failure) {
+      return failure.getMessage() + "; to copy them, move the host back with --undo";
+    } finally {
+      takePorts(agent, loaded);
+    }
   }
 
-  private void requireNoObstacles(ConsulAgent agent, AgentState state)
-      throws IOException, InterruptedException {
-    var obstacles = new ArrayList<>(state.losses());
-    obstacles.addAll(MoveCheck.lossesOfHost(agent));
+  /// Returns those of `consul check`, corrected for this node's configuration and the other hosts' stage.
+  private List<Loss> losses(ConsulAgent agent) throws IOException {
+    List<Loss> losses =
+        MoveCheck.run(agent, move.files(), ImportLedger.excludedPrefixes(node), move.progress())
+            .losses();
+    if (!node.discovery().frontEnd(DnsConfig.class).forwardNetworks().isEmpty()) {
+      losses.removeIf(each -> each.kind() == Loss.Kind.REMOTE_RECURSION);
+    }
+    if (hasOwnHttps() && !agent.listeners("HTTPSAddrs").isEmpty()) {
+      losses.add(
+          Loss.Kind.HTTPS.of(
+              "the HTTPS port would be closed, because the node has its own"
+                  + " [discovery.consul_api_tls]; remove that table"));
+    }
+    if (agent.hasAcls() && grantsMoreWithoutToken(agent)) {
+      losses.add(
+          Loss.Kind.ANONYMOUS_ACCESS.of(
+              "the node has other rules than the agent for requests without a token; correct"
+                  + " discovery.consul_api_anonymous and consul_api_default_token"));
+    }
     if (agent.isServer() && !agent.liveClients().isEmpty()) {
-      obstacles.add(
-          "this is a Consul server, which is still needed by "
-              + Report.some(agent.liveClients())
-              + "; move the servers last");
+      losses.add(
+          Loss.Kind.SERVER_IN_USE.of(
+              "this is a Consul server, which is still needed by "
+                  + Report.some(agent.liveClients())
+                  + "; move the servers last"));
     }
-    if (!obstacles.isEmpty() && !isForced) {
-      reject(obstacles);
-    }
-    int conflicts = move.importData(agent, false);
-    if (conflicts > 0) {
-      obstacles.add(
-          "the import has "
-              + conflicts
-              + " conflicts; resolve them with `verdigris consul import`");
-    }
-    obstacles.addAll(new Comparison(agent.api(), node).ofCatalog());
-    if (!obstacles.isEmpty() && !isForced) {
-      reject(obstacles);
-    }
-    obstacles.forEach(each -> move.report().line("ignoring: " + each));
+    return losses;
   }
 
-  private void reject(List<String> obstacles) {
-    obstacles.forEach(each -> move.report().line("obstacle: " + each));
-    throw new CommandFailedException(
-        "clients would notice this move; remove the obstacles, or add --force");
+  private boolean hasOwnHttps() {
+    return !node.discovery().frontEnd(ConsulApiConfig.class).tlsAddresses().isEmpty();
+  }
+
+  /// The agent's ACLs or default token may have changed since the node was set up.
+  private boolean grantsMoreWithoutToken(ConsulAgent agent) throws IOException {
+    ConsulApiConfig api = node.discovery().frontEnd(ConsulApiConfig.class);
+    String token = agent.defaultToken();
+    return switch (api.anonymous()) {
+      case NONE -> false;
+      case READ, WRITE -> true;
+      case AUTO ->
+          !Objects.equals(api.defaultToken(), token.isEmpty() ? null : TokenHash.of(token));
+    };
+  }
+
+  private List<Loss> differences(ConsulAgent agent, ClusterImport.Result imported)
+      throws IOException, InterruptedException {
+    var losses = new ArrayList<Loss>();
+    if (imported.conflicts() > 0) {
+      losses.add(
+          Loss.Kind.CONFLICTS.of(
+              "the import has "
+                  + imported.conflicts()
+                  + " conflicts; resolve them with `verdigris consul import`"));
+    }
+    new Comparison(agent.api(), node)
+        .ofCatalog()
+        .forEach(each -> losses.add(Loss.Kind.DIFFERENCES.of(each)));
+    return losses;
+  }
+
+  private void requireAccepted(List<Loss> losses) {
+    losses.forEach(
+        each ->
+            move.report()
+                .line((accepted.contains(each.kind()) ? "ignoring: " : "obstacle: ") + each));
+    String missing =
+        losses.stream()
+            .map(Loss::kind)
+            .filter(kind -> !accepted.contains(kind))
+            .map(Loss.Kind::label)
+            .distinct()
+            .collect(Collectors.joining(","));
+    if (!missing.isEmpty()) {
+      throw new CommandFailedException(
+          "clients would notice this move; remove the obstacles, or add --accept " + missing);
+    }
+  }
+
+  /// Prefers the agent's own files, so that their renewal keeps working.
+  private AgentHttps loadCertificate(AgentHttps https) throws IOException, TlsException {
+    try {
+      file.loadCertificate(move.files(), https);
+      return https;
+    } catch (ClientException _) {
+      AgentHttps copy = https.copyTo(CopiedSecrets.of(node.config()));
+      file.loadCertificate(move.files(), copy);
+      move.report()
+          .line(
+              "The node cannot read the agent's TLS files, and uses copies. Renew %s and %s from now on."
+                  .formatted(copy.files().certificate(), copy.files().key()));
+      return copy;
+    }
   }
 
   private void prepare(ConsulAgent agent, Follower follower)
@@ -128,18 +224,21 @@ final class TakeOver {
               + "; let its user read them, and see its log");
     }
     if (agent.hasOtherLiveMembers()
-        && !move.await(PUBLICATION_WAIT_MAX, () -> isPublished(agent, follower.follow()))
-        && !isForced) {
-      throw new CommandFailedException(
-          "this host's instances are not published in Consul, so the other hosts would lose them;"
-              + " run `verdigris status` on the hosts of Consul's servers, whose nodes publish"
-              + " them");
+        && !move.await(PUBLICATION_WAIT_MAX, () -> isPublished(agent, follower.follow()))) {
+      requireAccepted(
+          List.of(
+              Loss.Kind.UNPUBLISHED.of(
+                  "this host's instances are not published in Consul, so the other hosts would lose"
+                      + " them; run `verdigris status` on the hosts of Consul's servers, whose"
+                      + " nodes publish them")));
     }
   }
 
   private boolean isPublished(ConsulAgent agent, @Nullable AgentState state) throws IOException {
     Object published =
-        agent.api().get("catalog/node/" + ConsulHttp.encode(agent.name() + PublishedNodes.SUFFIX));
+        agent
+            .api()
+            .get("catalog/node/" + ConsulClient.encode(agent.name() + PublishedNodes.SUFFIX));
     return state != null
         && entries(at(published, "Services")).keySet().containsAll(state.instances());
   }
@@ -166,7 +265,7 @@ final class TakeOver {
     }
   }
 
-  private static boolean isListening(ConsulHttp api) {
+  private static boolean isListening(ConsulClient api) {
     try {
       api.get("agent/services");
       return true;
@@ -176,11 +275,12 @@ final class TakeOver {
   }
 
   /// The agent closes its ports one after another.
-  private void takePorts(ConsulAgent agent) throws IOException, InterruptedException {
+  private void takePorts(ConsulAgent agent, @Nullable AgentHttps https)
+      throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (true) {
       try {
-        file.takePorts(move.files(), agent);
+        file.takePorts(move.files(), agent, https);
         return;
       } catch (ClientException failure) {
         if (System.nanoTime() - start > PORT_WAIT_MAX.toNanos()) {

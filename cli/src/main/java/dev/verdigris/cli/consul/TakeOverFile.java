@@ -3,7 +3,6 @@ package dev.verdigris.cli.consul;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.cli.support.AddressText;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.cli.support.Target;
 import dev.verdigris.discovery.consulapi.ConsulApiConfig;
 import dev.verdigris.discovery.dns.DnsConfig;
 import dev.verdigris.discovery.frontend.DiscoveryConfig;
@@ -11,9 +10,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The part of a node's configuration that a take-over adds. Its first line says how far the host is, so
 /// that an interrupted command can be repeated.
@@ -33,7 +33,10 @@ final class TakeOverFile {
     MOVED,
 
     /// The ports are released, and Consul is yet to get the registrations.
-    RETURNING
+    RETURNING,
+
+    /// The host has moved, and no longer has the settings to connect to Consul.
+    FINISHED
   }
 
   private final LocalNode node;
@@ -41,12 +44,7 @@ final class TakeOverFile {
 
   TakeOverFile(LocalNode node) {
     this.node = node;
-    Target target = node.target();
-    this.fragment =
-        ConfigFragment.of(
-            Objects.requireNonNullElse(target.configFile(), target.context().defaultConfig())
-                .toAbsolutePath(),
-            NAME);
+    this.fragment = node.fragment(NAME);
   }
 
   Stage stage() throws IOException {
@@ -68,19 +66,46 @@ final class TakeOverFile {
     apply(common(stage, files));
   }
 
+  /// Makes the node load a certificate while the agent still runs, without listening.
+  void loadCertificate(AgentFiles files, AgentHttps https) throws IOException {
+    apply(common(Stage.PREPARED, files) + https.toToml(List.of()));
+  }
+
   /// Makes the node also serve the agent's addresses, and stop mirroring. Clients such as Nomad read
   /// the first address from `agent/self`.
-  void takePorts(AgentFiles files, ConsulAgent agent) throws IOException {
+  void takePorts(AgentFiles files, ConsulAgent agent, @Nullable AgentHttps https)
+      throws IOException {
     DiscoveryConfig discovery = node.discovery();
-    apply(
-        common(Stage.MOVED, files)
-            + "consul_api_addr = "
+    var own = new ArrayList<>(discovery.frontEnd(ConsulApiConfig.class).addresses());
+    var lines = new ArrayList<String>();
+    List<InetSocketAddress> bypasses =
+        own.stream()
+            .filter(
+                each ->
+                    each.getPort() == BesideConsul.API_PORT
+                        && each.getAddress().isLoopbackAddress())
+            .toList();
+    if (agent.guardsApi() && own.removeAll(bypasses)) {
+      lines.add("consul_api_admin_addr = " + addresses(List.of(), bypasses));
+    }
+    lines.add("consul_api_addr = " + addresses(agent.listeners("HTTPAddrs"), own));
+    lines.add(
+        "dns_addr = "
             + addresses(
-                agent.listeners("HTTPAddrs"), discovery.frontEnd(ConsulApiConfig.class).addresses())
-            + "\ndns_addr = "
-            + addresses(
-                agent.listeners("DNSAddrs"), discovery.frontEnd(DnsConfig.class).addresses())
-            + "\n\n[consul]\nmigration = \"moved\"\n");
+                agent.listeners("DNSAddrs"), discovery.frontEnd(DnsConfig.class).addresses()));
+    if (!agent.recursors().isEmpty()) {
+      lines.add("dns_forward = true");
+      if (discovery.frontEnd(DnsConfig.class).recursors().isEmpty()) {
+        lines.add("dns_recursors = " + ConfigFragment.list(agent.recursors()));
+      }
+    }
+    lines.add(https == null ? "" : https.toToml(agent.listeners("HTTPSAddrs")));
+    lines.add("[consul]\nmigration = \"moved\"\n");
+    apply(common(Stage.MOVED, files) + String.join("\n", lines));
+  }
+
+  void markFinished() throws IOException {
+    apply(text().replace(HEADER + Stage.MOVED, HEADER + Stage.FINISHED));
   }
 
   private static String addresses(List<String> consul, List<InetSocketAddress> own) {

@@ -8,14 +8,19 @@ import static dev.verdigris.admin.JsonFields.text;
 import dev.verdigris.cli.support.CommandFailedException;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.discovery.consulapi.ConsulApiConfig;
 import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.net.FailureReason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +46,13 @@ final class TakeOverUndo {
     if (stage == TakeOverFile.Stage.BESIDE) {
       move.report().line("This host has not moved.");
       return;
+    } else if (stage == TakeOverFile.Stage.FINISHED) {
+      throw new CommandFailedException(
+          "`verdigris consul finish` has made the move of this host final");
+    } else if (keepsHttpsPort()) {
+      throw new CommandFailedException(
+          "the agent could not start, because your [discovery.consul_api_tls] has its HTTPS port;"
+              + " remove that table first");
     } else if (move.isDryRun()) {
       move.report()
           .line(
@@ -51,6 +63,30 @@ final class TakeOverUndo {
     }
     ConsulAgent agent =
         stage == TakeOverFile.Stage.PREPARED ? ConsulAgent.read(move.consul()) : returnPorts();
+    // Clients already read Consul's keys, and report to its TTL checks. So neither step waits for
+    // the other.
+    var keys = new FutureTask<>(() -> writeBack(agent));
+    Thread.startVirtualThread(keys);
+    returnRegistrations(agent);
+    int conflicts;
+    try {
+      conflicts = keys.get();
+    } catch (ExecutionException failure) {
+      throw new IOException(
+          "cannot copy the keys to Consul: "
+              + FailureReason.of(Objects.requireNonNull(failure.getCause()))
+              + "; run `verdigris consul import --write-back`",
+          failure);
+    }
+    if (conflicts > 0) {
+      throw new CommandFailedException(
+          "the import has "
+              + conflicts
+              + " conflicts; resolve them with `verdigris consul import`");
+    }
+  }
+
+  private void returnRegistrations(ConsulAgent agent) throws IOException, InterruptedException {
     var follower = new Follower(agent, move, AgentState.ofConsul(agent, move.files()).losses());
     if (!move.await(CHECKS_WAIT_MAX, () -> isConfirmed(agent, follower.follow()))) {
       move.report()
@@ -58,13 +94,27 @@ final class TakeOverUndo {
     }
     move.returnToMirror(file, follower::hasSeen);
     move.report().line("Consul has this host again, and the node mirrors it.");
-    int conflicts = move.importData(agent, true);
-    if (conflicts > 0) {
-      throw new CommandFailedException(
-          "the import has "
-              + conflicts
-              + " conflicts; resolve them with `verdigris consul import`");
-    }
+  }
+
+  private boolean keepsHttpsPort() throws IOException {
+    String port = move.files().setting("ports.https");
+    return !file.text().contains("[discovery.consul_api_tls]")
+        && node.discovery().frontEnd(ConsulApiConfig.class).tlsAddresses().stream()
+            .anyMatch(each -> port.equals(Integer.toString(each.getPort())));
+  }
+
+  /// Waits for the servers to elect a leader, and returns the number of conflicts.
+  private int writeBack(ConsulAgent agent) throws IOException, InterruptedException {
+    move.await(
+        CHECKS_WAIT_MAX,
+        () -> {
+          try {
+            return !objects(agent.api().get("catalog/service/consul?consistent")).isEmpty();
+          } catch (ConsulException _) {
+            return false;
+          }
+        });
+    return move.importData(agent, true).conflicts();
   }
 
   /// Takes the ports again if the agent does not start.
@@ -123,7 +173,7 @@ final class TakeOverUndo {
                 each ->
                     each.status() != Status.CRITICAL
                         && Status.CRITICAL.label().equals(statuses.get(each.id())));
-    String name = ConsulHttp.encode(agent.name());
+    String name = ConsulClient.encode(agent.name());
     var inCatalog = new TreeMap<String, String>();
     try {
       objects(agent.api().get("health/node/" + name))

@@ -11,7 +11,7 @@ import dev.verdigris.access.User;
 import dev.verdigris.agent.users.UserRequest;
 import dev.verdigris.cli.security.PolicyFiles;
 import dev.verdigris.cli.support.CommandFailedException;
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
 import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
@@ -28,14 +28,15 @@ import java.util.stream.Stream;
 /// Consul's tokens, as users that are named after their accessor IDs. Only hashes of secrets are kept.
 record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> unsupported)
     implements Dataset {
-  private static final String ANONYMOUS_ACCESSOR = "00000000-0000-0000-0000-000000000002";
+  static final String KIND = "token";
+  static final String ANONYMOUS_ACCESSOR = "00000000-0000-0000-0000-000000000002";
   private static final String PREFIX = "consul-";
   private static final int TOKEN_ID_CHARS = 12;
 
   /// Leaves space for one policy of the largest size in an admin request.
   private static final int BATCH_CHARS = 256 << 10;
 
-  static Tokens read(ConsulHttp api, ConsulAcls acls, Progress progress) throws IOException {
+  static Tokens read(ConsulClient api, ConsulAcls acls, Progress progress) throws IOException {
     var tokens = new Tokens(new TreeMap<>(), new TreeMap<>());
     for (Map<?, ?> listed : objects(api.get("acl/tokens?consistent"))) {
       String accessor = text(listed, "AccessorID");
@@ -62,12 +63,12 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
   }
 
   /// Older releases do not list secrets.
-  private static String secretOf(ConsulHttp api, Map<?, ?> listed)
+  private static String secretOf(ConsulClient api, Map<?, ?> listed)
       throws IOException, InvalidDefinitionException {
     Object token =
         listed.containsKey("SecretID")
             ? listed
-            : api.get("acl/token/" + ConsulHttp.encode(text(listed, "AccessorID")));
+            : api.get("acl/token/" + ConsulClient.encode(text(listed, "AccessorID")));
     String secret = text(token, "SecretID");
     if (secret.equals(ConsulAcls.HIDDEN_SECRET)) {
       throw new CommandFailedException(
@@ -82,7 +83,7 @@ record Tokens(Map<String, UserRequest.Replacement> users, Map<String, String> un
 
   @Override
   public String kind() {
-    return "token";
+    return KIND;
   }
 
   @Override

@@ -2,7 +2,8 @@
 /// `docs/design/consul-migration.md`.
 ///
 /// Start at [ConsulCommand]. [ClusterImport] copies each [Dataset], and [TakeOver] moves a host. The
-/// commands use a node only through its APIs and its configuration, and run on one thread.
+/// commands use a node only through its APIs and its configuration. Only [ImportFollower] and
+/// [TakeOverUndo] start threads.
 @NullMarked
 package dev.verdigris.cli.consul;
 

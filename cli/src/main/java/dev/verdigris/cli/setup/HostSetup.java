@@ -267,7 +267,31 @@ final class HostSetup {
     Path file = consul.write(layout.config(), pki().directory());
     transferOwnership(pki());
     report("Wrote the settings of the Consul agent to " + file + ".");
+    if (isRoot() && layout.isSystemWide()) {
+      joinConsulGroup();
+    }
     return true;
+  }
+
+  /// Lets the service read the definitions and certificates of Consul's package, from its next start on.
+  private void joinConsulGroup() throws IOException {
+    Path definitions = Path.of("/etc/consul.d");
+    Path usermod = Path.of("/usr/sbin/usermod");
+    String user = Files.getOwner(layout.data()).getName();
+    if (!user.equals("root")
+        && Files.isExecutable(usermod)
+        && Files.isDirectory(definitions)
+        && Files.readAttributes(definitions, PosixFileAttributes.class)
+            .group()
+            .getName()
+            .equals("consul")) {
+      Process process =
+          new ProcessBuilder(usermod.toString(), "-aG", "consul", user).inheritIO().start();
+      report(
+          "%s the user %s to the group consul, so that it can read %s."
+              .formatted(
+                  process.onExit().join().exitValue() == 0 ? "Added" : "Add", user, definitions));
+    }
   }
 
   /// Updates the clients' copy of the trusted roots.

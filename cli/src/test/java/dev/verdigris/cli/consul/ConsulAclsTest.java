@@ -3,7 +3,7 @@ package dev.verdigris.cli.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.Json;
 import java.io.IOException;
 import java.util.List;
@@ -45,7 +45,9 @@ class ConsulAclsTest {
   private List<String> rulesOf(String token, boolean allowsByDefault) throws Exception {
     var acls =
         new ConsulAcls(
-            new ConsulHttp("Consul", consul.address(), null, null), "dc1", allowsByDefault);
+            new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE),
+            "dc1",
+            allowsByDefault);
     return acls.policyOf(Json.parse(token.replace('\'', '"')))
         .text()
         .lines()

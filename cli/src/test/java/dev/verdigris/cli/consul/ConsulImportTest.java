@@ -8,7 +8,7 @@ import dev.verdigris.admin.JsonFields;
 import dev.verdigris.agent.Agent;
 import dev.verdigris.cli.Cli;
 import dev.verdigris.config.Config;
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.net.ReservedPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +37,7 @@ class ConsulImportTest {
   private CurrentConsul consul;
   private Agent agent;
   private Path config;
-  private ConsulHttp api;
+  private ConsulClient api;
   private Cli cli = new Cli();
 
   @BeforeEach
@@ -60,7 +61,7 @@ class ConsulImportTest {
             directory.resolve("config.toml"),
             text.formatted(directory, ReservedPort.reserve().number(), consul.address(), port));
     agent = Agent.start(Config.load(config, Map.of()));
-    api = new ConsulHttp("Verdigris", "127.0.0.1:" + port, null, "admin");
+    api = ConsulClient.ofNode("127.0.0.1:" + port, "admin");
     await()
         .atMost(Duration.ofMinutes(1))
         .ignoreExceptions()
@@ -173,6 +174,71 @@ class ConsulImportTest {
         "[{'Node':{'Node':'a'},'Service':" + service.formatted("Service") + "}]");
     run("compare");
     assertThat(cli.out()).contains("differences").doesNotContain("instance a/web");
+  }
+
+  @Test
+  void importThatAnotherOvertakesNeitherDeletesNorConflicts() throws IOException {
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='}]");
+    consul.interleaved.put(
+        "kv/",
+        () -> {
+          consul.responses.put("kv/", "[{'Key':'a','Value':'Mw=='},{'Key':'c','Value':'MQ=='}]");
+          new Cli().execute("-c", config.toString(), "consul", "import");
+        });
+
+    assertThat(runImport()).as(cli.out()).isZero();
+
+    assertThat(keys()).containsExactly("a=Mw==/0", "c=MQ==/0");
+  }
+
+  @Test
+  void valueOfOneImportWithTheRecordOfAnotherIsNoChangeOfAClient() throws IOException {
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='}]");
+    assertThat(runImport()).isZero();
+    String merge = "UPDATE consul_imports SET hash = 'ffff' WHERE kind = 'key'";
+    assertThat(cli.execute("-c", config.toString(), "exec", merge)).isZero();
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mw=='}]");
+
+    assertThat(runImport()).as(cli.out()).isZero();
+    assertThat(keys()).containsExactly("a=Mw==/0");
+
+    api.put("kv/a", new byte[] {'2'}); // an earlier imported value
+    assertThat(runImport()).isZero();
+    assertThat(keys()).containsExactly("a=Mg==/0");
+  }
+
+  @Test
+  void takeOverCopiesWhatChangesUntilTheAgentStops(@TempDir Path definitions) throws Exception {
+    consul.responses.put("acl/tokens", "[{'AccessorID':'1','SecretID':'" + SECRET + "'}]");
+    Path asked = definitions.resolve("asked");
+    var status =
+        new FutureTask<>(
+            () ->
+                run(
+                    "take-over",
+                    "--accept",
+                    "differences",
+                    "--consul-config",
+                    definitions.toString(),
+                    "--exec",
+                    "touch " + asked));
+    Thread.ofPlatform().start(status);
+    await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(asked) || status.isDone());
+    assertThat(status.isDone()).as(cli.out() + cli.err()).isFalse();
+
+    consul.responses.put("acl/tokens", "[]");
+    consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='},{'Key':'c','Value':'MQ=='}]");
+    for (int round = 0; round < 3; round++) { // The second one is complete, and follows the change.
+      consul.interleaved.putAll(Map.of("kv/", () -> {}, "acl/tokens", () -> {}));
+      consul.index.incrementAndGet();
+      await().atMost(Duration.ofMinutes(1)).until(consul.interleaved::isEmpty);
+    }
+    consul.close();
+
+    assertThat(status.get()).as(cli.err()).isZero();
+    assertThat(keys()).containsExactly("a=Mg==/0", "c=MQ==/0");
+    assertThatThrownBy(() -> api.withToken(SECRET).get("catalog/nodes"))
+        .hasMessageContaining("ACL not found");
   }
 
   @Test

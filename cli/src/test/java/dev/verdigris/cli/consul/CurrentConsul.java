@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,6 +36,14 @@ final class CurrentConsul implements AutoCloseable {
   /// How many more lists of keys are complete. Later ones end in the middle.
   final AtomicInteger completeKeyLists = new AtomicInteger(Integer.MAX_VALUE);
 
+  /// By path, the errors with which the next requests fail, each as a status, a space and a text.
+  final Map<String, Queue<String>> errors = new ConcurrentHashMap<>();
+
+  /// By path, what happens once, after a response has been chosen and before it is sent.
+  final Map<String, Runnable> interleaved = new ConcurrentHashMap<>();
+
+  final AtomicInteger index = new AtomicInteger(1);
+
   private final HttpServer server;
 
   CurrentConsul() throws IOException {
@@ -45,6 +56,7 @@ final class CurrentConsul implements AutoCloseable {
     responses.put("catalog/service/consul", "[{'ID':'aaaa-1'}]");
     server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     server.createContext("/v1/", this::respond);
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
   }
 
@@ -54,7 +66,10 @@ final class CurrentConsul implements AutoCloseable {
 
   private void respond(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath().substring("/v1/".length());
-    if (path.startsWith("kv/") && path.endsWith(" ")) {
+    String error = errors.getOrDefault(path, new ArrayDeque<>()).poll();
+    if (error != null) {
+      send(exchange, Integer.parseInt(error.substring(0, 3)), error.substring(4));
+    } else if (path.startsWith("kv/") && path.endsWith(" ")) {
       send(exchange, 500, "invalid key name, leading/trailing spaces are not allowed");
     } else if (exchange.getRequestMethod().equals("PUT")) {
       write(exchange, path);
@@ -91,6 +106,8 @@ final class CurrentConsul implements AutoCloseable {
             .getOrDefault(target, responses.getOrDefault(path, "[]"))
             .replace('\'', '"')
             .getBytes(StandardCharsets.UTF_8);
+    exchange.getResponseHeaders().add("X-Consul-Index", index.toString());
+    Optional.ofNullable(interleaved.remove(path)).ifPresent(Runnable::run);
     if (filtered.contains(path)) {
       exchange.getResponseHeaders().add("X-Consul-Results-Filtered-By-ACLs", "true");
     }

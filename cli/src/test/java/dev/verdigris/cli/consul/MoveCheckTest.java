@@ -2,12 +2,18 @@ package dev.verdigris.cli.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.consul.ConsulHttp;
+import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.discovery.definition.Probe;
+import dev.verdigris.net.tls.CertificateAuthority;
+import dev.verdigris.net.tls.CertificateFiles;
+import dev.verdigris.net.tls.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,12 +34,12 @@ class MoveCheckTest {
   @TempDir private Path data = Path.of("");
   @TempDir private Path config = Path.of("");
   private CurrentConsul consul;
-  private ConsulHttp api;
+  private ConsulClient api;
 
   @BeforeEach
   void start() throws IOException {
     consul = new CurrentConsul();
-    api = new ConsulHttp("Consul", consul.address(), null, null);
+    api = new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE);
     configure("'Watches':[]");
   }
 
@@ -66,8 +72,14 @@ class MoveCheckTest {
 
   private List<String> unsupported() throws IOException {
     return MoveCheck.run(
-            ConsulAgent.read(api), AgentFiles.read(List.of(config)), new Progress(_ -> {}))
-        .unsupported();
+            ConsulAgent.read(api),
+            AgentFiles.read(List.of(config)),
+            Set.of(),
+            new Progress(_ -> {}))
+        .losses()
+        .stream()
+        .map(Loss::toString)
+        .toList();
   }
 
   @ParameterizedTest
@@ -80,7 +92,11 @@ class MoveCheckTest {
           'HTTPBlockEndpoints':['/v1/kv'] | block_endpoints
           'HTTPResponseHeaders':{'Access-Control-Allow-Origin':'*'} | response_headers
           'EnableAgentTLSForChecks':true | enable_agent_tls_for_checks
-          'HTTPSAddrs':['tcp://127.0.0.1:8501'] | HTTPS port
+          'HTTPSAddrs':['tcp://127.0.0.1:8501'] | whether it has verify_incoming [https]
+          'HTTPSAddrs':['tcp://127.0.0.1:8501'],'VerifyIncoming':false | cert_file
+          'DNSAddrs':['tcp://0.0.0.0:8600'],'DNSRecursors':['127.0.0.1:1'] | [remote-recursion]
+          'ACLsEnabled':true,'DNSAddrs':['tcp://127.0.0.1:8600'] | [dns-acls]
+          'ACLsEnabled':true,'ACLEnableKeyListPolicy':true | [key-listing]
           """)
   void reportsSettingThatATakeOverWouldDrop(String setting, String finding) throws IOException {
     assertThat(unsupported()).isEmpty();
@@ -98,7 +114,69 @@ class MoveCheckTest {
         .containsExactly(
             "check c: "
                 + field
-                + " is not supported: use an HTTP, TCP, gRPC, TTL, alias or script check");
+                + " is not supported: use an HTTP, TCP, gRPC, TTL, alias or script check"
+                + " [definitions]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "429 rate limit exceeded, [mesh]",
+    "503 rate limit exceeded, [mesh]",
+    "500 No cluster leader, [unchecked]",
+    "403 Permission denied, [unchecked]"
+  })
+  void errorDoesNotCountAsUnused(String error, String loss) throws IOException {
+    consul.responses.put("connect/intentions", "[{'DestinationName':'db'}]");
+    consul.errors.put("connect/intentions", new ArrayDeque<>(List.of(error)));
+
+    assertThat(unsupported()).singleElement().asString().endsWith(loss);
+  }
+
+  @Test
+  void readsCertificateAndRuleOfTheHttpsPort() throws Exception {
+    var files = new KeyFiles(data.resolve("cert.pem"), data.resolve("key.pem"));
+    CertificateAuthority.create(Instant.now())
+        .credentials()
+        .save(files.certificate(), files.key(), CertificateFiles.Existing.FAIL);
+    Files.writeString(
+        config.resolve("tls.hcl"),
+        "tls { https { key_file = \"%s\" } defaults { key_file = \"/other\" } }"
+            .formatted(files.key()));
+    configure(
+        "'HTTPSAddrs':['tcp://127.0.0.1:8501'],'TLS':{'HTTPS':{'VerifyIncoming':true,'CertFile':'%1$s','CAFile':'%1$s','TLSMinVersion':'TLSv1_3'}}"
+            .formatted(files.certificate()));
+
+    assertThat(AgentHttps.read(ConsulAgent.read(api), AgentFiles.read(List.of(config)), _ -> {}))
+        .isEqualTo(new AgentHttps(files, files.certificate()));
+    assertThat(unsupported()).singleElement().asString().endsWith("[tls-versions]");
+  }
+
+  @Test
+  void readsTheVariablesOfTheConsulCommand() {
+    ConsulConfig read =
+        ConsulEnvironment.read(
+            Map.of(
+                "CONSUL_HTTP_SSL",
+                "T",
+                "CONSUL_HTTP_SSL_VERIFY",
+                "0",
+                "CONSUL_CAPATH",
+                "/cas",
+                "CONSUL_TLS_SERVER_NAME",
+                "server.dc1.consul:8501",
+                "CONSUL_HTTP_AUTH",
+                "me",
+                "CONSUL_NAMESPACE",
+                "n",
+                "CONSUL_PARTITION",
+                "p"),
+            null);
+
+    assertThat(read.tls())
+        .isEqualTo(new ConsulConfig.Tls(Path.of("/cas"), null, "server.dc1.consul", true));
+    assertThat(read.basicAuth() + read.namespace() + read.partition()).isEqualTo("me:np");
+    assertThat(ConsulEnvironment.read(Map.of("CONSUL_HTTP_ADDR", "unix:///a"), null).address())
+        .isEqualTo("unix:///a");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -9,6 +10,7 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.component.ConsulRows;
 import dev.verdigris.consul.component.ConsulSetup;
 import dev.verdigris.model.ActorVersions;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,11 +122,41 @@ class ConsulTest {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.FAIL);
     authority
-        .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
+        .issueServer(
+            List.of(InetAddress.ofLiteral("127.0.0.1")),
+            List.of("server.dc1.consul"),
+            Instant.now())
         .save(file("server.pem"), file("server.key"), Existing.FAIL);
     authority
         .issueClient(Instant.now())
         .save(file("client.pem"), file("client.key"), Existing.FAIL);
+  }
+
+  @Test
+  void verifiesTheAgentForItsServerName() throws Exception {
+    HttpsServer server = startMockConsul();
+    try {
+      assertThat(services(server, "ca.pem", "server.dc1.consul", false)).isNotNull();
+      assertThat(services(server, "client.pem", "other.dc1.consul", true)).isNotNull();
+      assertThatThrownBy(() -> services(server, "ca.pem", "other.dc1.consul", false))
+          .hasMessageContaining("not valid for the name");
+      assertThatThrownBy(() -> services(server, "client.pem", "server.dc1.consul", false))
+          .hasMessageContaining("PKIX");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private @Nullable Object services(HttpsServer server, String ca, String name, boolean isInsecure)
+      throws Exception {
+    var tls =
+        new ConsulConfig.Tls(
+            file(ca), new KeyFiles(file("client.pem"), file("client.key")), name, isInsecure);
+    return new ConsulClient(
+            "127.0.0.1:" + server.getAddress().getPort(),
+            ConsulSetup.tls(tls),
+            ConsulClient.Scope.NONE)
+        .get("agent/services");
   }
 
   private Path file(String name) {

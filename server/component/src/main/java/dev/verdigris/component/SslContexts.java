@@ -4,10 +4,15 @@ import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -49,7 +54,7 @@ public final class SslContexts {
   public static TrustManager[] trustOnly(Path file) throws TlsException {
     try {
       KeyStore store = emptyStore();
-      for (X509Certificate each : CertificateFiles.readCertificates(file)) {
+      for (X509Certificate each : readAuthorities(file)) {
         store.setCertificateEntry("authority " + store.size(), each);
       }
       var managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -58,6 +63,27 @@ public final class SslContexts {
     } catch (GeneralSecurityException invalid) {
       throw new IllegalArgumentException(file + " cannot be used: " + invalid, invalid);
     }
+  }
+
+  /// Returns the certificates of a file, or of all files below a directory.
+  ///
+  /// @throws IllegalArgumentException if the directory is empty or unreadable
+  public static List<X509Certificate> readAuthorities(Path path) throws TlsException {
+    if (!Files.isDirectory(path)) {
+      return CertificateFiles.readCertificates(path);
+    }
+    var all = new ArrayList<X509Certificate>();
+    try (Stream<Path> files = Files.walk(path.toRealPath())) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        all.addAll(CertificateFiles.readCertificates(file));
+      }
+    } catch (IOException | UncheckedIOException failure) {
+      throw new IllegalArgumentException("cannot list " + path, failure);
+    }
+    if (all.isEmpty()) {
+      throw new IllegalArgumentException("no certificate in " + path);
+    }
+    return all;
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException {

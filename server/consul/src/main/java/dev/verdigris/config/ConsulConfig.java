@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param node the value of the `node` column; null for the host name
 /// @param services the names of the services to copy; empty for all
 /// @param tags a service must have one of these tags; empty for no tag filter
+/// @param basicAuth `USER:PASSWORD` for a proxy in front of the agent; null for none
 public record ConsulConfig(
     boolean isWanted,
     String address,
@@ -26,7 +27,8 @@ public record ConsulConfig(
     @Nullable String node,
     List<String> services,
     List<String> tags,
-    Migration migration) {
+    Migration migration,
+    @Nullable String basicAuth) {
   /// This host's part in a move from Consul.
   public enum Migration {
     /// The node only mirrors its agent, into tables that the user defines.
@@ -40,6 +42,34 @@ public record ConsulConfig(
 
     /// The node has replaced its agent, and deletes its mirrored rows.
     MOVED
+  }
+
+  /// Creates settings without basic authentication.
+  public ConsulConfig(
+      boolean isWanted,
+      String address,
+      @Nullable Tls tls,
+      @Nullable String token,
+      @Nullable String namespace,
+      @Nullable String partition,
+      @Nullable String datacenter,
+      @Nullable String node,
+      List<String> services,
+      List<String> tags,
+      Migration migration) {
+    this(
+        isWanted,
+        address,
+        tls,
+        token,
+        namespace,
+        partition,
+        datacenter,
+        node,
+        services,
+        tags,
+        migration,
+        null);
   }
 
   /// Creates the settings of a host that does not move.
@@ -71,9 +101,19 @@ public record ConsulConfig(
   public static final String ADDRESS = "127.0.0.1:8501";
   public static final String UNIX = "unix://";
 
-  /// @param caFile the trusted CAs; null for the JVM's default trust store
+  /// @param caFile the trusted CAs, or a directory of them; null for the JVM's default trust store
   /// @param own the client certificate and key; null if Consul does not require them
-  public record Tls(@Nullable Path caFile, @Nullable KeyFiles own) {}
+  /// @param serverName the name that the agent's certificate must have; null for that of the address
+  /// @param isInsecure whether to accept any certificate
+  public record Tls(
+      @Nullable Path caFile,
+      @Nullable KeyFiles own,
+      @Nullable String serverName,
+      boolean isInsecure) {
+    public Tls(@Nullable Path caFile, @Nullable KeyFiles own) {
+      this(caFile, own, null, false);
+    }
+  }
 
   /// Keeps the token out of logs.
   @Override

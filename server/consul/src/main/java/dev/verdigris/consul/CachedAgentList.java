@@ -83,7 +83,7 @@ final class CachedAgentList<E extends Entry> {
       cached = null;
       isPatched = false;
       isOutdated = false;
-      pending = consul.get(path, Map.of(), RESPONSE_TIMEOUT);
+      pending = consul.getAsync(path, Map.of(), RESPONSE_TIMEOUT);
       readAt = now;
     }
   }

@@ -21,14 +21,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the instances that are registered with nodes in Consul's catalog, for the hosts that still ask
-/// Consul. It has no state but that catalog, so several nodes can run it at once. Not thread-safe.
+/// Consul. Of the nodes that run it, only the holder of the [PublisherLease] writes. Not thread-safe.
 public final class CatalogPublisher {
   private static final long LEFT = 3;
   private static final long FAILED = 4;
 
   /// Consul ignores this parameter, and a node rejects it. While a port changes hands, this node would
   /// otherwise publish the instances to itself, where nothing would update or remove the copies.
-  private static final String ONLY_CONSUL = "verdigris-only-consul";
+  static final String ONLY_CONSUL = "verdigris-only-consul";
 
   private static final String HOSTS =
       """
@@ -50,16 +50,18 @@ public final class CatalogPublisher {
 
   private record Key(String node, String id) {}
 
-  private final ConsulHttp consul;
+  private final ConsulClient consul;
   private final Rows rows;
   private final String self;
+  private final PublisherLease lease;
   private @Nullable ConsulException rejection;
 
   /// @param self the name of this node, whose datacenter is published
-  public CatalogPublisher(ConsulHttp consul, Rows rows, String self) {
+  public CatalogPublisher(ConsulClient consul, Rows rows, String self) {
     this.consul = consul;
     this.rows = rows;
     this.self = self;
+    this.lease = new PublisherLease(consul, self, System::nanoTime);
   }
 
   /// Writes what differs. A write that Consul rejects does not stop the others, but is thrown last.
@@ -73,10 +75,17 @@ public final class CatalogPublisher {
       return; // This node has not written its own row yet.
     }
     var nodes = new HashMap<String, Boolean>();
-    objects(consul.get("catalog/nodes"))
-        .forEach(
-            each ->
-                nodes.put(text(each, "Node"), at(each, "Meta", PublishedNodes.META_KEY) != null));
+    Object leaseNode = null;
+    for (Map<?, ?> each : objects(consul.get("catalog/nodes"))) {
+      if (text(each, "Node").equals(PublisherLease.NODE)) {
+        leaseNode = each;
+      } else {
+        nodes.put(text(each, "Node"), at(each, "Meta", PublishedNodes.META_KEY) != null);
+      }
+    }
+    if (!lease.update(leaseNode)) {
+      return;
+    }
     Set<String> withInstances = publishInstances(hosts);
     publishNodes(hosts, nodes, withInstances);
     removeStoppedAgents(hosts.keySet(), withInstances);
@@ -103,7 +112,7 @@ public final class CatalogPublisher {
   private Set<String> publishInstances(Map<String, Map<String, @Nullable Object>> hosts)
       throws IOException {
     var published = new HashMap<Key, String>();
-    String filter = ConsulHttp.encode("Name == \"" + PublishedNodes.CHECK_NAME + "\"");
+    String filter = ConsulClient.encode("Name == \"" + PublishedNodes.CHECK_NAME + "\"");
     for (Map<?, ?> check : objects(consul.get("health/state/any?filter=" + filter))) {
       if (text(check, "Name").equals(PublishedNodes.CHECK_NAME)
           && text(check, "Node").endsWith(PublishedNodes.SUFFIX)) {
@@ -191,13 +200,16 @@ public final class CatalogPublisher {
       long status = number(member, "Status");
       if ((status == LEFT && hosts.contains(name))
           || (status == FAILED && withInstances.contains(name + PublishedNodes.SUFFIX))) {
-        write("agent/force-leave/" + ConsulHttp.encode(name) + "?prune", null);
+        write("agent/force-leave/" + ConsulClient.encode(name) + "?prune", null);
       }
     }
   }
 
   /// Returns whether Consul has accepted the write.
   private boolean write(String path, @Nullable Object body) throws IOException {
+    if (!lease.tryHold()) {
+      return false;
+    }
     try {
       consul.put(path + (path.contains("?") ? "&" : "?") + ONLY_CONSUL, body);
       return true;

@@ -71,8 +71,8 @@ final class CatalogWatch {
         parameters.put("wait", WAIT.toSeconds() + "s");
       }
       pending =
-          consul.get(
-              path + ConsulClient.encoded(host),
+          consul.getAsync(
+              path + ConsulClient.encode(host),
               parameters,
               WAIT.plus(WAIT.dividedBy(16)).plus(GRACE));
       pending.whenComplete((_, _) -> onChange.run());

@@ -2,7 +2,7 @@ package dev.verdigris.consul;
 
 import java.io.IOException;
 
-/// Thrown if a server has responded to a request of [ConsulHttp] with an error.
+/// Thrown if a server has responded to a request of [ConsulClient] with an error.
 public final class ConsulException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -11,6 +11,12 @@ public final class ConsulException extends IOException {
   ConsulException(int status, String message) {
     super(message);
     this.status = status;
+  }
+
+  /// Returns whether the request has exceeded a rate limit. A leader reports that with status 503.
+  public boolean isRateLimit() {
+    return status == 429
+        || (status >= 500 && String.valueOf(getMessage()).contains("rate limit exceeded"));
   }
 
   /// Returns the HTTP status.

@@ -90,7 +90,6 @@ public final class ConsulSync implements AutoCloseable {
   private volatile @Nullable Failure failure;
   private @Nullable Instant silentSince;
 
-  /// @param consul the client, which is closed when this sync is closed
   public ConsulSync(ConsulClient consul, Rows rows, SyncOptions options) {
     this(consul, rows, options, InstantSource.system(), RandomGenerator.getDefault());
   }
@@ -363,6 +362,5 @@ public final class ConsulSync implements AutoCloseable {
   public void close() {
     agentServices.stop();
     agentChecks.stop();
-    consul.close();
   }
 }

@@ -62,6 +62,6 @@ final class FailingChecksPoller {
 
   private Listing<Check> fetch(String filter) throws IOException, InterruptedException {
     return Listing.parse(
-        consul.await(consul.get(PATH, Map.of("filter", filter), timeout)), Check::of);
+        consul.await(consul.getAsync(PATH, Map.of("filter", filter), timeout)), Check::of);
   }
 }

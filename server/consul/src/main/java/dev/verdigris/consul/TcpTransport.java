@@ -1,69 +1,66 @@
 package dev.verdigris.consul;
 
 import dev.verdigris.component.HttpUrls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Connects to Consul over TCP, with or without TLS.
+/// Connects over TCP, with or without TLS. Unlike `HttpClient`, `HttpURLConnection` has a timeout for a
+/// body that is streamed.
 final class TcpTransport implements Transport {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
-  private final URI agent;
-  private final HttpClient client;
+  private final URI server;
+
+  /// The JDK reuses a connection only with the same instance.
+  private final @Nullable SSLSocketFactory sockets;
 
   /// @param address `HOST:PORT`
-  /// @param tls the TLS context; null for plain HTTP
+  /// @param tls null for plain HTTP
   TcpTransport(String address, @Nullable SSLContext tls) {
-    agent = URI.create((tls == null ? "http://" : "https://") + address);
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .proxy(HttpClient.Builder.NO_PROXY);
-    client = (tls == null ? builder : builder.sslContext(tls)).build();
+    server = URI.create((tls == null ? "http://" : "https://") + address);
+    sockets = tls == null ? null : tls.getSocketFactory();
   }
 
   @Override
-  public CompletableFuture<ConsulResponse> get(String target, Map<String, String> headers) {
-    HttpRequest.Builder request;
-    try {
-      request = HttpRequest.newBuilder(HttpUrls.connectable(agent).resolve(target));
-    } catch (UnknownHostException unknown) {
-      return CompletableFuture.failedFuture(unknown);
+  public Reply send(
+      String method, String target, Map<String, String> headers, byte[] body, Duration timeout)
+      throws IOException {
+    URI url = URI.create(HttpUrls.connectable(server) + target);
+    var connection = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
+    if (sockets != null && connection instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(sockets);
     }
-    headers.forEach(request::header);
-    CompletableFuture<HttpResponse<byte[]>> sent =
-        client.sendAsync(
-            request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX));
-    CompletableFuture<ConsulResponse> result =
-        sent.thenApply(
-            response ->
-                new ConsulResponse(
-                    response.statusCode(),
-                    ConsulResponse.index(
-                        response.headers().firstValue(ConsulResponse.INDEX_HEADER).orElse(null)),
-                    response.headers().firstValue(ConsulResponse.FILTERED_HEADER).isPresent(),
-                    response.body()));
-    result.whenComplete(
-        (_, failure) -> {
-          if (failure != null) {
-            sent.cancel(true);
-          }
-        });
-    return result;
-  }
-
-  @Override
-  public void close() {
-    client.shutdownNow();
+    connection.setRequestMethod(method);
+    connection.setInstanceFollowRedirects(false);
+    connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+    connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
+    headers.forEach(connection::setRequestProperty);
+    if (method.equals("PUT") || method.equals("POST")) {
+      connection.setRequestProperty("Content-Type", "application/json");
+      connection.setDoOutput(true);
+      try (OutputStream out = connection.getOutputStream()) {
+        out.write(body);
+      }
+    }
+    int status = connection.getResponseCode();
+    InputStream content =
+        status < HttpURLConnection.HTTP_BAD_REQUEST
+            ? connection.getInputStream()
+            : connection.getErrorStream();
+    return new Reply(
+        status,
+        ConsulResponse.index(connection.getHeaderField(ConsulResponse.INDEX_HEADER)),
+        connection.getHeaderField(ConsulResponse.FILTERED_HEADER) != null,
+        content == null ? InputStream.nullInputStream() : content);
   }
 }

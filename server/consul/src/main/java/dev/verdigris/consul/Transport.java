@@ -1,17 +1,25 @@
 package dev.verdigris.consul;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
-/// Sends `GET` requests to Consul.
-interface Transport extends AutoCloseable {
-  /// The maximum response size. For comparison, 10,000 services take about 5 MiB.
-  int RESPONSE_BYTES_MAX = 256 << 20;
+/// Sends HTTP requests to one server. Interrupting a virtual thread aborts its request.
+interface Transport {
+  /// A response whose body is yet to be read. See [ConsulResponse] for the fields.
+  record Reply(int status, long index, boolean isFiltered, InputStream body)
+      implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      body.close();
+    }
+  }
 
   /// @param target the path and query string
-  /// @return the response; cancelling the future aborts the request
-  CompletableFuture<ConsulResponse> get(String target, Map<String, String> headers);
-
-  @Override
-  void close();
+  /// @param timeout limits each wait for data
+  /// @throws java.net.ConnectException if no server listens
+  Reply send(
+      String method, String target, Map<String, String> headers, byte[] body, Duration timeout)
+      throws IOException;
 }

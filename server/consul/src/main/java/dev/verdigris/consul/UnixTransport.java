@@ -5,15 +5,25 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// Connects to Consul over a Unix socket, which the JDK's HTTP client does not support.
 ///
@@ -28,48 +38,36 @@ final class UnixTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<ConsulResponse> get(String target, Map<String, String> headers) {
-    var response = new CompletableFuture<ConsulResponse>();
-    Thread requestThread =
-        Thread.ofVirtual()
-            .name("consul-socket")
-            .start(
-                () -> {
-                  try {
-                    response.complete(send(target, headers));
-                  } catch (IOException | RuntimeException failure) {
-                    response.completeExceptionally(failure);
-                  }
-                });
-    response.whenComplete(
-        (_, _) -> requestThread.interrupt()); // the interrupt closes the thread's channel
-    return response;
-  }
-
-  private ConsulResponse send(String target, Map<String, String> headers) throws IOException {
-    var request =
-        new StringBuilder("GET ").append(target).append(" HTTP/1.0\r\nHost: localhost\r\n");
-    headers.forEach(
-        (name, value) -> request.append(name).append(": ").append(value).append("\r\n"));
-    var bytes =
-        ByteBuffer.wrap(request.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-    try (SocketPath path = SocketPath.to(socket);
-        var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+  public Reply send(
+      String method, String target, Map<String, String> headers, byte[] body, Duration timeout)
+      throws IOException {
+    if (Files.notExists(socket)) {
+      throw new ConnectException(socket + " does not exist");
+    }
+    var head = new StringBuilder(method + " " + target + " HTTP/1.0\r\nHost: localhost\r\n");
+    headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
+    head.append("Content-Length: ").append(body.length).append("\r\n\r\n");
+    var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+    try (SocketPath path = SocketPath.to(socket)) {
       channel.connect(path.address());
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      return read(new BufferedInputStream(Channels.newInputStream(channel)));
+      OutputStream out = Channels.newOutputStream(channel);
+      out.write(head.toString().getBytes(StandardCharsets.ISO_8859_1));
+      out.write(body);
+      return read(
+          new BufferedInputStream(Channels.newInputStream(new TimedChannel(channel, timeout))));
+    } catch (IOException | RuntimeException failure) {
+      channel.close();
+      throw failure;
     }
   }
 
-  private static ConsulResponse read(InputStream in) throws IOException {
+  private static Reply read(InputStream in) throws IOException {
     String[] status = line(in).split(" ", 3);
     if (status.length < 2 || !status[1].matches("\\d{3}")) {
       throw new IOException("the response is not valid HTTP");
     }
     String index = null;
-    long length = -1;
+
     boolean isFiltered = false;
     for (String line = line(in); !line.isEmpty(); line = line(in)) {
       int colon = line.indexOf(':');
@@ -77,24 +75,11 @@ final class UnixTransport implements Transport {
       switch (line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT)) {
         case ConsulResponse.INDEX_HEADER -> index = value;
         case ConsulResponse.FILTERED_HEADER -> isFiltered = true;
-        case "content-length" -> length = ConsulResponse.index(value);
+
         default -> {}
       }
     }
-    return new ConsulResponse(
-        Integer.parseInt(status[1]), ConsulResponse.index(index), isFiltered, body(in, length));
-  }
-
-  /// @param length the value of `Content-Length`; -1 if the header is absent
-  private static byte[] body(InputStream in, long length) throws IOException {
-    byte[] body = in.readNBytes(RESPONSE_BYTES_MAX);
-    if (in.read() >= 0) {
-      throw new IOException("the response is larger than " + (RESPONSE_BYTES_MAX >> 20) + " MiB");
-    }
-    if (length >= 0 && body.length != length) {
-      throw new IOException("the response body has " + body.length + " bytes, expected " + length);
-    }
-    return body;
+    return new Reply(Integer.parseInt(status[1]), ConsulResponse.index(index), isFiltered, in);
   }
 
   private static String line(InputStream in) throws IOException {
@@ -108,7 +93,35 @@ final class UnixTransport implements Transport {
     return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
   }
 
-  /// Does nothing, because no connection is kept open.
-  @Override
-  public void close() {}
+  /// Adds a read timeout, which Unix sockets lack in the JDK.
+  private record TimedChannel(SocketChannel channel, Duration timeout)
+      implements ReadableByteChannel {
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+      var read = new FutureTask<>(() -> channel.read(into));
+      Thread.startVirtualThread(read);
+      try {
+        return read.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (ExecutionException failure) {
+        throw new IOException("the connection has failed", failure);
+      } catch (TimeoutException _) {
+        throw new SocketTimeoutException("the request timed out");
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the request was cancelled");
+      } finally {
+        read.cancel(true);
+      }
+    }
+
+    @Override
+    public boolean isOpen() {
+      return channel.isOpen();
+    }
+
+    @Override
+    public void close() throws IOException {
+      channel.close();
+    }
+  }
 }

@@ -37,10 +37,9 @@ class ConsulClientTest {
 
   @Test
   void requestsCarryTokenNamespacePartitionAndDatacenter() throws Exception {
-    var scope = new ConsulClient.Scope("s3cret", "team a", "p1", "dc2");
-    try (var client = new ConsulClient(consul.address(), null, scope)) {
-      client.await(client.get("agent/services", Map.of("index", "7"), TIMEOUT));
-    }
+    var scope = new ConsulClient.Scope("s3cret", null, "team a", "p1", "dc2");
+    var client = new ConsulClient(consul.address(), null, scope);
+    client.await(client.getAsync("agent/services", Map.of("index", "7"), TIMEOUT));
     assertThat(consul.requests())
         .containsExactly("/v1/agent/services?ns=team%20a&partition=p1&dc=dc2&index=7 s3cret");
     assertThat(scope.toString()).doesNotContain("s3cret");
@@ -49,12 +48,11 @@ class ConsulClientTest {
   @Test
   void requestTimesOutWhenAgentDoesNotRespond() {
     consul.stall();
-    try (var client = new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE)) {
-      assertThatThrownBy(
-              () -> client.await(client.get("agent/services", Map.of(), Duration.ofMillis(20))))
-          .isInstanceOf(IOException.class)
-          .hasMessage("cannot reach Consul at " + consul.address() + ": the request timed out");
-    }
+    var client = new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE);
+    assertThatThrownBy(
+            () -> client.await(client.getAsync("agent/services", Map.of(), Duration.ofMillis(20))))
+        .isInstanceOf(IOException.class)
+        .hasMessage("cannot reach Consul at " + consul.address() + ": the request timed out");
   }
 
   @Test
@@ -63,25 +61,27 @@ class ConsulClientTest {
     consul.service("web-1", "web", 80);
     consul.check("up", "web-1", "passing", "");
     Path socket = directory.resolve("consul.sock");
-    try (var _ = new Relay(socket, consul.address());
-        var client = new ConsulClient(ConsulClient.UNIX + socket, null, ConsulClient.Scope.NONE)) {
+    try (var _ = new Relay(socket, consul.address())) {
+      var client = new ConsulClient(ConsulClient.UNIX + socket, null, ConsulClient.Scope.NONE);
       assertThat(
               Listing.parse(
-                      client.await(client.get("agent/services", Map.of(), TIMEOUT)), Service::of)
+                      client.await(client.getAsync("agent/services", Map.of(), TIMEOUT)),
+                      Service::of)
                   .entries())
           .containsOnlyKeys("web-1");
-      ConsulResponse health = client.get("health/node/host1", Map.of(), TIMEOUT).get();
+      ConsulResponse health = client.getAsync("health/node/host1", Map.of(), TIMEOUT).get();
       assertThat(health.index()).isPositive();
       var waiting =
-          client.get(
+          client.getAsync(
               "health/node/host1",
               Map.of("index", Long.toString(health.index()), "wait", "60s"),
               TIMEOUT);
       consul.check("up", "web-1", "critical", "");
       assertThat(waiting.get().index()).isGreaterThan(health.index());
+      assertThat(client.get("agent/services")).asString().contains("web-1");
       consul.stall();
       assertThatThrownBy(
-              () -> client.await(client.get("agent/checks", Map.of(), Duration.ofMillis(20))))
+              () -> client.await(client.getAsync("agent/checks", Map.of(), Duration.ofMillis(20))))
           .hasMessageContaining("the request timed out");
     }
   }
@@ -150,11 +150,12 @@ class ConsulClientTest {
     var log = new ListAppender<ILoggingEvent>();
     log.start();
     logger.addAppender(log);
-    try (var client =
+    var client =
         new ConsulClient(
-            "127.0.0.1:" + server.getAddress().getPort(), null, ConsulClient.Scope.NONE)) {
-      client.await(client.get("agent/services", Map.of(), TIMEOUT));
-      client.await(client.get("agent/services", Map.of(), TIMEOUT));
+            "127.0.0.1:" + server.getAddress().getPort(), null, ConsulClient.Scope.NONE);
+    try {
+      client.await(client.getAsync("agent/services", Map.of(), TIMEOUT));
+      client.await(client.getAsync("agent/services", Map.of(), TIMEOUT));
     } finally {
       logger.detachAppender(log);
       server.stop(0);

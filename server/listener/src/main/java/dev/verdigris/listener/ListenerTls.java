@@ -12,6 +12,7 @@ import dev.verdigris.node.lifecycle.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -21,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// Whether the new connections of a listener need TLS, and with which certificate. Reloads the
 /// certificate when its files change. Thread-safe.
 public final class ListenerTls implements AutoCloseable {
-  private record State(boolean isRequired, @Nullable SSLContext context) {}
+  private record State(boolean isRequired, @Nullable SSLContext context, boolean verifiesClients) {}
 
   private final String section;
   private final CertificateReloader reloader;
-  private volatile State state = new State(false, null);
+  private volatile State state = new State(false, null, false);
 
   /// Creates the settings for plain HTTP.
   ///
@@ -43,17 +44,17 @@ public final class ListenerTls implements AutoCloseable {
   public void start(@Nullable KeyFiles initial, @Nullable KeyFiles latest)
       throws IOException, TlsException {
     try {
-      use(latest);
+      use(latest, null);
     } catch (TlsException unusable) {
       if (latest == null || latest.equals(initial)) {
         throw unusable;
       }
       if (initial == null) {
-        state = new State(true, null); // rejects all connections
-        reloader.watch(new FileWatcher(paths(latest)), () -> load(latest));
+        state = new State(true, null, false); // rejects all connections
+        reloader.watch(new FileWatcher(paths(latest)), () -> load(latest, null));
         reloader.retry();
       } else {
-        use(initial);
+        use(initial, null);
       }
     }
   }
@@ -63,7 +64,7 @@ public final class ListenerTls implements AutoCloseable {
   /// @param files null for plain HTTP
   public void reconfigure(@Nullable KeyFiles files) throws ReloadFailedException {
     try {
-      use(files);
+      use(files, null);
     } catch (IOException | TlsException | IllegalArgumentException problem) {
       throw new ReloadFailedException(
           "the certificate of "
@@ -74,19 +75,30 @@ public final class ListenerTls implements AutoCloseable {
     }
   }
 
-  private void use(@Nullable KeyFiles files) throws IOException, TlsException {
-    reloader.load(paths(files), () -> load(files));
+  /// Applies files to new connections. If they cannot be used, the previous ones remain.
+  ///
+  /// @param clientCa the CAs of which each client needs a certificate; null to request none
+  public void use(@Nullable KeyFiles files, @Nullable Path clientCa)
+      throws IOException, TlsException {
+    reloader.load(
+        Stream.concat(paths(files).stream(), Stream.ofNullable(clientCa)).toList(),
+        () -> load(files, clientCa));
   }
 
   private static List<Path> paths(@Nullable KeyFiles files) {
     return files == null ? List.of() : List.of(files.certificate(), files.key());
   }
 
-  private void load(@Nullable KeyFiles files) throws TlsException {
+  private void load(@Nullable KeyFiles files, @Nullable Path clientCa) throws TlsException {
     state =
         files == null
-            ? new State(false, null)
-            : new State(true, SslContexts.create(Credentials.load(files), new TrustManager[0]));
+            ? new State(false, null, false)
+            : new State(
+                true,
+                SslContexts.create(
+                    Credentials.load(files),
+                    clientCa == null ? new TrustManager[0] : SslContexts.trustOnly(clientCa)),
+                clientCa != null);
   }
 
   /// Returns whether new connections need TLS.
@@ -98,7 +110,8 @@ public final class ListenerTls implements AutoCloseable {
   ///
   /// @param protocols what to offer with ALPN
   @Nullable SSLEngine newEngine(List<String> protocols) {
-    SSLContext context = state.context();
+    State current = state;
+    SSLContext context = current.context();
     if (context == null) {
       return null;
     }
@@ -107,6 +120,7 @@ public final class ListenerTls implements AutoCloseable {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
     parameters.setApplicationProtocols(protocols.toArray(String[]::new));
+    parameters.setNeedClientAuth(current.verifiesClients());
     engine.setSSLParameters(parameters);
     return engine;
   }

@@ -30,6 +30,10 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
   private static final Key<Path> CERT_FILE = file("consul.client.tls.cert_file");
   private static final Key<Path> KEY_FILE = file("consul.client.tls.key_file");
   private static final Key<String> KEY_PASSWORD = text("consul.client.tls.key_password").secret();
+  private static final Key<String> SERVER_NAME = text("consul.client.tls.server_name");
+  private static final Key<Boolean> INSECURE =
+      Key.of("consul.client.tls.insecure", Types.FLAG).orElse(false).reloadable();
+  private static final Key<String> BASIC_AUTH = text("consul.client.basic_auth").secret();
   private static final Key<String> TOKEN = text("consul.client.token").secret();
   private static final Key<String> NAMESPACE = text("consul.client.namespace");
   private static final Key<String> PARTITION = text("consul.client.partition");
@@ -136,6 +140,9 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
         CERT_FILE,
         KEY_FILE,
         KEY_PASSWORD,
+        SERVER_NAME,
+        INSECURE,
+        BASIC_AUTH,
         TOKEN,
         NAMESPACE,
         PARTITION,
@@ -173,7 +180,8 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
         values.find(NODE).orElse(null),
         values.get(SERVICES),
         values.get(TAGS),
-        values.get(MIGRATION));
+        values.get(MIGRATION),
+        values.find(BASIC_AUTH).orElse(null));
   }
 
   private static ConsulConfig.@Nullable Tls tls(Values values) {
@@ -186,6 +194,8 @@ public final class ConsulSection implements ComponentType<ConsulConfig> {
                 : new KeyFiles(
                     values.get(CERT_FILE),
                     values.get(KEY_FILE),
-                    values.find(KEY_PASSWORD).orElse(null)));
+                    values.find(KEY_PASSWORD).orElse(null)),
+            values.find(SERVER_NAME).orElse(null),
+            values.get(INSECURE));
   }
 }

@@ -4,7 +4,6 @@ import dev.verdigris.component.SslContexts;
 import dev.verdigris.component.config.HostName;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulClient;
-import dev.verdigris.consul.ConsulHttp;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.consul.Rows;
 import dev.verdigris.consul.SyncOptions;
@@ -25,12 +24,8 @@ public final class ConsulSetup {
   /// @throws TlsException if a certificate or key cannot be used
   /// @throws IOException if the host name cannot be determined
   public static ConsulSync sync(ConsulConfig config, Rows rows) throws TlsException, IOException {
-    var scope =
-        new ConsulClient.Scope(
-            config.token(), config.namespace(), config.partition(), config.datacenter());
-
     return new ConsulSync(
-        new ConsulClient(config.address(), tls(config.tls()), scope),
+        client(config),
         rows,
         new SyncOptions(
             node(config),
@@ -43,15 +38,17 @@ public final class ConsulSetup {
     return config.node() == null ? HostName.local() : config.node();
   }
 
-  /// Returns a client for the steps of a move.
-  ///
-  /// @throws IOException if the address is a Unix socket
-  public static ConsulHttp http(ConsulConfig config) throws TlsException, IOException {
-    if (config.address().startsWith(ConsulConfig.UNIX)) {
-      throw new IOException(
-          "a move needs the host and port of the Consul agent, not " + config.address());
-    }
-    return new ConsulHttp("Consul", config.address(), tls(config.tls()), config.token());
+  /// @throws TlsException if a certificate or key cannot be used
+  public static ConsulClient client(ConsulConfig config) throws TlsException {
+    return new ConsulClient(
+        config.address(),
+        tls(config.tls()),
+        new ConsulClient.Scope(
+            config.token(),
+            config.basicAuth(),
+            config.namespace(),
+            config.partition(),
+            config.datacenter()));
   }
 
   /// Returns a sync that writes directly to the node's store.
@@ -65,6 +62,6 @@ public final class ConsulSetup {
         ? null
         : SslContexts.create(
             files.own() == null ? null : Credentials.load(files.own()),
-            files.caFile() == null ? null : SslContexts.trustOnly(files.caFile()));
+            AgentTrustManager.of(files));
   }
 }

@@ -49,7 +49,7 @@ final class MigrationTask implements AutoCloseable {
     return switch (config.migration()) {
       case NONE, MIRROR -> null;
       case PUBLISH -> {
-        var publisher = new CatalogPublisher(ConsulSetup.http(config), rows, name);
+        var publisher = new CatalogPublisher(ConsulSetup.client(config), rows, name);
         yield new MigrationTask(
             node,
             "publish the moved hosts in Consul",

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ConsulApiComponent implements Component<ConsulApiConfig> {
   private static final System.Logger LOG = Component.logger(ConsulApiComponent.class);
 
-  /// @param plain the addresses without TLS, which a reload can change
-  private record Running(KvStore kv, Listener listener, AccessPolicy access, AddressSet plain) {}
+  private record Running(
+      KvStore kv, Listener listener, AccessPolicy access, AddressSet plain, AddressSet secure) {}
 
   private final DiscoveryContext context;
   private final ConsulApiConfig config;
@@ -50,17 +50,14 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   @Override
   public synchronized void start() throws IOException, TlsException {
     ConsulApiConfig latest = context.latestConfig(ConsulApiConfig.class, config);
-    ConsulApiConfig.Tls initial = config.tls();
-    if (initial != null) {
-      tls.start(initial.files(), Objects.requireNonNullElse(latest.tls(), initial).files());
-    }
     try {
       apply(latest);
-    } catch (IOException failure) {
+    } catch (IOException | TlsException failure) {
       if (latest.equals(config)) {
         throw failure;
       }
-      apply(config); // A reload that failed must not stop the node. The next one reports it.
+      // A reload that failed must not stop the node. The next one reports it.
+      apply(Objects.equals(latest.clientCa(), config.clientCa()) ? config : config.withoutTls());
     }
   }
 
@@ -68,36 +65,55 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
   public synchronized void reload(ConsulApiConfig next) throws ReloadFailedException {
     try {
       apply(next);
-    } catch (IOException failure) {
+    } catch (IOException | TlsException | IllegalArgumentException failure) {
       throw new ReloadFailedException(String.valueOf(failure.getMessage()), failure);
-    }
-    // Adding or removing the listener with TLS needs a restart.
-    if (config.tls() != null && next.tls() != null) {
-      tls.reconfigure(next.tls().files());
     }
   }
 
-  private void apply(ConsulApiConfig next) throws IOException {
+  private void apply(ConsulApiConfig next) throws IOException, TlsException {
     Running current = running;
     if (current == null) {
-      running = next.addresses().isEmpty() && config.tls() == null ? null : open(next);
-      applied = next;
-      return;
+      loadCertificates(next);
+      running = next.plainAddresses().isEmpty() && next.tls() == null ? null : open(next);
+    } else {
+      try {
+        change(current, applied, next);
+      } catch (IOException | TlsException | IllegalArgumentException failure) {
+        change(current, next, applied);
+        throw failure;
+      }
     }
-    // Every address must be served under its own rules, so the old ones close before those change.
-    AddressSet plain = current.plain();
-    plain.update(applied.addresses().stream().filter(next.addresses()::contains).toList());
-    current.access().reconfigure(isLoopback(next), next.anonymous(), next.defaultToken());
-    try {
-      plain.update(next.addresses());
-      applied = next;
-    } catch (IOException failure) {
-      current
-          .access()
-          .reconfigure(isLoopback(applied), applied.anonymous(), applied.defaultToken());
-      plain.update(applied.addresses());
-      throw failure;
+    applied = next;
+  }
+
+  /// Every address must be served under its own rules, so the old ones close before those change. Another
+  /// CA for clients also ends the connections that the previous rule has admitted.
+  private void change(Running current, ConsulApiConfig from, ConsulApiConfig to)
+      throws IOException, TlsException {
+    current.plain().update(common(from.plainAddresses(), to.plainAddresses()));
+    current
+        .secure()
+        .update(
+            Objects.equals(from.clientCa(), to.clientCa())
+                ? common(from.tlsAddresses(), to.tlsAddresses())
+                : List.of());
+    current.access().reconfigure(isLoopback(to), to.anonymous(), to.defaultToken());
+    current.access().reserveForAdmins(to.adminAddresses());
+    current.plain().update(to.plainAddresses());
+    if (!Objects.equals(from.tls(), to.tls())) {
+      loadCertificates(to);
     }
+    current.secure().update(to.tlsAddresses());
+  }
+
+  private static List<InetSocketAddress> common(
+      List<InetSocketAddress> some, List<InetSocketAddress> others) {
+    return some.stream().filter(others::contains).toList();
+  }
+
+  private void loadCertificates(ConsulApiConfig next) throws IOException, TlsException {
+    ConsulApiConfig.Tls settings = next.tls();
+    tls.use(settings == null ? null : settings.files(), next.clientCa());
   }
 
   private Running open(ConsulApiConfig rules) throws IOException {
@@ -108,6 +124,7 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
             isLoopback(rules),
             rules.anonymous(),
             rules.defaultToken());
+    access.reserveForAdmins(rules.adminAddresses());
     var agent =
         new LocalAgent(
             context,
@@ -127,12 +144,10 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
             context.server().sockets(),
             mayServe);
     try {
-      AddressSet plain = listener.listen(rules.addresses(), null);
-      if (config.tls() != null) {
-        listener.listen(config.tls().addresses(), tls);
-      }
+      AddressSet plain = listener.listen(rules.plainAddresses(), null);
+      AddressSet secure = listener.listen(rules.tlsAddresses(), tls);
       LOG.log(Level.INFO, "serving the Consul API addresses={0}", listener.addresses());
-      return new Running(kv, listener, access, plain);
+      return new Running(kv, listener, access, plain, secure);
     } catch (IOException failure) {
       listener.close();
       kv.close();
@@ -140,9 +155,9 @@ final class ConsulApiComponent implements Component<ConsulApiConfig> {
     }
   }
 
-  private boolean isLoopback(ConsulApiConfig rules) {
+  private static boolean isLoopback(ConsulApiConfig rules) {
     return ConsulApiConfig.isLoopback(rules.addresses())
-        && (config.tls() == null || ConsulApiConfig.isLoopback(config.tls().addresses()));
+        && ConsulApiConfig.isLoopback(rules.tlsAddresses());
   }
 
   @Override

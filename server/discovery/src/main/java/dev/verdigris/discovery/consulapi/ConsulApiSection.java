@@ -12,6 +12,7 @@ import dev.verdigris.discovery.frontend.DiscoveryContext;
 import dev.verdigris.discovery.frontend.FrontEndType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 
 /// The `consul_api_` keys of `[discovery]`.
@@ -19,6 +20,10 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   private static final Key<List<InetSocketAddress>> ADDR =
       Key.of("discovery.consul_api_addr", Types.listOf(Types.ADDRESS))
           .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8500)))
+          .reloadable();
+  private static final Key<List<InetSocketAddress>> ADMIN_ADDR =
+      Key.of("discovery.consul_api_admin_addr", Types.listOf(Types.ADDRESS))
+          .orElse(List.of())
           .reloadable();
   private static final Key<AnonymousAccess> ANONYMOUS =
       Key.of("discovery.consul_api_anonymous", Types.choice(AnonymousAccess.class))
@@ -32,7 +37,9 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   static final String TLS = "discovery.consul_api_tls";
   private static final Key<List<InetSocketAddress>> TLS_ADDR =
       Key.of(TLS + ".addr", Types.listOf(Types.ADDRESS))
-          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8501)));
+          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8501)))
+          .reloadable();
+  private static final Key<Path> CLIENT_CA = Key.of(TLS + ".ca_file", Types.PATH).reloadable();
   private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
 
   @Override
@@ -47,13 +54,19 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return KEY_PAIR.and(ADDR, ANONYMOUS, DEFAULT_TOKEN, WATCHERS_MAX, TLS_ADDR);
+    return KEY_PAIR.and(
+        ADDR, ADMIN_ADDR, ANONYMOUS, DEFAULT_TOKEN, WATCHERS_MAX, TLS_ADDR, CLIENT_CA);
   }
 
   @Override
   public void check(Values values) {
     checkExposure(values, ADDR);
     KEY_PAIR.check(values);
+    if (values.find(ADMIN_ADDR).orElse(List.of()).stream()
+        .anyMatch(each -> !each.getAddress().isLoopbackAddress() || each.getPort() == 0)) {
+      values.reject(
+          ADMIN_ADDR.path() + " must have only loopback addresses, with a port other than 0");
+    }
     if (values.has(TLS)) {
       checkExposure(values, TLS_ADDR);
     }
@@ -73,7 +86,8 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
               + " one with `verdigris access token`, or set "
               + ANONYMOUS.path()
               + " = \"read\"");
-    } else if (anonymous == AnonymousAccess.WRITE) {
+    } else if (anonymous == AnonymousAccess.WRITE
+        && !(addresses.equals(TLS_ADDR) && values.isSet(CLIENT_CA))) {
       values.warn(
           "any client that can reach "
               + listener
@@ -87,11 +101,13 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
   public ConsulApiConfig read(Values values) {
     return new ConsulApiConfig(
         values.get(ADDR),
+        values.get(ADMIN_ADDR),
         values.get(ANONYMOUS),
         values.find(DEFAULT_TOKEN).map(TokenHash::of).orElse(null),
         values.get(WATCHERS_MAX).intValue(),
         values.has(TLS)
-            ? new ConsulApiConfig.Tls(values.get(TLS_ADDR), KEY_PAIR.get(values))
+            ? new ConsulApiConfig.Tls(
+                values.get(TLS_ADDR), KEY_PAIR.get(values), values.find(CLIENT_CA).orElse(null))
             : null);
   }
 }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class AccessPolicy {
 
   private final Identities identities;
   private volatile Rules rules;
+  private volatile List<InetSocketAddress> adminAddresses = List.of();
 
   private record Rules(
       boolean isLoopback, AnonymousAccess anonymous, @Nullable TokenHash defaultToken) {}
@@ -72,6 +74,20 @@ public final class AccessPolicy {
   public void reconfigure(
       boolean isLoopback, AnonymousAccess anonymous, @Nullable TokenHash defaultToken) {
     rules = new Rules(isLoopback, anonymous, defaultToken);
+  }
+
+  /// Makes these addresses reject every request without an admin's token.
+  public void reserveForAdmins(List<InetSocketAddress> addresses) {
+    adminAddresses = addresses;
+  }
+
+  /// @throws ApiException with status 403 if the client may not use the address that it has connected to
+  void admit(Client client, InetSocketAddress local) {
+    if (adminAddresses.contains(local)
+        && (client.token().isEmpty() || !logIn(client).hasRole(Role.ADMIN))) {
+      throw denied(
+          "this address is in discovery.consul_api_admin_addr, and needs an admin's token");
+    }
   }
 
   /// @throws ApiException with status 403 if the client does not have the permission

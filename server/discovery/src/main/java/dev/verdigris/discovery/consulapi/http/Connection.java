@@ -102,7 +102,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     isLastRequest = !HttpUtil.isKeepAlive(head);
     boolean isClientWaiting = HttpUtil.is100ContinueExpected(head);
     try {
-      exchange = new Exchange(shared, channel.remoteAddress().getAddress(), head);
+      exchange =
+          new Exchange(shared, channel.remoteAddress().getAddress(), channel.localAddress(), head);
       if (isClientWaiting) {
         var _ = channel.writeAndFlush(Unpooled.copiedBuffer(CONTINUE, StandardCharsets.US_ASCII));
       }

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,7 +31,7 @@ final class Exchange {
   private boolean hasWaitedForRegion;
 
   /// @throws ApiException if the head alone rejects the request
-  Exchange(Listener.Shared shared, InetAddress address, HttpRequest head) {
+  Exchange(Listener.Shared shared, InetAddress address, InetSocketAddress local, HttpRequest head) {
     this.shared = shared;
     request =
         new Request(
@@ -39,6 +40,7 @@ final class Exchange {
     request.setArgument(match.argument());
     route = route(match, head.method().name());
     client = AccessPolicy.Client.of(address, head.headers(), request);
+    shared.access().admit(client, local);
     request.setCaller(shared.access().authorize(client, route));
     isPretty = request.flag("pretty");
     requireBodySize(HttpUtil.getContentLength(head, 0L));
