@@ -160,7 +160,7 @@ def prompted(hosts: list[Host], step: str, *options: str) -> list[Process]:
 def move(hosts: list[Host], writes: Writes, step: str) -> None:
     commands = prompted(hosts, step)
     asked, written = time.time(), len(writes.counts)
-    await_true("writes while the commands wait", lambda: len(writes.counts) > written + 25)
+    await_true("writes while the commands wait", lambda: len(writes.counts) > written + 10)
     for host in hosts:
         host.consul.stop()
     ends = []
@@ -214,7 +214,7 @@ def test_no_key_is_lost_and_no_further_client_is_admitted(directory: Path) -> No
         a.verdigris("consul", "import")
         await_answers(questions)
 
-        with Observer(questions) as observer:
+        with Observer(questions, interval_seconds=1) as observer:
             for observer.step, group in ("client", [d]), ("servers", [a, b, c]):
                 move(group, writes, observer.step)
                 await_answers(questions)

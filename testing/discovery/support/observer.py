@@ -8,7 +8,6 @@ from collections.abc import Callable, Mapping
 from http.client import HTTPException
 from typing import Self
 
-_INTERVAL_SECONDS = 0.2
 _NXDOMAIN = 3
 
 
@@ -42,11 +41,16 @@ def resolve(ip: str, port: int, name: str) -> list[str]:
 class Observer:
     """Repeats each question on a thread of its own. One that raises OSError is unanswered."""
 
-    def __init__(self, questions: Mapping[str, tuple[Callable[[], object], object]]) -> None:
+    def __init__(
+        self,
+        questions: Mapping[str, tuple[Callable[[], object], object]],
+        interval_seconds: float = 0.2,
+    ) -> None:
         """Each question is a function, and the answer that it must return."""
         self.step = "start"
         self.wrong_answers: set[str] = set()
         self.longest_silence = (0.0, "")
+        self._interval_seconds = interval_seconds
         self._lock = threading.Lock()
         self._is_over = threading.Event()
         self._threads = [
@@ -56,7 +60,7 @@ class Observer:
 
     def _repeat(self, name: str, ask: Callable[[], object], expected: object) -> None:
         silent_since = None
-        while not self._is_over.wait(_INTERVAL_SECONDS):
+        while not self._is_over.wait(self._interval_seconds):
             asked = time.monotonic()
             try:
                 answer = ask()
