@@ -21,6 +21,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param clientCa the CAs of which a client needs a certificate; null if it needs none
 record AgentHttps(KeyFiles files, @Nullable Path clientCa) {
+  private static final String TLS_TABLE = "[discovery.consul_api_tls]";
+  private static final String MTLS_TABLE = "[discovery.consul_api_mtls]";
+
+  /// For messages.
+  static final String TABLES = TLS_TABLE + " or " + MTLS_TABLE;
+
+  static boolean isConfiguredIn(String toml) {
+    return toml.contains(TLS_TABLE) || toml.contains(MTLS_TABLE);
+  }
+
   /// Returns null if the agent has no HTTPS port, or if a node cannot serve it under the same rule.
   ///
   /// @param losses receives what a take-over would not keep
@@ -83,7 +93,9 @@ record AgentHttps(KeyFiles files, @Nullable Path clientCa) {
   }
 
   String toToml(List<String> addresses) {
-    return "\n[discovery.consul_api_tls]\naddr = "
+    return "\n"
+        + (clientCa == null ? TLS_TABLE : MTLS_TABLE)
+        + "\naddr = "
         + ConfigFragment.list(addresses)
         + "\ncert_file = "
         + Toml.quote(files.certificate())

@@ -127,7 +127,9 @@ final class TakeOver {
       losses.add(
           Loss.Kind.HTTPS.of(
               "the HTTPS port would be closed, because the node has its own"
-                  + " [discovery.consul_api_tls]; remove that table"));
+                  + " "
+                  + AgentHttps.TABLES
+                  + "; remove that table"));
     }
     if (agent.hasAcls() && grantsMoreWithoutToken(agent)) {
       losses.add(

@@ -51,7 +51,9 @@ final class TakeOverUndo {
           "`verdigris consul finish` has made the move of this host final");
     } else if (keepsHttpsPort()) {
       throw new CommandFailedException(
-          "the agent could not start, because your [discovery.consul_api_tls] has its HTTPS port;"
+          "the agent could not start, because your "
+              + AgentHttps.TABLES
+              + " has its HTTPS port;"
               + " remove that table first");
     } else if (move.isDryRun()) {
       move.report()
@@ -98,7 +100,7 @@ final class TakeOverUndo {
 
   private boolean keepsHttpsPort() throws IOException {
     String port = move.files().setting("ports.https");
-    return !file.text().contains("[discovery.consul_api_tls]")
+    return !AgentHttps.isConfiguredIn(file.text())
         && node.discovery().frontEnd(ConsulApiConfig.class).tlsAddresses().stream()
             .anyMatch(each -> port.equals(Integer.toString(each.getPort())));
   }

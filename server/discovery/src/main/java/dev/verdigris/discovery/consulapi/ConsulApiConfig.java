@@ -22,7 +22,7 @@ public record ConsulApiConfig(
     @Nullable TokenHash defaultToken,
     int watchersMax,
     @Nullable Tls tls) {
-  /// `[discovery.consul_api_tls]`.
+  /// `[discovery.consul_api_tls]` or `[discovery.consul_api_mtls]`.
   ///
   /// @param clientCa the CAs of which each client needs a certificate; null if it needs none
   public record Tls(List<InetSocketAddress> addresses, KeyFiles files, @Nullable Path clientCa) {}

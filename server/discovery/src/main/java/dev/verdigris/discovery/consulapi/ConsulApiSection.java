@@ -14,6 +14,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The `consul_api_` keys of `[discovery]`.
 public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
@@ -35,12 +37,21 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
       Key.of("discovery.consul_api_max_watchers", Types.number(1, 1_000_000)).orElse(16_384L);
 
   static final String TLS = "discovery.consul_api_tls";
-  private static final Key<List<InetSocketAddress>> TLS_ADDR =
-      Key.of(TLS + ".addr", Types.listOf(Types.ADDRESS))
-          .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8501)))
-          .reloadable();
-  private static final Key<Path> CLIENT_CA = Key.of(TLS + ".ca_file", Types.PATH).reloadable();
+  private static final Key<List<InetSocketAddress>> TLS_ADDR = addressKeyOf(TLS);
   private static final KeyPairKeys KEY_PAIR = KeyPairKeys.of(TLS);
+
+  /// This is a table of its own, so that a release that cannot check clients leaves the port closed.
+  private static final String MTLS = "discovery.consul_api_mtls";
+
+  private static final Key<List<InetSocketAddress>> MTLS_ADDR = addressKeyOf(MTLS);
+  private static final KeyPairKeys MTLS_KEY_PAIR = KeyPairKeys.of(MTLS);
+  private static final Key<Path> CLIENT_CA = Key.of(MTLS + ".ca_file", Types.PATH).reloadable();
+
+  private static Key<List<InetSocketAddress>> addressKeyOf(String table) {
+    return Key.of(table + ".addr", Types.listOf(Types.ADDRESS))
+        .orElse(List.of(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 8501)))
+        .reloadable();
+  }
 
   @Override
   public Class<ConsulApiConfig> type() {
@@ -54,14 +65,19 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
 
   @Override
   public List<Key<?>> keys() {
-    return KEY_PAIR.and(
-        ADDR, ADMIN_ADDR, ANONYMOUS, DEFAULT_TOKEN, WATCHERS_MAX, TLS_ADDR, CLIENT_CA);
+    return Stream.concat(
+            KEY_PAIR
+                .and(ADDR, ADMIN_ADDR, ANONYMOUS, DEFAULT_TOKEN, WATCHERS_MAX, TLS_ADDR)
+                .stream(),
+            MTLS_KEY_PAIR.and(MTLS_ADDR, CLIENT_CA).stream())
+        .toList();
   }
 
   @Override
   public void check(Values values) {
     checkExposure(values, ADDR);
     KEY_PAIR.check(values);
+    MTLS_KEY_PAIR.check(values);
     if (values.find(ADMIN_ADDR).orElse(List.of()).stream()
         .anyMatch(each -> !each.getAddress().isLoopbackAddress() || each.getPort() == 0)) {
       values.reject(
@@ -69,6 +85,13 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
     }
     if (values.has(TLS)) {
       checkExposure(values, TLS_ADDR);
+    }
+    if (values.has(MTLS)) {
+      checkExposure(values, MTLS_ADDR);
+      if (values.has(TLS)) {
+        values.reject("specify either [" + TLS + "] or [" + MTLS + "]");
+      }
+      values.require(CLIENT_CA);
     }
   }
 
@@ -86,8 +109,7 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
               + " one with `verdigris access token`, or set "
               + ANONYMOUS.path()
               + " = \"read\"");
-    } else if (anonymous == AnonymousAccess.WRITE
-        && !(addresses.equals(TLS_ADDR) && values.isSet(CLIENT_CA))) {
+    } else if (anonymous == AnonymousAccess.WRITE && !addresses.equals(MTLS_ADDR)) {
       values.warn(
           "any client that can reach "
               + listener
@@ -105,9 +127,16 @@ public final class ConsulApiSection implements FrontEndType<ConsulApiConfig> {
         values.get(ANONYMOUS),
         values.find(DEFAULT_TOKEN).map(TokenHash::of).orElse(null),
         values.get(WATCHERS_MAX).intValue(),
-        values.has(TLS)
-            ? new ConsulApiConfig.Tls(
-                values.get(TLS_ADDR), KEY_PAIR.get(values), values.find(CLIENT_CA).orElse(null))
-            : null);
+        readTls(values));
+  }
+
+  private static ConsulApiConfig.@Nullable Tls readTls(Values values) {
+    if (values.has(MTLS)) {
+      return new ConsulApiConfig.Tls(
+          values.get(MTLS_ADDR), MTLS_KEY_PAIR.get(values), values.get(CLIENT_CA));
+    }
+    return values.has(TLS)
+        ? new ConsulApiConfig.Tls(values.get(TLS_ADDR), KEY_PAIR.get(values), null)
+        : null;
   }
 }
