@@ -35,7 +35,10 @@ class OpenApiTest {
           codes.add(json.getString());
         }
       }
-      assertThat(routes).containsExactlyInAnyOrderElementsOf(node.server.routes());
+      var served = new ArrayList<>(node.server.routes());
+      // A component of another module adds this route. `testing/openapi` checks it on a whole node.
+      served.add("POST /v1/discovery/history");
+      assertThat(routes).containsExactlyInAnyOrderElementsOf(served);
     }
     assertThat(codes)
         .containsExactlyInAnyOrderElementsOf(
