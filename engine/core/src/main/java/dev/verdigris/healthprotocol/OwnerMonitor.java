@@ -217,7 +217,7 @@ final class OwnerMonitor implements Sweep.Owners {
     owner.identity = member;
     owner.isSuspected = true;
     isolation.addLost(owner.actor, now);
-    trigger.onSuspected(now);
+    trigger.onSuspected(owner.actor, now);
   }
 
   void onDown(Identity member, Event.DownReason reason, Moment now) {

@@ -23,7 +23,7 @@ final class SweepTrigger {
   private static final int MEMBERS_PER_SUSPECT_MAX = 8;
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(5);
 
-  /// How long a peer's announcement of a broken link casts doubt on the members that return.
+  /// How long a peer's announcement of a broken link casts doubt on the members that are suspected or return.
   private static final Duration LINK_DOUBT = Duration.ofSeconds(30);
 
   private final Ring ring;
@@ -85,7 +85,10 @@ final class SweepTrigger {
 
   /// A node that has just started pings no silent member, because it does not know yet which ones
   /// would answer. Its first suspicions stand in for that.
-  void onSuspected(Moment now) {
+  void onSuspected(ActorId member, Moment now) {
+    if (linkDoubtedUntil.isAfter(now)) {
+      sweep.test(member); // a prober on its side of the link may keep its instances
+    }
     if (isStarting(now) && ++suspicionsAtStart == SILENT_MEMBERS_MIN) {
       isRequested |= ring.memberCount() > UNSWEPT_AT_START_MAX;
     }

@@ -78,10 +78,10 @@ class WideFaultRulesTest implements InstanceDirectory {
       int secondsAgo, Verdict expected) {
     receivePresences(MEMBERS);
     severed.add(1);
+    suspect(1);
     receive(2, 2, new HealthEntry.BrokenLink());
     run(secondsAgo);
 
-    suspect(1);
     report(new Event.MemberCleared(member(1)));
 
     run(3);
@@ -121,6 +121,18 @@ class WideFaultRulesTest implements InstanceDirectory {
 
     run(2);
     assertThat(verdictOn(1)).isEqualTo(expected);
+  }
+
+  @Test
+  void suspectIsTestedIfAPeerHasRecentlyAnnouncedABrokenLink() {
+    receivePresences(MEMBERS);
+    severed.add(1);
+    receive(2, 2, new HealthEntry.BrokenLink());
+
+    suspect(1);
+
+    run(3);
+    assertThat(verdictOn(1)).isEqualTo(Verdict.UNREACHABLE_FROM_HERE);
   }
 
   @Test
