@@ -3,6 +3,7 @@ module dev.verdigris.core {
   requires static org.jspecify;
 
   exports dev.verdigris.versionvector;
+  exports dev.verdigris.batching;
   exports dev.verdigris.broadcast;
   exports dev.verdigris.collect;
   exports dev.verdigris.crdt;

@@ -1,5 +1,7 @@
 package dev.verdigris.bench;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -34,6 +36,13 @@ abstract class BenchCommand implements Callable<Integer> {
     if (!isValid) {
       throw new ParameterException(spec.commandLine(), message);
     }
+  }
+
+  /// Returns the absolute path of a program, or reports a usage error.
+  final Path executable(Path file) {
+    require(
+        Files.isRegularFile(file) && Files.isExecutable(file), "not an executable file: " + file);
+    return file.toAbsolutePath();
   }
 
   /// Creates settings, and reports their `IllegalArgumentException` as a usage error.

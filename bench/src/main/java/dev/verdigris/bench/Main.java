@@ -17,6 +17,8 @@ import picocli.CommandLine.Spec;
       DiscoveryCommand.class,
       AccuracyCommand.class,
       CrowdCommand.class,
+      ReceiverCommand.class,
+      ReleaseCommand.class,
       PostgresCommand.class,
       TortureCommand.class,
       ReadYourWritesCommand.class,

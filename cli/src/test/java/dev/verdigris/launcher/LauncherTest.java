@@ -275,6 +275,15 @@ class LauncherTest {
   }
 
   @Test
+  void operatorCanChooseAnotherCollector() throws Exception {
+    environment.put("VERDIGRIS_JAVA_OPTS", "-Xmx1g -XX:+UseSerialGC");
+
+    assertThat(run("agent").out().lines())
+        .contains("-XX:+UseSerialGC")
+        .doesNotContain("-XX:+UseG1GC");
+  }
+
+  @Test
   void fallsBackToUtf8Locale() throws Exception {
     environment.put(
         "VERDIGRIS_JAVA_HOME",

@@ -136,7 +136,8 @@ final class ActorGate implements NodeHooks {
             gossip.memberId(),
             gossip.broadcast(),
             gossip.link(),
-            gossip.catchUpTimeout());
+            gossip.catchUpTimeout(),
+            gossip.batchDelay());
     return new NodeSettings(initial.storage(), initial.schema(), samePort, initial.tombstoneGc());
   }
 

@@ -1,5 +1,6 @@
 package dev.verdigris.node;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.net.FailureReason;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
@@ -39,6 +40,7 @@ public final class NodeBuilder {
   private Durability durability = Durability.NORMAL;
   private Duration timeout = Duration.ofSeconds(30);
   private Duration catchUpTimeout = GossipSettings.CATCH_UP_TIMEOUT;
+  private Duration batchDelay = GossipSettings.BATCH_DELAY;
 
   NodeBuilder(Path dataDirectory) {
     this.dataDirectory = dataDirectory;
@@ -144,6 +146,17 @@ public final class NodeBuilder {
     return this;
   }
 
+  /// Sets how long a change may wait on this node to share a message or a commit with others, above
+  /// 50 changes per second. The default is 40 ms, and the maximum 250 ms. Zero turns the wait off.
+  public NodeBuilder batchDelay(Duration limit) {
+    if (limit.isNegative() || limit.compareTo(BatchPolicy.DELAY_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "the batch delay must be between zero and 250 ms, not " + limit);
+    }
+    batchDelay = limit;
+    return this;
+  }
+
   /// Opens the database and starts the node. It accepts reads and writes as soon as this method
   /// returns, and catches up with its peers in the background.
   ///
@@ -188,7 +201,8 @@ public final class NodeBuilder {
             null,
             gossip.broadcast(),
             gossip.link(),
-            catchUpTimeout),
+            catchUpTimeout,
+            batchDelay),
         ReaperConfig.OFF);
   }
 

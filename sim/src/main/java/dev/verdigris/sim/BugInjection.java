@@ -22,6 +22,11 @@ interface BugInjection {
     return false;
   }
 
+  /// Returns whether a stale node adopts its peer's horizon without comparing any key.
+  default boolean skipsKeyComparison() {
+    return false;
+  }
+
   /// Returns the changesets that reach the database in place of `batch`.
   default List<Changeset> filterBatch(int host, List<Changeset> batch) {
     return batch;

@@ -1,12 +1,16 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.deletion.KeyComparison;
+import dev.verdigris.deletion.LocalRows;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -31,7 +35,18 @@ final class SimKeyComparison {
   }
 
   void start() {
-    perform(comparison.first());
+    if (world.worldConfig.bugInjection().skipsKeyComparison()) {
+      process.repair(this::skip);
+    } else {
+      perform(comparison.first());
+    }
+  }
+
+  private void skip() {
+    LocalRows rows = process.host().store.localRows();
+    rows.begin(InitialLengths.NONE, Timestamp.ZERO, Collections.emptySortedMap());
+    rows.finish(task.horizon());
+    perform(new KeyComparison.Step.Done(comparison.outcome()));
   }
 
   private void perform(KeyComparison.Step step) {

@@ -296,7 +296,6 @@ final class SimProcess {
       case Effect.SaveGcState(var gcState) -> host.store.saveGcState(gcState);
       case Effect.AllowTombstoneGc(var now, var retention) -> collect(now, retention);
       case Effect.CompareKeys task -> new SimKeyComparison(world, this, task).start();
-      case Effect.AdoptHorizon task -> write(0, () -> adoptHorizon(task));
       case Effect.EmitEvent(var event) -> world.onEvent(host, event);
     }
   }
@@ -350,12 +349,6 @@ final class SimProcess {
                   new Input.HorizonRaised(
                       host.store.collectTombstones(now - retention.toSeconds()))));
     }
-  }
-
-  private void adoptHorizon(Effect.AdoptHorizon task) {
-    host.store.localRows().adopt(task);
-    handle(new Input.HorizonRaised(task.horizon()));
-    handle(new Input.KeysCompared(true));
   }
 
   /// Queues work for the writer that changes rows like a merge.

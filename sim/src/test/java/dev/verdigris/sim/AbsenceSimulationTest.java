@@ -3,7 +3,6 @@ package dev.verdigris.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.protocol.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -20,11 +19,8 @@ class AbsenceSimulationTest {
   private static final BugInjection WITHOUT_COMPARISON =
       new BugInjection() {
         @Override
-        public List<Effect> filterEffect(int host, Effect effect) {
-          return List.of(
-              effect instanceof Effect.CompareKeys(_, var horizon, _)
-                  ? new Effect.AdoptHorizon(horizon, 1)
-                  : effect);
+        public boolean skipsKeyComparison() {
+          return true;
         }
       };
 

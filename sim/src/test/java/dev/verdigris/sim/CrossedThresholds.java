@@ -7,6 +7,7 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
+import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.sync.SyncConfig;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -30,6 +31,9 @@ final class CrossedThresholds {
   void onEffect(SimHost host, Effect effect) {
     if (effect instanceof Effect.Send(_, Message.Push push)) {
       push.rumors().forEach(rumor -> onRumor(rumor, host));
+      addIf(push.isBatch() && push.rumors().size() > 1, Threshold.BATCHED_PUSH);
+    } else if (effect instanceof Effect.StartTimer(TimerKey.ApplyDue _, _)) {
+      crossed.add(Threshold.BATCHED_MERGE);
     } else if (effect instanceof Effect.EmitEvent(Event.ChangesDropped(var queue, _))) {
       crossed.add(
           queue == Event.Queue.BROADCAST ? Threshold.SEND_QUEUE_FULL : Threshold.APPLY_QUEUE_FULL);

@@ -240,6 +240,7 @@ final class DiscoveryCluster implements SimObserver, BugInjection, AutoCloseable
   private void beginOutage(DiscoveryHost host, Exit exit, String text) {
     membershipFaults++;
     host.exit = exit;
+    host.cutChangesBeforeOutage = cutChanges;
     note(null, host + " " + text);
   }
 

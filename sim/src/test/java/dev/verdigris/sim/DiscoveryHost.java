@@ -26,6 +26,10 @@ final class DiscoveryHost {
 
   State state = State.RUNNING;
   Exit exit = Exit.UNANNOUNCED;
+
+  /// The value of [DiscoveryCluster#cutChanges] when the last outage began.
+  int cutChangesBeforeOutage;
+
   @Nullable DiscoveryAgent agent;
 
   /// Whether the agent is shutting down, and no longer runs checks or serves requests.

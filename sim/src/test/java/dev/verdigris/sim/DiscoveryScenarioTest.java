@@ -216,6 +216,53 @@ class DiscoveryScenarioTest {
   }
 
   @Test
+  void ownerWhoseClockIsAheadObeysADeregistrationAtAnotherNode() {
+    registerWithClockAhead();
+
+    clients.deregister(web, hosts.getFirst(), () -> {});
+
+    assertAnswersWithin(1, web, false);
+    assertAnswersStay(15, hosts, web, false);
+  }
+
+  @Test
+  void ownerIgnoresAnOutdatedDeregistrationAfterItsClockIsSetBack() {
+    registerWithClockAhead();
+    owner.machine.shiftClock(Duration.ofHours(-1));
+    clients.deregister(only, owner, () -> {}); // a commit at the time that now stands still
+    observe(2);
+    Runnable heal = deregisterAcrossPartition();
+    clients.register(web, null, () -> {});
+    observe(10);
+
+    heal.run();
+
+    observe(15);
+    assertAnswersStay(5, hosts, web, true);
+  }
+
+  @Test
+  void nodeWhoseClockIsBehindHidesAnInstanceWhoseOwnerCannotObey() {
+    hosts.get(1).machine.shiftClock(Duration.ofHours(-1));
+    observe(10);
+    cluster.setDiskFull(owner, true, true);
+
+    clients.deregister(web, hosts.getFirst(), () -> {});
+
+    observe(4);
+    assertAnswersStay(2, hostsExcept(owner), web, false);
+  }
+
+  private void registerWithClockAhead() {
+    clients.deregister(web, owner, () -> {});
+    observe(2);
+    owner.machine.shiftClock(Duration.ofHours(1));
+    clients.register(web, null, () -> {});
+    assertAnswersWithin(5, web, true);
+    observe(1);
+  }
+
+  @Test
   void lateDeregistrationHidesAnInstanceWhoseOwnerCannotObey() {
     Runnable heal = deregisterAcrossPartition();
     cluster.setDiskFull(owner, true, true);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs discovery under random faults; see [DiscoveryRun].
 ///
@@ -49,6 +50,17 @@ class DiscoverySimulationTest {
     CROSSED.put(seed, result.crossed());
 
     assertThat(result.required()).as("answers that the oracle required").isPositive();
+  }
+
+  /// These seeds combine faults in rare ways, such as a host that only one other host can reach.
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        40_798, 44_461, 44_730, 44_772, 44_845, 44_982, 45_127, 45_219, 71_604, 90_104, 100_718
+      })
+  @Tag("long")
+  void answersStayWithinTheirBoundsUnderRareCombinationsOfFaults(long seed) {
+    assertThat(DiscoveryRun.runLarge(seed).required()).isPositive();
   }
 
   /// A few other seeds, as in a replay, need not cross them all.

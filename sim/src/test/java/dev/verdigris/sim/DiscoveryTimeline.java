@@ -235,7 +235,11 @@ final class DiscoveryTimeline {
     for (DiscoveryHost asker : cluster.hosts) {
       for (DiscoveryHost owner : cluster.hosts) {
         PairFacts pair = of(asker, owner);
+        boolean wasLinked = pair.linked.holds();
         pair.linked.update(!network.isCutEitherWay(asker.index, owner.index));
+        // Since the last update, the link has returned, and only then has the owner fallen silent.
+        boolean wasBrieflyHeard =
+            !wasLinked && pair.linked.holds() && owner.cutChangesBeforeOutage > cutChanges;
         boolean isNoticeable =
             pair.severed.holds()
                 || !of(asker).hasStrangers
@@ -245,7 +249,7 @@ final class DiscoveryTimeline {
             cluster.isTcpCut(asker, owner) && cutChanges == cluster.cutChanges && isNoticeable);
 
         pair.unheard.update(
-            of(owner).silent.holds()
+            (of(owner).silent.holds() && !wasBrieflyHeard)
                 || (orderly.holds() && !pair.linked.holds() && !of(owner).hasJustReturned));
         pair.heard.update(
             of(asker).serving.lasts(SETTLE)

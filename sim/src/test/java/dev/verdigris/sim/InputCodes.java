@@ -72,7 +72,6 @@ final class InputCodes {
       case SyncMessage.Request(var needs) -> kind(44, needs.size());
       case SyncMessage.Changes _ -> kind(45, 0);
       case SyncMessage.RequestDone _ -> kind(46, 0);
-      case SyncMessage.Watermarks _ -> kind(47, 0);
       case SyncMessage.CatchingUp(var contacts, _) -> kind(70, contacts.size());
       case SyncMessage.GroupDigests(var digests) -> kind(73, digests.size());
       case SyncMessage.SplitGroups(var groups) -> kind(74, groups.size());

@@ -1,5 +1,6 @@
 package dev.verdigris.sim;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.broadcast.BroadcastLimits;
 import dev.verdigris.broadcast.TreeConfig;
 import dev.verdigris.deletion.KeyComparison;
@@ -8,6 +9,7 @@ import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.swim.SwimConfig;
 import dev.verdigris.sync.SyncConfig;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /// Shrinks the size limits of replication for odd seeds, so that a few nodes with a few rows run the code
@@ -34,9 +36,10 @@ final class SmallLimits {
         DEFAULT
             .broadcast()
             .with(tree(random))
+            .with(new BatchPolicy(BatchPolicy.DEFAULT.delay(), Duration.ofSeconds(1), 1))
             .with(hasShortQueues ? sendQueues(random) : BroadcastLimits.DEFAULT),
         new IntakeConfig(
-            /* waitingChangesetsMax= */ 1,
+            /* waitingChangesetsMax= */ hasShortQueues ? 4 : 1,
             /* waitingBytesMax= */ 32 << 10,
             /* batchChangesMax= */ random.nextInt(1, 20),
             /* batchBytesMax= */ 16 << 10),

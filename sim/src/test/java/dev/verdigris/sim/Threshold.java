@@ -18,6 +18,10 @@ enum Threshold {
   NESTED_RELAYS,
   /// The relays that enter a zone forward to each other.
   SIBLING_RELAYS,
+  /// Changes wait to share a message.
+  BATCHED_PUSH,
+  /// Changes wait to share a commit.
+  BATCHED_MERGE,
   SEND_QUEUE_FULL,
   APPLY_QUEUE_FULL,
   /// A requested broadcast is no longer cached, or has been sent too often.

@@ -4,6 +4,7 @@ import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Row;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -80,6 +81,22 @@ public final class PeersReport implements Report {
     text.append("  rank\n");
     lines.forEach(line -> text.append(row(line)).append('\n'));
     return text.toString();
+  }
+
+  /// Compares Verdigris with one product, than which it should be no worse.
+  public List<Row> rowsAgainst(String product) {
+    return lines.stream()
+        .map(
+            line ->
+                new Row(
+                    line.metric().name() + ", " + line.metric().unit(),
+                    line.rounds(peers.getFirst().name()),
+                    line.rounds(product),
+                    switch (line.metric().preference()) {
+                      case HIGHER -> Row.Target.NO_LOWER;
+                      case LOWER -> Row.Target.NO_HIGHER;
+                    }))
+        .toList();
   }
 
   private String row(ResultRow line) {

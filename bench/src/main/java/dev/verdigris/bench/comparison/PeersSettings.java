@@ -110,6 +110,7 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
         writes(64, duration),
         transactions(duration),
         reads(duration),
+        new EventLatency(10, time(EVENTS_RUN_DURATION.multipliedBy(3))),
         new EventLatency(50, time(EVENTS_RUN_DURATION)),
         new EventLatency(500, time(EVENTS_RUN_DURATION)),
         new Watchers(count(WATCHERS), count(ROWS_WATCHED)));

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /// Follows the membership in the agent's log, which unlike a request costs the agent nothing. Not
 /// thread-safe.
 final class AgentLog {
-  private static final Pattern EVENT = Pattern.compile("member (up|suspected|down) actor=(\\S+)");
+  private static final Pattern EVENT =
+      Pattern.compile("member (up|suspected|down) (?:name=\\S+ )?actor=(\\S+)");
 
   private final Path file;
   private final Set<String> members = new HashSet<>();

@@ -95,8 +95,8 @@ final class BroadcastPruner {
         rumors,
         List.of(),
         push.requested(),
-        push.appliedWatermark(),
-        push.epochs());
+        push.epochs(),
+        push.isBatch());
   }
 
   private boolean isNeeded(Message.Rumor rumor) {

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.crowd;
 
+import dev.verdigris.bench.receiver.Load;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.model.ClusterId;
@@ -16,7 +17,7 @@ import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.PersistedMember;
-import dev.verdigris.protocol.ReleaseMark;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.WallClock;
 import java.io.IOException;
@@ -95,7 +96,7 @@ final class Crowd implements AutoCloseable {
 
   /// Binds the members' sockets and starts their protocols. Each gets a certificate of its own.
   void start(CertificateAuthority authority) throws IOException, InterruptedException {
-    Timestamp generation = ReleaseMark.atOrBefore(now());
+    Timestamp generation = now();
     List<TlsIdentity> identities =
         IntStream.range(0, size).parallel().mapToObj(i -> certify(authority, nameOf(i))).toList();
     for (int i = 0; i < size; i++) {
@@ -149,7 +150,11 @@ final class Crowd implements AutoCloseable {
     return Objects.requireNonNull(byAddress.get(address));
   }
 
-  void setAgent(Identity identity) {
+  /// If the agent's release does not batch changes, the members stop doing so, like its real peers.
+  void setAgent(Identity identity, int protocolVersion) {
+    if (agent == null && protocolVersion < ProtocolVersion.BATCHES) {
+      members.forEach(Member::disableBatching);
+    }
     agent = identity;
     pruner.setAgent(identity.actor());
   }
@@ -199,13 +204,14 @@ final class Crowd implements AutoCloseable {
         });
   }
 
-  /// Makes random members write and change their status at these rates, from now on for `duration`.
-  void startLoad(int writesPerSecond, int changesPerSecond, Duration duration) {
+  /// Makes random members make the changes of a load, from now on for `duration`.
+  void startLoad(Load load, Duration duration) {
     loop.execute(
         () -> {
-          repeat(writesPerSecond, duration, member -> member.write(Rows.insert(++writes)));
+          repeat(load.registrations(), duration, member -> member.register(++writes));
+          repeat(load.rows(), duration, member -> member.write(Rows.insert(++writes)));
           repeat(
-              changesPerSecond,
+              load.statusChanges(),
               duration,
               member -> {
                 statusChanges++;

@@ -1,6 +1,7 @@
 package dev.verdigris.bench.crowd;
 
 import dev.verdigris.bench.harness.ResourceUsage;
+import dev.verdigris.bench.receiver.Load;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.time.Moment;
 import java.io.IOException;
@@ -83,8 +84,7 @@ final class CrowdRun {
     Duration warmUp =
         durations.load().compareTo(LOAD_WARM_UP) < 0 ? durations.load() : LOAD_WARM_UP;
     crowd.startLoad(
-        settings.writesPerSecond(),
-        settings.statusChangesPerSecond(),
+        new Load(settings.writesPerSecond(), 0, settings.statusChangesPerSecond(), 0),
         warmUp.plus(durations.load()));
     Moment warmedUp = crowd.loop.now().plus(warmUp);
     Moment end = warmedUp.plus(durations.load());
@@ -95,6 +95,11 @@ final class CrowdRun {
       throw new IOException("the crowd cannot carry the load; lower --writes and --status-changes");
     }
     measurement.finish();
+    awaitArrival();
+  }
+
+  /// Fails unless the agent gets all that the members have written.
+  void awaitArrival() throws IOException, InterruptedException {
     Crowd.Written written = crowd.written();
     Condition hasArrived =
         () ->

@@ -5,11 +5,13 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,15 +111,30 @@ final class Installation {
     return membersIn("/v1/health/state/critical?");
   }
 
+  VerdigrisClient client() throws IOException {
+    return new VerdigrisClient(URI.create("https://" + Crowd.HOST + ":" + agent.own()), token())
+        .trusting(pki.resolve("ca.pem"));
+  }
+
+  String token() throws IOException {
+    return Files.readString(pki.resolve("admin-token")).strip();
+  }
+
   private Set<String> membersIn(String path) throws IOException {
-    String token = Files.readString(pki.resolve("admin-token")).strip();
-    String body = agent.get(path + "token=" + token);
+
+    String body = agent.get(path + "token=" + token());
     return MEMBER.matcher(body).results().map(match -> match.group(1)).collect(toSet());
   }
 
-  /// Returns the number of the members' writes in the database.
+  /// Returns the number of the members' writes and later registrations in the database.
   int storedWrites() throws IOException, InterruptedException {
-    String output = run("query", "SELECT count(*) FROM " + Rows.TABLE);
+    String output =
+        run(
+            "query",
+            "SELECT count(*) + (SELECT count(*) FROM discovery_services WHERE name GLOB '"
+                + Rows.ADDED_SERVICE
+                + "*') FROM "
+                + Rows.TABLE);
     return Integer.parseInt(output.lines().toList().getLast());
   }
 

@@ -110,6 +110,19 @@ final class Member {
     handle(new Input.Committed(SharedStore.upTo(changeset.version()), List.of(changeset)));
   }
 
+  void disableBatching() {
+    node.reconfigure(CONFIG.withBatchDelay(Duration.ZERO));
+  }
+
+  /// Registers a further passing instance, whose number is unique in the crowd.
+  void register(int number) {
+    String id = Rows.ADDED_SERVICE + number;
+    health.announce(
+        new HealthEntry.CheckResult(
+            "service:" + id, HealthEntry.CheckStatus.PASSING, clock.now().unixMillis(), ""));
+    write(Rows.instance(name, id, 0));
+  }
+
   /// Makes the member's check fail, or pass again. It announces the result and updates the row.
   void toggleStatus() {
     statusChanges++;
@@ -125,7 +138,7 @@ final class Member {
 
   void receiveFromAgent(Message message) {
     if (message instanceof Message.SwimPacket packet) {
-      crowd.setAgent(packet.sender());
+      crowd.setAgent(packet.sender(), packet.protocolVersion());
       recordContact(packet);
     }
     Message kept = message instanceof Message.Push push ? crowd.pruner.prune(push, actor) : message;
@@ -170,11 +183,7 @@ final class Member {
           Effect.SaveMembers _,
           Effect.SaveGcState _,
           Effect.AllowTombstoneGc _ -> {}
-      case Effect.Reissue _,
-          Effect.SendSnapshot _,
-          Effect.CompareKeys _,
-          Effect.AdoptHorizon _,
-          Effect.WaitEnded _ ->
+      case Effect.Reissue _, Effect.SendSnapshot _, Effect.CompareKeys _, Effect.WaitEnded _ ->
           throw new IllegalStateException("a member of the crowd cannot perform " + effect);
     }
   }

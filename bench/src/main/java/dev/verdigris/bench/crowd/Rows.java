@@ -16,6 +16,7 @@ final class Rows {
   static final String SCHEMA =
       "CREATE TABLE " + TABLE + " (id INTEGER NOT NULL PRIMARY KEY, body TEXT);";
   static final String SERVICE = "web";
+  static final String ADDED_SERVICE = "added";
   static final String CHECK_ID = "service:" + SERVICE;
 
   private static final SqlValue BODY = SqlValue.of("x".repeat(64));
@@ -32,13 +33,26 @@ final class Rows {
     var changes = new ArrayList<Change>();
     var nodeRow = new Row(changes, CatalogTables.NODES, key(node), 1, new Seq(0));
     nodeRow.set("address", Crowd.HOST);
-    nodeRow.set("meta", "{\"verdigris-shares-checks\":\"true\"}");
+    nodeRow.set("meta", "{}");
     nodeRow.set("actor", actor.toString());
-    new Row(changes, CatalogTables.SERVICES, key(node, SERVICE), 1, new Seq(1))
-        .set("name", SERVICE);
-    var check = new Row(changes, CatalogTables.CHECKS, key(node, CHECK_ID), 1, new Seq(2));
-    check.set("name", SERVICE);
-    check.set("service_id", SERVICE);
+    changes.addAll(instance(node, SERVICE, 1));
+    return changes;
+  }
+
+  /// Registers a passing instance of a service.
+  static List<Change> instance(String node, String service, int firstSeq) {
+    var changes = new ArrayList<Change>();
+    new Row(changes, CatalogTables.SERVICES, key(node, service), 1, new Seq(firstSeq))
+        .set("name", service);
+    var check =
+        new Row(
+            changes,
+            CatalogTables.CHECKS,
+            key(node, "service:" + service),
+            1,
+            new Seq(firstSeq + 1L));
+    check.set("name", service);
+    check.set("service_id", service);
     check.set("type", "ttl");
     check.set("status", "passing");
     return changes;

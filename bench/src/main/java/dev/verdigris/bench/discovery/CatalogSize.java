@@ -4,6 +4,7 @@ import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.HttpConnection;
 import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.Row;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;
 import java.io.IOException;
@@ -210,12 +211,17 @@ record CatalogSize(DiscoverySettings settings, ProductSandbox sandbox) {
   }
 
   static void load(Cluster cluster, int instances) {
+    load(cluster, instances, 0, instances);
+  }
+
+  /// Writes the part of a catalog from one instance up to, but without, another.
+  static void load(Cluster cluster, int instances, int from, int to) {
     int batch = HOSTS_PER_TRANSACTION * INSTANCES_PER_HOST;
     var writer =
         new VerdigrisClient(
             URI.create("http://127.0.0.1:" + cluster.agents().getFirst().own()), null);
-    for (int first = 0; first < instances; first += batch) {
-      int end = Math.min(instances, first + batch);
+    for (int first = from; first < to; first += batch) {
+      int end = Math.min(to, first + batch);
       var statements = new ArrayList<Statement>();
       for (String insert : INSERTS) {
         statements.add(

@@ -3,6 +3,7 @@ package dev.verdigris.bench.discovery;
 import com.sun.net.httpserver.HttpServer;
 import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.Cluster;
+import dev.verdigris.bench.harness.Row;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package dev.verdigris.bench.discovery;
 import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.ReportHeader;
+import dev.verdigris.bench.harness.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class DiscoveryBench {
         if (settings.workloads().contains(workload)) {
           progress.accept(header.finish().elapsed().toSeconds() + " s: " + workload.label());
           results.add(bench.attempt(workload));
-          results.getLast().rows().forEach(row -> progress.accept(DiscoveryReport.line(row)));
+          results.getLast().rows().forEach(row -> progress.accept(row.line()));
         }
       }
     }

@@ -4,7 +4,7 @@ import dev.verdigris.bench.harness.Json;
 import dev.verdigris.bench.harness.Machine;
 import dev.verdigris.bench.harness.Report;
 import dev.verdigris.bench.harness.ReportHeader;
-import dev.verdigris.bench.harness.Rounds;
+import dev.verdigris.bench.harness.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,8 +18,6 @@ public final class DiscoveryReport implements Report {
   /// @param baseline what the rows compare Verdigris with
   /// @param failure why there are no rows; null if the workload completed
   record Result(Workload workload, String baseline, List<Row> rows, @Nullable String failure) {}
-
-  private static final String LINE = "%-46s %26s %24s %20s  %s";
 
   private final ReportHeader header;
   private final DiscoverySettings settings;
@@ -54,25 +52,14 @@ public final class DiscoveryReport implements Report {
     for (Result result : results) {
       if (!result.baseline().equals(baseline)) {
         baseline = result.baseline();
-        lines.add("\n" + LINE.formatted("", "Verdigris", baseline, "ratio", "target"));
+        lines.add("\n" + Row.heading(baseline));
       }
       if (result.failure() != null) {
         lines.add(result.workload().label() + " FAILED: " + result.failure());
       }
-      result.rows().forEach(row -> lines.add(line(row)));
+      result.rows().forEach(row -> lines.add(row.line()));
     }
     return String.join("\n", lines) + "\n";
-  }
-
-  static String line(Row row) {
-    Row.Target target = row.target();
-    return LINE.formatted(
-            row.name(),
-            Rounds.summary(row.values()),
-            Rounds.summary(row.baseline()),
-            Rounds.summary(row.ratios()),
-            target == null ? "" : target.text() + (row.isMissed() ? ": MISSED" : ": met"))
-        .stripTrailing();
   }
 
   @Override
@@ -93,17 +80,6 @@ public final class DiscoveryReport implements Report {
         "failure",
         result.failure(),
         "figures",
-        result.rows().stream().map(DiscoveryReport::toJson).toList());
-  }
-
-  private static Map<String, Object> toJson(Row row) {
-    Map<String, Object> json =
-        Json.object(
-            "name", row.name().strip(), "rounds", row.values(), "baseline_rounds", row.baseline());
-    Row.Target target = row.target();
-    if (target != null) {
-      json.putAll(Json.object("target", target.text(), "met", !row.isMissed()));
-    }
-    return json;
+        result.rows().stream().map(Row::toJson).toList());
   }
 }

@@ -6,6 +6,7 @@ import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.HttpConnection;
 import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.Row;
 import dev.verdigris.client.AdminClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,13 @@ record HistoryCost(DiscoverySettings settings, ProductSandbox sandbox) {
   private static final String NAME = "history";
   private static final Duration CHANGE_INTERVAL = Duration.ofMillis(50);
   private static final Duration ROUND = Duration.ofSeconds(60);
+
+  /// A node that fell further behind would restart from a snapshot, and so differ from the other.
+  private static final int LOAD_STEP = 5_000;
+
+  /// Idle connections release their page caches in this time.
+  private static final Duration REST = Duration.ofSeconds(45);
+
   private static final Service CHANGING = new Service("changing", 0, 1_000);
 
   List<Row> measure() throws IOException, InterruptedException {
@@ -33,12 +41,18 @@ record HistoryCost(DiscoverySettings settings, ProductSandbox sandbox) {
       new Cluster(cluster.agents().subList(1, 3)).start();
       cluster.awaitHealthy();
       int instances = Math.max(1, settings.scaled(settings.instances()) / 1_000) * 1_000;
-      CatalogSize.load(cluster, instances);
-      CatalogSize.registerAll(cluster, List.of(CHANGING));
       var subject = new Cluster(cluster.agents().subList(1, 2));
       var baseline = new Cluster(cluster.agents().subList(2, 3));
+      for (int from = 0; from < instances; from += LOAD_STEP) {
+        int to = Math.min(instances, from + LOAD_STEP);
+        CatalogSize.load(cluster, instances, from, to);
+        CatalogSize.awaitCatalog(subject, to);
+        CatalogSize.awaitCatalog(baseline, to);
+      }
+      CatalogSize.registerAll(cluster, List.of(CHANGING));
       CatalogSize.awaitCatalog(subject, instances + CHANGING.instances());
       CatalogSize.awaitCatalog(baseline, instances + CHANGING.instances());
+      Thread.sleep(settings.scaled(REST));
       return measure(cluster.agents().getFirst(), subject, baseline);
     } finally {
       cluster.kill();

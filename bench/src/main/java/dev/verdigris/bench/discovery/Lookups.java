@@ -2,6 +2,7 @@ package dev.verdigris.bench.discovery;
 
 import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.HttpConnection;
+import dev.verdigris.bench.harness.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -4,6 +4,7 @@ import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
 import dev.verdigris.bench.harness.Programs;
+import dev.verdigris.bench.harness.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -34,15 +34,25 @@ final class Products {
   static Cluster startVerdigris(
       ProductSandbox sandbox, String name, int size, int started, String settings)
       throws IOException, InterruptedException {
+    return startBuild(sandbox, Programs.verdigris(), name, size, started, settings);
+  }
+
+  /// @param program the command line that runs `verdigris`
+  static Cluster startBuild(
+      ProductSandbox sandbox,
+      List<String> program,
+      String name,
+      int size,
+      int started,
+      String settings)
+      throws IOException, InterruptedException {
     IntFunction<Path> configs = i -> sandbox.directory().resolve(name + i, "config.toml");
     Cluster cluster =
         Cluster.of(
             size,
             i ->
                 sandbox.server(
-                    name + i + ".log",
-                    "TERM",
-                    Programs.verdigris("agent", "--config", configs.apply(i).toString())));
+                    name + i + ".log", "TERM", Programs.agent(program, configs.apply(i))));
     var first = new Cluster(cluster.agents().subList(0, started));
     for (int i = 0; i < size; i++) {
       Path directory = Files.createDirectory(sandbox.directory().resolve(name + i));

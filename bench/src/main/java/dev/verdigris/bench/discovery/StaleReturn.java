@@ -3,6 +3,7 @@ package dev.verdigris.bench.discovery;
 import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.Row;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
 import dev.verdigris.client.VerdigrisClient;

@@ -1,5 +1,6 @@
 package dev.verdigris.bench.discovery;
 
+import dev.verdigris.bench.harness.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

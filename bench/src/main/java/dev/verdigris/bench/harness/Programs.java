@@ -3,6 +3,7 @@ package dev.verdigris.bench.harness;
 import dev.verdigris.cli.nodes.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,6 +18,12 @@ public final class Programs {
     return launcher == null
         ? JavaCommand.with(List.of(arguments))
         : Stream.concat(Stream.of(launcher), Stream.of(arguments)).toList();
+  }
+
+  /// Returns the command line that runs an agent of any build.
+  public static List<String> agent(List<String> program, Path config) {
+    return Stream.concat(program.stream(), Stream.of("agent", "--config", config.toString()))
+        .toList();
   }
 
   /// Waits for a process that reads no input, and returns its standard output.

@@ -86,6 +86,22 @@ public final class ResourceUsage {
     return bytes(Files.readString(processes(server).getFirst().resolve("status")), "RssFile");
   }
 
+  /// Returns the bytes that a process has written to storage, or that the kernel will write for it.
+  public static long writtenBytes(ProcessHandle process) throws IOException {
+    return counter(Path.of("/proc", String.valueOf(process.pid()), "io"), "write_bytes:");
+  }
+
+  /// Returns the first number on the line of a file that begins with `label`.
+  public static long counter(Path file, String label) throws IOException {
+    Matcher line =
+        Pattern.compile("(?m)^ *" + Pattern.quote(label) + "\\s*(\\d+)")
+            .matcher(Files.readString(file));
+    if (!line.find()) {
+      throw new IOException(file + " has no counter " + label);
+    }
+    return Long.parseLong(line.group(1));
+  }
+
   static long bytes(String report, String name) {
     Matcher line = KIB.matcher(report);
     while (line.find()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.bench.harness.Agent;
 import dev.verdigris.bench.harness.Cluster;
 import dev.verdigris.bench.harness.ProductSandbox;
+import dev.verdigris.bench.harness.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class DiscoveryBenchTest {
   void targetAppliesToTheMedianOfThePerRoundRatios() {
     List<Double> values = List.of(10.0, 40.0, 90.0);
     List<Double> baseline = List.of(1.0, 20.0, 30.0);
-    assertThat(DiscoveryReport.line(new Row("a", values, baseline, Row.Target.ratioAtLeast(3))))
+    assertThat(new Row("a", values, baseline, Row.Target.ratioAtLeast(3)).line())
         .containsSubsequence("40 (10-90)", "20 (1-30)", "3 (2-10)", "ratio >= 3: met");
     assertThat(new Row("a", values, baseline, Row.Target.ratioAtMost(2)).isMissed()).isTrue();
     assertThat(new Row("a", values, baseline, Row.Target.valueAtMost(39)).isMissed()).isTrue();

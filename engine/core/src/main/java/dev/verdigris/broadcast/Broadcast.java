@@ -1,5 +1,7 @@
 package dev.verdigris.broadcast;
 
+import dev.verdigris.batching.BatchPolicy;
+import dev.verdigris.batching.TrafficMeter;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -7,6 +9,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.TimerKey;
@@ -14,8 +17,8 @@ import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Delivery is best effort at a bounded cost. The caller must call [#relay] only the first time
 /// that it sees a changeset; this rule, not a cache in this class, prevents relay loops. For each
-/// new changeset, a node follows its [RelayInstruction], pushing at most once to each peer, and
+/// changeset, a node follows at most one [RelayInstruction] of each kind, and
 /// sends at most `responsesMax` requested copies. Sync repairs any remaining loss.
 public final class Broadcast {
   /// The minimum lifetime of a cluster map, per peer in it.
@@ -39,6 +42,9 @@ public final class Broadcast {
 
   /// The minimum number of peers to which rumor IDs are advertised a second time.
   private static final int READVERTISE_PEERS_MIN = 2;
+
+  /// After a batch, a node expects for this long that other rumors for it are waiting too.
+  private static final Duration BATCHES_EXPECTED_FOR = Duration.ofSeconds(1);
 
   private BroadcastConfig config;
   private final ActorId self;
@@ -50,6 +56,14 @@ public final class Broadcast {
   private final PeerSendQueues sendQueues;
   private final RecentChangesetCache cache;
   private final MissingRumors missing;
+  private final TrafficMeter traffic = new TrafficMeter();
+  private @Nullable Moment batchesExpectedUntil;
+
+  /// Whether all copies of the latest local changeset wait for others.
+  private boolean isLocalBatchOpen;
+
+  /// Relays do not batch for release 0.5.0, which would request each waiting rumor from other peers.
+  private BatchPolicy relayBatching = BatchPolicy.OFF;
 
   private @Nullable Moment mapBuiltAt;
   private List<Peer> peers = List.of();
@@ -91,14 +105,14 @@ public final class Broadcast {
   /// @param peers all active peers; returns the same list instance until any of them changes
   /// @param neighbors the peers with which connections are open in both directions
   /// @param zone this node's latency zone
-  /// @param supportsShares whether nearly all peers follow [RelayInstruction.Share]
+  /// @param supports whether nearly all peers have a [ProtocolVersion]
   public record Roster(
       Supplier<List<Peer>> peers,
       Supplier<List<Peer>> neighbors,
       IntSupplier zone,
-      BooleanSupplier supportsShares) {
+      IntPredicate supports) {
     public Roster(Supplier<List<Peer>> peers, IntSupplier zone) {
-      this(peers, peers, zone, () -> true);
+      this(peers, peers, zone, _ -> true);
     }
   }
 
@@ -160,6 +174,10 @@ public final class Broadcast {
     config = config.with(mode);
   }
 
+  public void setBatching(BatchPolicy batching) {
+    config = config.with(batching);
+  }
+
   /// Switches to another cluster.
   public void moveTo(ClusterId other) {
     sendQueues.moveTo(other);
@@ -169,60 +187,58 @@ public final class Broadcast {
   public void originate(Changeset.Full chunk, Moment now) {
     refreshMap(now);
     originated++;
-    switch (config.mode()) {
-      case PLUMTREE -> {
-        enqueue(new BroadcastState(nextNumber++, chunk, BroadcastState.WHOLE_CLUSTER, 1, now));
-        cacheAndAdvertise(chunk, null, now);
-      }
-      case GOSSIP ->
-          enqueue(
+    BroadcastState state =
+        switch (config.mode()) {
+          case PLUMTREE -> {
+            cacheAndAdvertise(chunk, null, false, now);
+            yield new BroadcastState(nextNumber++, chunk, BroadcastState.WHOLE_CLUSTER, 1, now);
+          }
+          case GOSSIP ->
               new BroadcastState(
                   nextNumber++,
                   chunk,
                   new RelayInstruction.Hops(config.gossip().hopsMax()),
                   config.gossip().originSendsMax(),
-                  now));
-    }
+                  now);
+        };
+    state.isBatched = chunk.isUrgent();
+    isLocalBatchOpen = map.size() > 0; // until a copy does not wait
+    enqueue(state);
   }
 
   /// Queues a rumor seen for the first time according to its relay instruction. [#flush] sends it.
-  public void relay(Message.Rumor rumor, ActorId sender, Moment now) {
+  ///
+  /// @param isBatched whether the rumor has already waited for a batch, or is urgent
+  public void relay(Message.Rumor rumor, ActorId sender, boolean isBatched, Moment now) {
     refreshMap(now);
     RumorId id = RumorId.of(rumor.changeset());
     boolean wasRequested = missing.onReceived(id);
     if (config.mode() == BroadcastConfig.Mode.PLUMTREE) {
-      cacheAndAdvertise(rumor.changeset(), find(sender), now);
+      cacheAndAdvertise(rumor.changeset(), find(sender), isBatched, now);
+      cache.claimRelay(id, rumor.instruction());
       if (wasRequested) {
-        Tree.adjacentPeers(map, position)
-            .forEach(peer -> sendQueues.advertise(peer, id, false, now));
+        Tree.adjacentPeers(map, position).forEach(peer -> advertise(peer, id, Duration.ZERO, now));
       }
     }
-    switch (rumor.instruction()) {
-      case RelayInstruction.Hops(int hopsRemaining) -> {
-        if (hopsRemaining > 0) {
-          // The local hop limit caps the count that a peer specifies.
-          int onward = Math.min(hopsRemaining, config.gossip().hopsMax()) - 1;
-          relay(
-              rumor.changeset(),
-              new RelayInstruction.Hops(onward),
-              config.gossip().relaySendsMax(),
-              sender,
-              now);
-        }
-      }
-      case RelayInstruction.Slice _, RelayInstruction.Share _ ->
-          relay(rumor.changeset(), rumor.instruction(), 1, sender, now);
-    }
+    followInstruction(rumor, sender, isBatched, now);
   }
 
-  private void relay(
-      Changeset.Full chunk,
-      RelayInstruction instruction,
-      int sendsMax,
-      ActorId sender,
-      Moment now) {
+  private void followInstruction(
+      Message.Rumor rumor, ActorId sender, boolean isBatched, Moment now) {
+    RelayInstruction instruction = rumor.instruction();
+    int sendsMax = 1;
+    if (instruction instanceof RelayInstruction.Hops(int hopsRemaining)) {
+      if (hopsRemaining <= 0) {
+        return;
+      }
+      // The local hop limit caps the count that a peer specifies.
+      instruction =
+          new RelayInstruction.Hops(Math.min(hopsRemaining, config.gossip().hopsMax()) - 1);
+      sendsMax = config.gossip().relaySendsMax();
+    }
     relayed++;
-    var state = new BroadcastState(nextNumber++, chunk, instruction, sendsMax, now);
+    var state = new BroadcastState(nextNumber++, rumor.changeset(), instruction, sendsMax, now);
+    state.isBatched = isBatched;
     state.covered.add(sender);
     enqueue(state);
   }
@@ -230,7 +246,8 @@ public final class Broadcast {
   /// Caches a changeset for peers that request it, and advertises its ID to some of them.
   ///
   /// @param from the peer that sent it; null if it is local or the sender is unknown
-  private void cacheAndAdvertise(Changeset.Full chunk, @Nullable Peer from, Moment now) {
+  private void cacheAndAdvertise(
+      Changeset.Full chunk, @Nullable Peer from, boolean isBatched, Moment now) {
     RumorId id = RumorId.of(chunk);
     cache.put(id, chunk, now);
     if (idsToReadvertise.size() < config.limits().pendingIdsMax()) {
@@ -241,13 +258,21 @@ public final class Broadcast {
     }
     // If the writer pushes directly to every member, one advertisement is enough: it helps only if
     // the writer crashes partway through.
-    boolean lowPriority =
+    boolean isDirect =
         isSmallCluster
             && (from == null || from.actor().equals(chunk.actor()) && timeouts.isSameZone(from));
-    for (Peer lazyPeer : lazyPeers) {
+    boolean isSteady = traffic.count(config.batching(), now);
+    Duration delay = Duration.ZERO;
+    if (isSteady) {
+      // On a busy link, the transport repairs a loss as soon as an advertisement could.
+      delay = isBatched ? RttTimeouts.LOW_PRIORITY_ADVERTISE_DELAY : config.batching().delay();
+    }
+    // Under steady traffic, one peer is enough too. The first is likely to share this node's
+    // branch.
+    for (Peer lazyPeer : isSteady ? lazyPeers.reversed() : lazyPeers) {
       if (from == null || !lazyPeer.actor().equals(from.actor())) {
-        sendQueues.advertise(lazyPeer, id, lowPriority, now);
-        if (lowPriority) {
+        advertise(lazyPeer, id, isDirect ? RttTimeouts.LOW_PRIORITY_ADVERTISE_DELAY : delay, now);
+        if (isDirect || isSteady) {
           break;
         }
       }
@@ -260,8 +285,13 @@ public final class Broadcast {
     if (remoteLazyPeer != null
         && advertisesRemotely
         && !remoteLazyPeer.actor().equals(chunk.actor())) {
-      sendQueues.advertise(remoteLazyPeer, id, false, now);
+      advertise(remoteLazyPeer, id, delay, now);
     }
+  }
+
+  private void advertise(Peer peer, RumorId id, Duration delayMin, Moment now) {
+    Duration delay = timeouts.advertiseDelay(peer);
+    sendQueues.advertise(peer, id, delay.compareTo(delayMin) < 0 ? delayMin : delay, now);
   }
 
   private void readvertise(Moment now) {
@@ -273,7 +303,7 @@ public final class Broadcast {
     for (int i = 0; i < recipients; i++) {
       Peer peer = Tree.readvertisePeer(map, position, random);
       if (peer != null) {
-        idsToReadvertise.forEach(id -> sendQueues.advertise(peer, id, false, now));
+        idsToReadvertise.forEach(id -> advertise(peer, id, Duration.ZERO, now));
       }
     }
     idsToReadvertise.clear();
@@ -284,9 +314,14 @@ public final class Broadcast {
     return map.find(actor);
   }
 
-  /// Records that a peer pushed a changeset that this node already had.
-  public void onDuplicate(Changeset.Full chunk) {
-    missing.onReceived(RumorId.of(chunk));
+  /// Handles a rumor that this node already had. If it has waited for a batch and another copy has
+  /// overtaken it, this node's branch of the tree still needs it.
+  public void onDuplicate(Message.Rumor rumor, ActorId sender, boolean isBatched, Moment now) {
+    RumorId id = RumorId.of(rumor.changeset());
+    missing.onReceived(id);
+    if (!id.actor().equals(self) && cache.claimRelay(id, rumor.instruction())) {
+      followInstruction(rumor, sender, isBatched, now);
+    }
     duplicates++;
   }
 
@@ -298,8 +333,19 @@ public final class Broadcast {
       if (isLargeCluster) {
         missing.dropDistantAdvertisers(id, peer);
       }
-      missing.onAdvertised(id, peer, now);
+      boolean mayBeWaiting = batchesExpectedUntil != null && batchesExpectedUntil.isAfter(now);
+      missing.onAdvertised(id, peer, mayBeWaiting ? now.plus(config.batching().delay()) : now);
     }
+  }
+
+  /// Records the arrival of a [batch][Message.Push#isBatch].
+  public void onBatchReceived(Moment now) {
+    batchesExpectedUntil = now.plus(BATCHES_EXPECTED_FOR);
+  }
+
+  /// Returns whether this node has requested a changeset that has not arrived yet.
+  public boolean isRequested(Changeset.Full chunk) {
+    return missing.isRequested(RumorId.of(chunk));
   }
 
   /// Records the arrival of a changeset that must not be relayed, because it was seen before or
@@ -319,8 +365,7 @@ public final class Broadcast {
     }
     served++;
     budget(now).take(chunk.estimatedBytes());
-    sendQueues.push(
-        peer, new Message.Rumor(chunk, RelayInstruction.NONE), chunk.estimatedBytes(), false, now);
+    sendQueues.serve(peer, chunk, now);
   }
 
   private void enqueue(BroadcastState state) {
@@ -341,10 +386,19 @@ public final class Broadcast {
 
   /// Ends a step: sends what the rate limits allow, batched per peer.
   public void flush(Moment now, Consumer<? super Effect> out) {
+    flush(false, now, out);
+  }
+
+  /// Like [#flush(Moment, Consumer)].
+  ///
+  /// @param endsBatches whether to send the changesets that wait for others too
+  public void flush(boolean endsBatches, Moment now, Consumer<? super Effect> out) {
     backlog.releaseDue(now);
     TokenBucket bucket = budget(now);
     if (backlog.hasReady()) {
       refreshMap(now);
+      relayBatching =
+          roster.supports().test(ProtocolVersion.BATCHES) ? config.batching() : BatchPolicy.OFF;
     }
     while (backlog.hasReady() && bucket.hasTokens(now)) {
       BroadcastState state = backlog.takeReady();
@@ -364,7 +418,12 @@ public final class Broadcast {
           requested++;
           sendQueues.request(advertiser, id, now);
         });
+    if (endsBatches) {
+      sendQueues.endBatches(now);
+    }
+    long sentBefore = sendQueues.rumorsSent();
     sendQueues.send(now, out);
+    isLocalBatchOpen &= sendQueues.rumorsSent() == sentBefore;
     reportDropped(out);
     scheduleTimer(now, out);
   }
@@ -427,7 +486,7 @@ public final class Broadcast {
   private void deliverToSlice(Tree tree, RelayInstruction.Slice slice) {
     if (slice != BroadcastState.WHOLE_CLUSTER) {
       tree.deliverToSlice(slice);
-    } else if (roster.supportsShares().getAsBoolean()) {
+    } else if (roster.supports().test(ProtocolVersion.SHARES)) {
       tree.deliverThroughHubs();
     } else {
       tree.deliverFromRoot();
@@ -444,9 +503,11 @@ public final class Broadcast {
 
   private void push(BroadcastState state, Peer peer, Message.Rumor rumor, Moment now) {
     state.covered.add(peer.actor());
-    boolean isAtOrigin =
-        state.changeset.actor().equals(self) || state.instruction instanceof RelayInstruction.Share;
-    sendQueues.push(peer, rumor, state.bytes, isAtOrigin, now);
+    if (state.changeset.actor().equals(self)) {
+      isLocalBatchOpen &= sendQueues.push(peer, rumor, state, config.batching(), now);
+    } else {
+      sendQueues.push(peer, rumor, state, relayBatching, now);
+    }
   }
 
   private void reportDropped(Consumer<? super Effect> out) {
@@ -478,6 +539,11 @@ public final class Broadcast {
           new Effect.StartTimer(
               new TimerKey.PushDue(), after.isNegative() ? Duration.ZERO : after));
     }
+  }
+
+  /// Returns whether the next local changeset would join a batch that [TimerKey.PushDue] ends.
+  public boolean isLocalBatchOpen() {
+    return isLocalBatchOpen;
   }
 
   /// Returns whether any changesets are waiting to be sent.

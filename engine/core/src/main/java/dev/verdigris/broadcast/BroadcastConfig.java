@@ -1,14 +1,20 @@
 package dev.verdigris.broadcast;
 
+import dev.verdigris.batching.BatchPolicy;
+
 /// Configures how changesets are broadcast.
 ///
 /// @param mode the mode for local changesets; relayed changesets keep the mode that their origin
 ///     chose
 public record BroadcastConfig(
-    Mode mode, TreeConfig tree, GossipConfig gossip, BroadcastLimits limits) {
+    Mode mode, TreeConfig tree, GossipConfig gossip, BroadcastLimits limits, BatchPolicy batching) {
   public static final BroadcastConfig DEFAULT =
       new BroadcastConfig(
-          Mode.PLUMTREE, TreeConfig.DEFAULT, GossipConfig.DEFAULT, BroadcastLimits.DEFAULT);
+          Mode.PLUMTREE,
+          TreeConfig.DEFAULT,
+          GossipConfig.DEFAULT,
+          BroadcastLimits.DEFAULT,
+          BatchPolicy.DEFAULT);
 
   public enum Mode {
     /// Push along a tree, and advertise rumor IDs to other peers to repair losses.
@@ -18,14 +24,18 @@ public record BroadcastConfig(
   }
 
   public BroadcastConfig with(Mode other) {
-    return new BroadcastConfig(other, tree, gossip, limits);
+    return new BroadcastConfig(other, tree, gossip, limits, batching);
   }
 
   public BroadcastConfig with(TreeConfig other) {
-    return new BroadcastConfig(mode, other, gossip, limits);
+    return new BroadcastConfig(mode, other, gossip, limits, batching);
   }
 
   public BroadcastConfig with(BroadcastLimits other) {
-    return new BroadcastConfig(mode, tree, gossip, other);
+    return new BroadcastConfig(mode, tree, gossip, other, batching);
+  }
+
+  public BroadcastConfig with(BatchPolicy other) {
+    return new BroadcastConfig(mode, tree, gossip, limits, other);
   }
 }

@@ -25,6 +25,9 @@ final class BroadcastState {
   /// Peers that this node has sent the changeset to or that do not need it.
   final TreeSet<ActorId> covered = new TreeSet<>();
 
+  /// Whether the changeset has already waited for a batch, or is urgent.
+  boolean isBatched;
+
   int sends;
   Moment due;
 

@@ -61,7 +61,9 @@ final class MissingRumors {
   }
 
   /// Records that `advertiser` has a rumor that this node has not seen.
-  void onAdvertised(RumorId id, Peer advertiser, Moment now) {
+  ///
+  /// @param sentBy the time by which a relay that has the rumor will have sent it
+  void onAdvertised(RumorId id, Peer advertiser, Moment sentBy) {
     Item item = items.get(id);
     if (item == null) {
       if (items.size() >= limits.missingMax()
@@ -69,7 +71,7 @@ final class MissingRumors {
         rejected++;
         return;
       }
-      item = new Item(id, advertiser.actor(), now.plus(timeouts.requestDelay(advertiser)));
+      item = new Item(id, advertiser.actor(), sentBy.plus(timeouts.requestDelay(advertiser)));
       items.put(id, item);
       byDue.add(item);
       perPeer.merge(advertiser.actor(), 1, Integer::sum);
@@ -92,6 +94,11 @@ final class MissingRumors {
         .allMatch(known -> timeouts.roundTrip(known).compareTo(limit) > 0)) {
       remove(item);
     }
+  }
+
+  boolean isRequested(RumorId id) {
+    Item item = items.get(id);
+    return item != null && item.requests > 0;
   }
 
   /// Records that the rumor has arrived.

@@ -1,10 +1,14 @@
 package dev.verdigris.broadcast;
 
+import dev.verdigris.batching.BatchPolicy;
+import dev.verdigris.batching.TrafficMeter;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -18,10 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Per-peer send queues that batch all broadcast traffic for a peer.
 ///
-/// A changeset is sent immediately unless another went to the same peer within a fraction of the
-/// round-trip time. In that case it waits for the rest of that interval and is batched with later
-/// ones. An idle link thus adds no latency, and a busy link carries few messages. Rumor IDs wait
-/// briefly to be batched and are piggybacked on any other message.
+/// An idle link adds no latency. Pushes to a peer are a fraction of the round-trip time apart, and
+/// under steady traffic, changesets wait as the [BatchPolicy] allows. Rumor IDs wait to be batched
+/// too, and are piggybacked on any other message.
 final class PeerSendQueues {
   /// The most idle links retained for their last push time and rate limit. The least recently used
   /// is evicted first.
@@ -65,6 +68,10 @@ final class PeerSendQueues {
     @Nullable Moment lastPush;
     Moment idleSince = Moment.START;
     final TokenBucket budget;
+    final TrafficMeter traffic = new TrafficMeter();
+
+    /// See [Message.Push#isBatch].
+    boolean isBatch;
 
     /// When the queued IDs and the queued changesets are due; null if there are none.
     @Nullable Moment idsDue;
@@ -96,31 +103,68 @@ final class PeerSendQueues {
     cluster = other;
   }
 
-  /// @param isLocal whether this node wrote the changeset
-  void push(Peer to, Message.Rumor rumor, long rumorBytes, boolean isLocal, Moment now) {
+  /// Queues a rumor that this node broadcasts.
+  ///
+  /// @return whether the rumor waits for others
+  boolean push(
+      Peer to, Message.Rumor rumor, BroadcastState state, BatchPolicy batching, Moment now) {
     Link link = link(to, now);
+    boolean isSteady = link.traffic.count(batching, now);
+    link.isBatch |= isSteady || state.isBatched;
+    boolean waits =
+        isSteady && !state.isBatched && link.bytes + state.bytes < limits.pushBytesMax();
+    boolean isAtOrigin =
+        state.changeset.actor().equals(self) || state.instruction instanceof RelayInstruction.Share;
+    enqueue(
+        link,
+        rumor,
+        state.bytes,
+        waits ? now.plus(batching.delay()) : pacedTime(link, isAtOrigin, now));
+    return waits;
+  }
+
+  /// Queues a changeset that a peer has requested.
+  void serve(Peer to, Changeset.Full chunk, Moment now) {
+    Link link = link(to, now);
+    enqueue(
+        link,
+        new Message.Rumor(chunk, RelayInstruction.NONE),
+        chunk.estimatedBytes(),
+        pacedTime(link, false, now));
+  }
+
+  private Moment pacedTime(Link link, boolean isAtOrigin, Moment now) {
+    return link.lastPush == null
+        ? now
+        : link.lastPush.plus(timeouts.pushInterval(link.peer, isAtOrigin));
+  }
+
+  private void enqueue(Link link, Message.Rumor rumor, long rumorBytes, Moment due) {
     link.rumors.add(rumor);
     link.bytes += rumorBytes;
     while (link.bytes > limits.peerWaitingBytesMax() && link.rumors.size() > 1) {
       link.bytes -= link.rumors.remove().changeset().estimatedBytes();
       unreportedDrops++;
     }
-    Moment nextPushAt =
-        link.lastPush == null ? now : link.lastPush.plus(timeouts.pushInterval(to, isLocal));
-    link.pushDue = earlier(link.pushDue, nextPushAt);
+    link.pushDue = earlier(link.pushDue, due);
     earliest = earlier(earliest, link.pushDue);
   }
 
-  /// Advertises a rumor to a peer.
-  ///
-  /// @param lowPriority see [RttTimeouts#advertiseDelay]
-  void advertise(Peer to, RumorId id, boolean lowPriority, Moment now) {
+  /// Makes the rumors that wait for others due now.
+  void endBatches(Moment now) {
+    for (Link link : waiting.values()) {
+      if (link.isBatch) {
+        link.pushDue = earlier(link.pushDue, now);
+        earliest = earlier(earliest, now);
+      }
+    }
+  }
+
+  /// Advertises a rumor to a peer, after at most `delay`.
+  void advertise(Peer to, RumorId id, Duration delay, Moment now) {
     Link link = link(to, now);
     link.advertised.add(id);
-    Moment due =
-        link.advertised.size() >= limits.pendingIdsMax()
-            ? now
-            : now.plus(timeouts.advertiseDelay(to, lowPriority));
+    Moment due = link.advertised.size() >= limits.pendingIdsMax() ? now : now.plus(delay);
     link.idsDue = earlier(link.idsDue, due);
     earliest = earlier(earliest, link.idsDue);
   }
@@ -186,13 +230,17 @@ final class PeerSendQueues {
   }
 
   private void send(Link link, Moment now, Consumer<? super Effect> out) {
+    // If IDs are due before a batch, the batch shares their message.
     boolean pushes =
-        link.pushDue != null && !link.pushDue.isAfter(now) && link.budget.hasTokens(now);
+        link.pushDue != null
+            && (link.isBatch || !link.pushDue.isAfter(now))
+            && link.budget.hasTokens(now);
     if (pushes) {
       while (!link.rumors.isEmpty() && link.budget.hasTokens(now)) {
         sendOne(link, takeBatch(link), out);
       }
       link.lastPush = now;
+      link.isBatch &= !link.rumors.isEmpty();
     }
     if (!link.advertised.isEmpty() || !link.requested.isEmpty()) {
       boolean idsAreDue = link.idsDue != null && !link.idsDue.isAfter(now);
@@ -235,7 +283,14 @@ final class PeerSendQueues {
     out.accept(
         new Effect.Send(
             link.peer.address(),
-            new Message.Push(self, cluster, rumors, link.advertised, link.requested)));
+            new Message.Push(
+                self,
+                cluster,
+                rumors,
+                link.advertised,
+                link.requested,
+                List.of(),
+                link.isBatch && !rumors.isEmpty())));
     link.advertised.clear();
     link.requested.clear();
     link.idsDue = null;

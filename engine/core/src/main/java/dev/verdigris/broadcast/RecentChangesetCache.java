@@ -2,6 +2,7 @@ package dev.verdigris.broadcast;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -36,6 +37,9 @@ final class RecentChangesetCache {
 
     /// One element per response sent. Most items are never requested and share the empty list.
     List<ActorId> servedTo = List.of();
+
+    boolean hasCoveredSlice;
+    boolean hasCoveredShare;
 
     Item(Changeset.Full changeset, Moment cachedAt) {
       this.changeset = changeset;
@@ -101,6 +105,19 @@ final class RecentChangesetCache {
     }
     item.servedTo.add(requester);
     return item.changeset;
+  }
+
+  /// Returns true for the first slice and for the first share of a cached changeset.
+  boolean claimRelay(RumorId id, RelayInstruction instruction) {
+    Item item = instruction instanceof RelayInstruction.Hops ? null : items.get(id);
+    if (item == null) {
+      return false;
+    }
+    boolean isShare = instruction instanceof RelayInstruction.Share;
+    boolean isFirst = !(isShare ? item.hasCoveredShare : item.hasCoveredSlice);
+    item.hasCoveredShare |= isShare;
+    item.hasCoveredSlice |= !isShare;
+    return isFirst;
   }
 
   int count() {

@@ -15,7 +15,7 @@ final class RttTimeouts {
   /// The batching delay for advertisements that are unlikely to be needed. It exceeds the
   /// transport's retransmission time on a short link, and keeps advertisements rare compared with
   /// pushes.
-  private static final Duration LOW_PRIORITY_ADVERTISE_DELAY = Duration.ofMillis(250);
+  static final Duration LOW_PRIORITY_ADVERTISE_DELAY = Duration.ofMillis(250);
 
   private int zone;
 
@@ -40,12 +40,7 @@ final class RttTimeouts {
   }
 
   /// Returns how long rumor IDs for a peer are batched, counted from the first one.
-  ///
-  /// @param lowPriority whether the writer is known to have sent the rumor directly to the peer
-  Duration advertiseDelay(Peer peer, boolean lowPriority) {
-    if (lowPriority) {
-      return LOW_PRIORITY_ADVERTISE_DELAY;
-    }
+  Duration advertiseDelay(Peer peer) {
     return isSameZone(peer)
         ? Duration.ofNanos(2 * roundTrip(peer).toNanos())
         : rttFraction(peer, 4);

@@ -4,13 +4,11 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.verify.InitialLengths;
 import dev.verdigris.verify.TableRef;
 import dev.verdigris.verify.VerifyRequest;
 import dev.verdigris.verify.VerifyResponse;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +35,6 @@ public interface LocalRows {
 
   /// Adopts the peer's horizon, and records that the comparison is complete.
   void finish(GcHorizon horizon);
-
-  /// Adopts a peer's marks without comparing any key.
-  default void adopt(Effect.AdoptHorizon task) {
-    begin(
-        InitialLengths.ofAllTables(task.initialCausalLength()),
-        Timestamp.ZERO,
-        Collections.emptySortedMap());
-    finish(task.horizon());
-  }
 
   /// @param stoppedAt the last key that was scanned, or null at the end of the table
   record Page(VerifyRequest.FindAbsent request, @Nullable PackedKey stoppedAt) {}

@@ -3,7 +3,6 @@ package dev.verdigris.deletion;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.SyncState;
 import java.util.List;
 
@@ -18,11 +17,5 @@ public record PeerState(
     List<ActorGroup> groups,
     SyncState versions,
     GcHorizon horizon,
-    GcWatermarks watermarks,
     boolean isCaughtUp,
-    boolean isOnlyPeer) {
-  /// Returns whether the server runs release 0.4.0 and collects tombstones.
-  boolean isLegacyCollector() {
-    return watermarks.gcWatermark() > 0;
-  }
-}
+    boolean isOnlyPeer) {}

@@ -4,10 +4,8 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.ClusterRetention;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.time.HybridClock;
-import dev.verdigris.time.Moment;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Tracks the cluster's retention, and the time against which the age of a tombstone is measured.
 ///
@@ -15,15 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// clock that is ahead therefore does not shorten the retention, and tombstones do not age on an
 /// isolated node.
 public final class RetentionTracker {
-  /// How long collection pauses after a sync with release 0.4.0, which cannot compare keys.
-  private static final Duration UPGRADE_PAUSE = Duration.ofDays(1);
 
   private final HybridClock clock;
   private Duration configured;
   private ClusterRetention retention;
   private long peerTime;
   private long collectionTime;
-  private @Nullable Moment pausedUntil;
 
   /// @param configured this node's setting for the whole cluster, or zero
   public RetentionTracker(Duration configured, ClusterRetention stored, HybridClock clock) {
@@ -51,26 +46,17 @@ public final class RetentionTracker {
     peerTime = at.unixSeconds();
   }
 
-  /// Records that a member runs release 0.4.0.
-  public void onLegacyMember(Moment now) {
-    pausedUntil = now.plus(UPGRADE_PAUSE);
-  }
-
   /// Notifies the store of what it may collect. Call this periodically.
   ///
   /// @param isSingleNode whether this node neither has nor expects peers
-  public void tick(boolean isSingleNode, Moment now, Consumer<? super Effect> out) {
+  public void tick(boolean isSingleNode, Consumer<? super Effect> out) {
     long time = clock.wallTime().unixSeconds();
     if (configured.isPositive()) {
       merge(
           new ClusterRetention(
               Math.min(configured.toSeconds(), ClusterRetention.SECONDS_MAX), time));
     }
-    if (pausedUntil != null && pausedUntil.isAfter(now)) {
-      collectionTime = 0;
-    } else {
-      collectionTime = isSingleNode ? time : Math.min(time, peerTime);
-    }
+    collectionTime = isSingleNode ? time : Math.min(time, peerTime);
     out.accept(new Effect.AllowTombstoneGc(collectionTime, effective()));
   }
 

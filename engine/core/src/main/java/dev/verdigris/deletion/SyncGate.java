@@ -7,18 +7,15 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,10 +37,6 @@ public final class SyncGate {
 
   private final Function<ActorId, RangeSet> contested;
   private GcHorizon horizon;
-  private long appliedWatermark;
-
-  /// The live members that run release 0.4.0 and are stale. Only an upgrade helps them.
-  private final TreeSet<ActorId> staleLegacyMembers = new TreeSet<>();
 
   private @Nullable Report report;
   private @Nullable Comparison comparison;
@@ -52,29 +45,23 @@ public final class SyncGate {
   /// The last peer towards which this node was found stale, and the time of the first such finding.
   private record Report(ActorId peer, Moment since) {}
 
-  /// @param watermarkAfter the applied watermark to adopt on success
-  private record Comparison(
-      Effect effect, GcHorizon target, long watermarkAfter, boolean isStarted) {}
+  private record Comparison(Effect.CompareKeys task, boolean isStarted) {}
 
   /// @param contested returns the versions of an actor that may denote more than one transaction
   public SyncGate(TombstoneGcState stored, Function<ActorId, RangeSet> contested) {
     this.contested = contested;
     horizon = stored.horizon();
-    appliedWatermark = stored.appliedWatermark();
   }
 
   /// Returns whether this node may request changes from a peer. If not, it may be [#isComparing] now.
   public boolean admits(PeerState peer, SyncState local, Moment now, Consumer<? super Effect> out) {
     InvariantViolationError.check(
         comparison == null, "a node must not sync while it compares keys");
-    if (peer.isLegacyCollector()) {
-      return admitsLegacyCollector(peer, local, now, out);
-    }
     if (!lacksCollected(local, horizon, peer.horizon().entries())) {
       withdrawReportOf(peer.actor(), out);
       return !lacksCollected(peer.versions(), peer.horizon(), entriesFor(peer));
     }
-    Duration staleFor = now.since(report(peer.actor(), false, now, out).since());
+    Duration staleFor = now.since(report(peer.actor(), now, out).since());
     boolean mayFindBetterPeer =
         (!peer.isCaughtUp() || isBehindItsHorizon(peer, local))
             && !peer.isOnlyPeer()
@@ -82,10 +69,7 @@ public final class SyncGate {
     if (!mayFindBetterPeer) {
       plan(
           new Comparison(
-              new Effect.CompareKeys(peer.actor(), peer.horizon(), missing(local, peer)),
-              peer.horizon(),
-              0,
-              false),
+              new Effect.CompareKeys(peer.actor(), peer.horizon(), missing(local, peer)), false),
           now);
     }
     return false;
@@ -136,54 +120,9 @@ public final class SyncGate {
     return node.actors().getOrDefault(actor, ActorVersions.EMPTY).completeVersions();
   }
 
-  /// Release 0.4.0 has watermarks in place of a horizon, and takes no part in a comparison.
-  private boolean admitsLegacyCollector(
-      PeerState peer, SyncState local, Moment now, Consumer<? super Effect> out) {
-    boolean isPeerStale =
-        entriesFor(peer)
-            .anyMatch(
-                entry ->
-                    completeVersions(local, entry.actor())
-                        .minus(completeVersions(peer.versions(), entry.actor()))
-                        .intersects(1, entry.version()));
-    if (isPeerStale) {
-      return false;
-    }
-    GcWatermarks watermarks = peer.watermarks();
-    boolean hasCollected = watermarks.initialCausalLength() > 1;
-    if (!hasCollected
-        || appliedWatermark >= watermarks.gcWatermark()
-        || hasAllVersionsOf(peer, local)) {
-      withdrawReportOf(peer.actor(), out);
-      return true;
-    }
-    if (appliedWatermark == 0) {
-      GcHorizon all = GcHorizon.ofHeads(peer.versions().actors());
-      plan(
-          new Comparison(
-              new Effect.AdoptHorizon(all, watermarks.initialCausalLength()),
-              all,
-              watermarks.appliedWatermark(),
-              false),
-          now);
-    } else {
-      report(peer.actor(), true, now, out);
-    }
-    return false;
-  }
-
-  private static boolean hasAllVersionsOf(PeerState peer, SyncState local) {
-    return peer.versions().actors().entrySet().stream()
-        .allMatch(
-            each ->
-                completeVersions(local, each.getKey())
-                    .containsAll(each.getValue().completeVersions()));
-  }
-
-  private Report report(
-      ActorId peer, boolean needsUpgrade, Moment now, Consumer<? super Effect> out) {
+  private Report report(ActorId peer, Moment now, Consumer<? super Effect> out) {
     report = new Report(peer, report == null ? now : report.since());
-    out.accept(new Effect.EmitEvent(new Event.Staleness(peer, needsUpgrade)));
+    out.accept(new Effect.EmitEvent(new Event.Staleness(peer)));
     return report;
   }
 
@@ -195,7 +134,7 @@ public final class SyncGate {
 
   private void withdrawReport(Consumer<? super Effect> out) {
     report = null;
-    out.accept(new Effect.EmitEvent(new Event.Staleness(null, false)));
+    out.accept(new Effect.EmitEvent(new Event.Staleness(null)));
   }
 
   private void plan(Comparison next, Moment now) {
@@ -224,10 +163,8 @@ public final class SyncGate {
   /// Starts a planned comparison. Call this when all changes from sync have been applied.
   public void startComparison(Consumer<? super Effect> out) {
     if (comparison != null && !comparison.isStarted()) {
-      comparison =
-          new Comparison(
-              comparison.effect(), comparison.target(), comparison.watermarkAfter(), true);
-      out.accept(comparison.effect());
+      comparison = new Comparison(comparison.task(), true);
+      out.accept(comparison.task());
     }
   }
 
@@ -239,9 +176,8 @@ public final class SyncGate {
       return;
     }
     InvariantViolationError.check(
-        ended.target().entries().allMatch(entry -> horizon.uncovered(entry).isEmpty()),
+        ended.task().horizon().entries().allMatch(entry -> horizon.uncovered(entry).isEmpty()),
         "a comparison must end by adopting the peer's horizon");
-    appliedWatermark = Math.max(appliedWatermark, ended.watermarkAfter());
     withdrawReport(out);
   }
 
@@ -250,9 +186,7 @@ public final class SyncGate {
   }
 
   /// Records that this node has everything that a peer had.
-  public void onCaughtUp(ActorId peer, GcWatermarks watermarks, Consumer<? super Effect> out) {
-    appliedWatermark = Math.max(appliedWatermark, watermarks.appliedWatermark());
-    staleLegacyMembers.remove(peer);
+  public void onCaughtUp(ActorId peer, Consumer<? super Effect> out) {
     if (comparison == null) {
       withdrawReportOf(peer, out);
     }
@@ -272,14 +206,8 @@ public final class SyncGate {
     };
   }
 
-  /// Records that this node has rejected the request of a member that runs release 0.4.0.
-  public void onLegacyMemberRejected(ActorId member) {
-    staleLegacyMembers.add(member);
-  }
-
   /// Drops what concerns members that are down. Call this periodically.
   public void retainPeers(Set<ActorId> live, Consumer<? super Effect> out) {
-    staleLegacyMembers.retainAll(live);
     if (report != null && comparison == null && !live.contains(report.peer())) {
       withdrawReport(out);
     }
@@ -287,16 +215,5 @@ public final class SyncGate {
 
   public GcHorizon horizon() {
     return horizon;
-  }
-
-  /// Returns the watermarks for peers of release 0.4.0. Without a GC watermark, they never make such a
-  /// peer rebuild its database, and they stop its collection.
-  public GcWatermarks watermarks() {
-    return new GcWatermarks(appliedWatermark, 0, 1);
-  }
-
-  /// Returns the live members that run release 0.4.0 and cannot sync with this node until they are upgraded.
-  public List<ActorId> staleLegacyMembers() {
-    return List.copyOf(staleLegacyMembers);
   }
 }

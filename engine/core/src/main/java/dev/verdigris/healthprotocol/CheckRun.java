@@ -53,6 +53,10 @@ final class CheckRun {
             || (outcome == Outcome.PASSED && needsThoroughRun(mayOwnerHang, now)));
   }
 
+  void requireThoroughRun(Moment now) {
+    thoroughDueAt = now;
+  }
+
   /// Voids the last outcome and the run in progress, and makes the check due.
   void discard(Moment now) {
     outcome = null;

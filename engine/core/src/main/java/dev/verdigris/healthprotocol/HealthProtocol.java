@@ -156,7 +156,7 @@ public final class HealthProtocol {
   /// Asks another node to remove an instance. If that node is silent, all nodes drop the instance.
   public void requestDeregistration(HealthEntry.DeregistrationRequest request, Moment now) {
     gossip.append(request, now);
-    monitor.onDeregistrationRequested(request.owner(), request.instance(), now);
+    monitor.onDeregistrationRequested(request, now);
   }
 
   /// Announces whether an instance of this node still has a status from before this start. Announce
@@ -232,6 +232,8 @@ public final class HealthProtocol {
     }
     if (entry instanceof HealthEntry.Registration registration) {
       monitor.onRegistration(source, registration.instance(), now);
+    } else if (entry instanceof Observation seen && seen.finding() == Finding.FAILING) {
+      prober.onFailingElsewhere(seen.owner(), seen.instance(), now);
     } else if (entry instanceof HealthEntry.BrokenLink) {
       trigger.onBrokenLinkAnnounced(source, now);
     } else if (entry instanceof HealthEntry.Restart restart) {
@@ -240,7 +242,7 @@ public final class HealthProtocol {
       if (request.owner().equals(ring.self().actor())) {
         out.accept(new HealthEffect.DeregistrationRequested(request));
       } else {
-        monitor.onDeregistrationRequested(request.owner(), request.instance(), now);
+        monitor.onDeregistrationRequested(request, now);
       }
     }
     markOutdated(entry instanceof Observation seen ? seen.owner() : source);
@@ -335,6 +337,17 @@ public final class HealthProtocol {
         || sweep.isBusy()
         || gossip.hasIncompleteLogs()
         || isSearching(now);
+  }
+
+  /// Returns whether this node lacks announcements of a member that owns instances.
+  public boolean awaitsLogs() {
+    for (ActorId owner : monitor.ownersToSweep()) {
+      HealthLog log = gossip.logOf(owner);
+      if (ring.find(owner) != null && (log == null || !log.isComplete())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isSearching(Moment now) {

@@ -11,6 +11,11 @@ public interface InstanceDirectory {
 
   Set<String> instancesOf(ActorId owner);
 
+  /// Returns whether the instance of a request exists, in the form that the request has seen.
+  default boolean isTargetOf(HealthEntry.DeregistrationRequest request) {
+    return instancesOf(request.owner()).contains(request.instance());
+  }
+
   /// Returns the instances that ask to be probed from outside at all times.
   Set<String> remotelyProbed(ActorId owner);
 

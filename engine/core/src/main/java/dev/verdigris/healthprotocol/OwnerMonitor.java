@@ -198,6 +198,13 @@ final class OwnerMonitor implements Sweep.Owners {
     }
     if (!member.equals(owner.identity)) {
       sweep.onRejoined(owner.actor);
+    } else if (owner.isSuspected && isLostAtAProber(owner.actor)) {
+      // Its refutation may have come through the only link that it has left.
+      if (trigger.isEnabled() && areAllLeftOut(owner)) {
+        sweep.presumeUnreachable(owner.actor, this, now);
+      } else {
+        testFromHere(member);
+      }
     }
     owner.identity = member;
     owner.isSuspected = false;
@@ -209,6 +216,27 @@ final class OwnerMonitor implements Sweep.Owners {
     if (owner.outage != null && owner.outage.returnedAt == null) {
       owner.outage.returnedAt = now;
     }
+  }
+
+  private boolean areAllLeftOut(Owner owner) {
+    List<String> testable = testableInstancesOf(owner.actor, true);
+    return !testable.isEmpty()
+        && directory.instancesOf(owner.actor).stream()
+            .filter(id -> directory.isPassing(owner.actor, id))
+            .allMatch(id -> owner.status.verdictOf(id) == Verdict.DROPPED);
+  }
+
+  private boolean isLostAtAProber(ActorId actor) {
+    for (ActorId each : ring.probersOf(actor)) {
+      HealthLog log = gossip.logOf(each);
+      for (String id : directory.instancesOf(actor)) {
+        HealthEntry.Observation seen = log == null ? null : log.observation(actor, id);
+        if (seen != null && seen.finding() == HealthEntry.Finding.LOST) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   void onSuspected(Identity member, Moment now) {
@@ -249,11 +277,11 @@ final class OwnerMonitor implements Sweep.Owners {
   }
 
   /// Drops an instance if its owner is, or soon turns out to be, unable to deregister it.
-  void onDeregistrationRequested(ActorId actor, String instance, Moment now) {
-    if (directory.instancesOf(actor).contains(instance)) {
-      Owner owner = owner(actor, now);
+  void onDeregistrationRequested(HealthEntry.DeregistrationRequest request, Moment now) {
+    if (directory.isTargetOf(request)) {
+      Owner owner = owner(request.owner(), now);
       owner.deregistering = SmallCollections.writable(owner.deregistering, LinkedHashMap::new);
-      owner.deregistering.put(instance, now);
+      owner.deregistering.put(request.instance(), now);
     }
   }
 
@@ -355,7 +383,8 @@ final class OwnerMonitor implements Sweep.Owners {
         .keySet()
         .removeIf(
             actor ->
-                ring.find(actor) == null
+                settings.isServing() // until then, the directory may lack an owner
+                    && ring.find(actor) == null
                     && !directory.isOwner(actor)
                     && !pending.contains(actor)
                     && !localProber.isTesting(actor)
@@ -491,7 +520,11 @@ final class OwnerMonitor implements Sweep.Owners {
         tested.add(id);
       }
     }
-    boolean isAnyUnconfirmed = tested.stream().anyMatch(id -> !localProber.isReachable(actor, id));
+    // An instance that is only left out returns with a prober's next confirmation.
+    boolean isAnyUnconfirmed =
+        tested.isEmpty()
+            ? owner.outage != null && !owner.outage.kept.isEmpty()
+            : tested.stream().anyMatch(id -> !localProber.isReachable(actor, id));
     // The probers answer for an owner that is down, unless this node has a problem of its own.
     if ((isDown && isolation.isCutOffFrom(actor))
         || (ring.find(actor) == null && !isAnyUnconfirmed)
@@ -630,12 +663,14 @@ final class OwnerMonitor implements Sweep.Owners {
     boolean isDown = outage.isDown(now) && !isSelf;
     boolean isCutOff = isLastKnown(owner, now);
     boolean isProbing = !settings.unsupervisedMax().isZero();
-    // Probers withdraw when they see the owner return, which this node may see later.
+    // Probers withdraw when they see the owner return, which this node may see later. An
+    // announcement from well before the outage is no sign of that.
     boolean isReturning =
         !isSelf
             && (outage.returnedAt != null
                 || (log != null
                     && log.isPresenceRecent(Outage.UNBACKED_MAX, now)
+                    && log.isPresenceRecent(now.since(outage.since).plus(Outage.GRACE), now)
                     && isNewerThan(log.presence(), owner.identity)));
     outage.kept.keySet().retainAll(affected);
     for (String id : affected) {

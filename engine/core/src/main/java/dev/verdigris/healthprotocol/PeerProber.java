@@ -316,6 +316,14 @@ final class PeerProber {
     }
   }
 
+  /// One pass keeps an instance, so this node's must not rest on a connection from before a hang.
+  void onFailingElsewhere(ActorId owner, String instance, Moment now) {
+    Target target = find(owner, instance);
+    if (target != null) {
+      target.checks.forEach(check -> check.requireThoroughRun(now));
+    }
+  }
+
   void onPong(ActorId owner, Moment now) {
     Duty duty = duties.get(owner);
     if (duty != null) {

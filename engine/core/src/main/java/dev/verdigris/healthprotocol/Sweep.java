@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,16 @@ final class Sweep {
   /// Tests one owner, unless it is known to be unreachable.
   void test(ActorId owner) {
     add(owner, PeerProber.ATTEMPTS);
+  }
+
+  /// Tests an owner at once, and counts it as unreachable until it responds.
+  void presumeUnreachable(ActorId owner, Owners owners, Moment now) {
+    test(owner);
+    Target target = Objects.requireNonNull(targets.get(owner));
+    if (target.unreachableSince == null) {
+      markUnreachable(target, owners, now);
+    }
+    onRejoined(owner);
   }
 
   /// Tests an owner at once if it was unreachable before it rejoined.
@@ -361,10 +372,14 @@ final class Sweep {
         && target.failures == target.attempts
         && round >= target.testedInRound + ROUNDS_PER_TIMEOUT / 2
         && (target.hasMissedPings || (areTestsConclusive() && !target.mayHaveClosedPorts))) {
-      target.unreachableSince = now;
-      unreachable++;
-      ring.setUnreachable(target.owner, true);
-      owners.markOutdated(target.owner);
+      markUnreachable(target, owners, now);
     }
+  }
+
+  private void markUnreachable(Target target, Owners owners, Moment now) {
+    target.unreachableSince = now;
+    unreachable++;
+    ring.setUnreachable(target.owner, true);
+    owners.markOutdated(target.owner);
   }
 }

@@ -1,5 +1,7 @@
 package dev.verdigris.intake;
 
+import dev.verdigris.batching.BatchPolicy;
+import dev.verdigris.batching.TrafficMeter;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
@@ -7,12 +9,17 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SyncId;
+import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.VersionVectorView;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The single entry point for remote changesets on their way to the database. It performs no I/O
 /// and is not thread-safe.
@@ -22,24 +29,39 @@ import java.util.function.Consumer;
 /// was dropped, or whose batch failed, is applied if it arrives again but is not relayed again. A
 /// failing database therefore cannot cause a relay storm.
 ///
-/// There is no flush timer. An idle writer gets the first changeset immediately, and everything
-/// that arrives while it is busy forms the next batch.
+/// An idle writer gets a changeset immediately, unless the [BatchPolicy] lets it wait for others.
+/// Everything that arrives while the writer is busy forms the next batch.
 public final class Intake {
   /// The most actors tracked in the seen set. They use a few MB in practice, and about 160 MB if
   /// every actor is at its limit.
   static final int ACTORS_SEEN_MAX = 8_192;
+
+  /// The limit of `syncedFirst`. Beyond it, the branch gets the older changesets by sync too.
+  private static final int SYNCED_FIRST_MAX = 512;
 
   private final IntakeConfig config;
   private final ActorId self;
   private final VersionVectorView versions;
 
   private final SeenSet seenSet;
+
+  /// The latest changesets that sync has delivered before any push. This node's branch of the
+  /// broadcast tree still needs them.
+  private final LinkedHashSet<RumorId> syncedFirst = new LinkedHashSet<>();
+
   private final ApplyQueue queue = new ApplyQueue();
 
   /// The items of the [Effect.Apply] in progress.
   private List<ApplyQueue.Item> applying = List.of();
 
   private boolean isApplying;
+
+  private final TrafficMeter traffic = new TrafficMeter();
+
+  /// How long the queued changesets wait for others; null if they are due, or there are none.
+  private @Nullable Duration delay;
+
+  private boolean isTimerRunning;
 
   /// The number of changesets queued or being applied per sync session. Zero counts are removed.
   private final TreeMap<SyncId, Integer> unapplied = new TreeMap<>();
@@ -52,7 +74,7 @@ public final class Intake {
 
   /// The outcome of offering a pushed changeset.
   public enum PushResult {
-    /// At least part of the changeset was never seen before, so it should be relayed.
+    /// At least part of the changeset was never pushed before, so it should be relayed.
     FIRST_SEEN,
     /// The changeset was seen before but still has to be applied. It must not be relayed.
     REQUEUED,
@@ -72,7 +94,9 @@ public final class Intake {
   }
 
   /// Offers a changeset that a peer pushed. A new changeset is queued until [#flush].
-  public PushResult offerPushed(Changeset.Full changeset) {
+  ///
+  /// @param batching [BatchPolicy#OFF] if the changeset must not wait for others
+  public PushResult offerPushed(Changeset.Full changeset, BatchPolicy batching, Moment now) {
     if (changeset.actor().equals(self)) {
       // After a restore from backup, peers may have local versions that this node has lost.
       // Accepting them while this node reuses the same numbers would mix two histories.
@@ -83,9 +107,20 @@ public final class Intake {
     boolean first = seenSet.add(changeset);
     if (!isNew(changeset)) {
       duplicates++;
-      return PushResult.DUPLICATE;
+      return syncedFirst.remove(RumorId.of(changeset))
+          ? PushResult.FIRST_SEEN
+          : PushResult.DUPLICATE;
+    }
+    if (!traffic.count(batching, now)) {
+      endBatch();
+    } else if (queue.isEmpty()) {
+      delay = batching.delay();
     }
     queue.add(changeset, null);
+    if (2 * queue.count() >= Math.min(config.batchChangesMax(), config.waitingChangesetsMax())
+        || 2 * queue.bytes() >= Math.min(config.batchBytesMax(), config.waitingBytesMax())) {
+      endBatch(); // waiting longer would gain nothing, and could overflow the queue
+    }
     queued++;
     enforceLimits();
     return first ? PushResult.FIRST_SEEN : PushResult.REQUEUED;
@@ -108,14 +143,18 @@ public final class Intake {
       return false;
     }
 
-    if (changeset instanceof Changeset.Full full) {
-      seenSet.add(full);
+    if (changeset instanceof Changeset.Full full && seenSet.add(full)) {
+      syncedFirst.add(RumorId.of(full));
+      if (syncedFirst.size() > SYNCED_FIRST_MAX) {
+        syncedFirst.removeFirst();
+      }
     }
     if (!isNew(changeset)) {
       duplicates++;
       return false;
     }
     queue.add(changeset, session);
+    endBatch();
     unapplied.merge(session, 1, Integer::sum);
     queued++;
     enforceLimits();
@@ -158,6 +197,11 @@ public final class Intake {
     return credits;
   }
 
+  /// Makes the queued changesets due, so that they no longer wait for others.
+  public void endBatch() {
+    delay = null;
+  }
+
   /// Ends a step: reports dropped changesets, and starts the next batch unless one is in progress.
   public void flush(Consumer<? super Effect> out) {
     flush(false, out);
@@ -173,7 +217,15 @@ public final class Intake {
           new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.INTAKE, unreportedDrops)));
       unreportedDrops = 0;
     }
-    if (!isApplying && (needsBatch || !queue.isEmpty())) {
+    if (needsBatch) {
+      endBatch();
+    }
+    if (isTimerRunning != (delay != null)) {
+      isTimerRunning = delay != null;
+      var key = new TimerKey.ApplyDue();
+      out.accept(delay == null ? new Effect.StopTimer(key) : new Effect.StartTimer(key, delay));
+    }
+    if (!isApplying && (needsBatch || hasDueChangesets())) {
       isApplying = true;
       applying = queue.isEmpty() ? List.of() : queue.takeBatch(config);
       var batch = new ArrayList<Changeset>(applying.size());
@@ -182,6 +234,10 @@ public final class Intake {
       }
       out.accept(new Effect.Apply(batch, List.of(), pushedPositions()));
     }
+  }
+
+  private boolean hasDueChangesets() {
+    return delay == null && !queue.isEmpty();
   }
 
   private RangeSet pushedPositions() {
@@ -211,7 +267,12 @@ public final class Intake {
 
   /// Returns whether a changeset or a sync session is waiting for the current batch to finish.
   public boolean awaitsApplied() {
-    return !queue.isEmpty() || !unapplied.isEmpty();
+    return hasDueChangesets() || !unapplied.isEmpty();
+  }
+
+  /// Returns whether the writer is applying changesets.
+  public boolean isWriterBusy() {
+    return !applying.isEmpty();
   }
 
   public IntakeStats stats() {

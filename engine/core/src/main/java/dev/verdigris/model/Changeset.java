@@ -53,6 +53,16 @@ public sealed interface Changeset {
       }
     }
 
+    /// Returns whether the chunk must not wait for a batch, because it may revoke a credential.
+    public boolean isUrgent() {
+      for (Change change : changes) {
+        if (change.table().equals(PROTECTED_TABLE)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
     /// Returns whether this chunk covers the whole transaction.
     public boolean coversWholeTransaction() {
       return seqs.first().value() == 0 && seqs.last().equals(lastSeq);
@@ -82,4 +92,7 @@ public sealed interface Changeset {
 
   /// The size of the actor ID, version, sequence numbers and timestamp.
   long FIXED_BYTES = 80;
+
+  /// The table with the cluster's credentials and revocations.
+  String PROTECTED_TABLE = "__vg_protected";
 }

@@ -178,6 +178,11 @@ public final class PositionWaits {
     }
   }
 
+  /// Returns whether a client waits for peers to store a position.
+  public boolean awaitsReplicas() {
+    return !writes.isEmpty();
+  }
+
   /// Returns whether a client or a peer waits for this node to apply a position.
   public boolean awaitsApplied() {
     return !awaited.isEmpty() || !requested.isEmpty() || !requestedEarlier.isEmpty();

@@ -131,11 +131,6 @@ public sealed interface Effect {
     }
   }
 
-  /// Like [CompareKeys], for a new node that joins through release 0.4.0 and has nothing to compare.
-  ///
-  /// @param initialCausalLength applies to all tables
-  record AdoptHorizon(GcHorizon horizon, long initialCausalLength) implements Effect {}
-
   /// Ends an [Input.BeginWait].
   ///
   /// @param replicas the number of peers that have confirmed a [WaitGoal.Replicated]

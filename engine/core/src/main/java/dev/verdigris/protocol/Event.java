@@ -128,8 +128,7 @@ public sealed interface Event {
   /// a peer has collected, and the two exchange no changes until it has compared its keys.
   ///
   /// @param peer that peer, or null if this node is no longer stale
-  /// @param needsUpgrade whether the peer runs release 0.4.0, which cannot compare keys
-  record Staleness(@Nullable ActorId peer, boolean needsUpgrade) implements Event {}
+  record Staleness(@Nullable ActorId peer) implements Event {}
 
   /// A node that is expected to be running cannot be reached.
   ///

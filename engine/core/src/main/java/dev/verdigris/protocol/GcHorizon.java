@@ -8,8 +8,6 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +24,6 @@ public final class GcHorizon {
 
   private GcHorizon(ActorRecords records) {
     this.records = records;
-  }
-
-  /// Returns the horizon that covers everything up to the heads of a version vector.
-  public static GcHorizon ofHeads(SortedMap<ActorId, ActorVersions> versions) {
-    GcHorizon horizon = EMPTY;
-    for (Map.Entry<ActorId, ActorVersions> entry : versions.entrySet()) {
-      horizon = horizon.with(entry.getKey(), entry.getValue().head().value());
-    }
-    return horizon;
   }
 
   public boolean isEmpty() {

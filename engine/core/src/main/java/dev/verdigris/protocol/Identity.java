@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Of two identities with the same actor ID, the later generation wins. A node takes a new identity
 /// at every start and when it learns that it was declared down.
 ///
-/// @param generation the hybrid time at which this identity was created; see also [ReleaseMark]
+/// @param generation the hybrid time at which this identity was created
 public record Identity(
     ActorId actor, NodeAddress address, Timestamp generation, ClusterId cluster) {
   public boolean supersedes(Identity other) {

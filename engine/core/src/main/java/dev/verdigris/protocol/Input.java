@@ -76,7 +76,7 @@ public sealed interface Input {
   /// The stored GC horizon now also covers these entries.
   record HorizonRaised(GcHorizon added) implements Input {}
 
-  /// The last [Effect.CompareKeys] or [Effect.AdoptHorizon] has ended.
+  /// The last [Effect.CompareKeys] has ended.
   record KeysCompared(boolean succeeded) implements Input {}
 
   /// A peer opened a sync session with this node.

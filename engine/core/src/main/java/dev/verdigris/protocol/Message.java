@@ -71,17 +71,17 @@ public sealed interface Message {
   /// @param sender the node that sends this message; each changeset identifies its own origin
   /// @param advertised rumors that the recipient can request
   /// @param requested rumors that the recipient should send to the sender
-  /// @param appliedWatermark the sender's [GcWatermarks#appliedWatermark]; 0 if it is omitted or no
-  ///     node has a GC watermark
   /// @param epochs the epochs of the rumors, as far as the sender knows them
+  /// @param isBatch whether one of the rumors has already waited for others, or is urgent. The
+  ///     recipient then relays and merges all of them at once
   record Push(
       ActorId sender,
       ClusterId cluster,
       List<Rumor> rumors,
       List<RumorId> advertised,
       List<RumorId> requested,
-      long appliedWatermark,
-      List<Epoch> epochs)
+      List<Epoch> epochs,
+      boolean isBatch)
       implements Message {
     public Push {
       rumors = List.copyOf(rumors);
@@ -95,30 +95,16 @@ public sealed interface Message {
         ClusterId cluster,
         List<Rumor> rumors,
         List<RumorId> advertised,
-        List<RumorId> requested,
-        long appliedWatermark) {
-      this(sender, cluster, rumors, advertised, requested, appliedWatermark, List.of());
-    }
-
-    public Push(
-        ActorId sender,
-        ClusterId cluster,
-        List<Rumor> rumors,
-        List<RumorId> advertised,
         List<RumorId> requested) {
-      this(sender, cluster, rumors, advertised, requested, 0);
+      this(sender, cluster, rumors, advertised, requested, List.of(), false);
     }
 
     public Push(ActorId sender, ClusterId cluster, List<Rumor> rumors) {
       this(sender, cluster, rumors, List.of(), List.of());
     }
 
-    public Push withAppliedWatermark(long seconds) {
-      return new Push(sender, cluster, rumors, advertised, requested, seconds, epochs);
-    }
-
     public Push withEpochs(List<Epoch> others) {
-      return new Push(sender, cluster, rumors, advertised, requested, appliedWatermark, others);
+      return new Push(sender, cluster, rumors, advertised, requested, others, isBatch);
     }
   }
 

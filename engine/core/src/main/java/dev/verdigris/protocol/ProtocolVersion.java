@@ -12,7 +12,10 @@ public final class ProtocolVersion {
   /// The node serves a [ProgressBody.IndirectAckRequest].
   public static final int INDIRECT_ACKS = 2;
 
-  public static final int CURRENT = INDIRECT_ACKS;
+  /// The node does not request a rumor that may be waiting for a batch.
+  public static final int BATCHES = 3;
+
+  public static final int CURRENT = BATCHES;
 
   /// The version travels in one byte.
   public static final int MAX = 255;

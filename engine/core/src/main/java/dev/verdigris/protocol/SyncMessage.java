@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The messages of a sync session, exchanged in order on one bidirectional stream.
 ///
-/// The client sends [Start]. The server responds with [State], [Equal] or [Rejected]; it sends
-/// [Watermarks] before either of the first two if it has any. After a [State], the client sends any
-/// number of [Request]s, and the server responds to each with [Changes] followed by one
-/// [RequestDone]. The client closes its half of the stream when it has no more requests.
+/// The client sends [Start]. The server responds with [State], [Equal] or [Rejected].
+/// After a [State], the client sends any number of [Request]s, and the server responds to each with
+/// [Changes] followed by one [RequestDone]. The client closes its half of the stream when it has no
+/// more requests.
 ///
 /// A server with many actors first sends [GroupDigests] to a client that supports them. The client
 /// responds with any number of [SplitGroups], and then with [ListGroups], which asks for the [State].
@@ -42,9 +42,9 @@ public sealed interface SyncMessage {
       this(from, cluster, clock, digest, null, 0, null);
     }
 
-    /// Returns whether the sender runs release 0.4.0 or an earlier one, and so cannot compare keys.
-    public boolean isFromLegacyMember() {
-      return gcDigest == null || !gcDigest.comparesKeys();
+    /// Returns whether the sender heeds a [Horizon].
+    public boolean comparesKeys() {
+      return gcDigest != null && gcDigest.comparesKeys();
     }
 
     public Start withEpochDigest(EpochDigest other) {
@@ -91,9 +91,6 @@ public sealed interface SyncMessage {
       this(clock, state, 0);
     }
   }
-
-  /// The server's tombstone GC watermarks.
-  record Watermarks(GcWatermarks watermarks) implements SyncMessage {}
 
   /// The server has not caught up since it started, so its state may lack data that the cluster
   /// has.

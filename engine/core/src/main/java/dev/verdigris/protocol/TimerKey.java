@@ -40,6 +40,9 @@ public sealed interface TimerKey {
   /// Deferred broadcast work is due.
   record PushDue() implements TimerKey {}
 
+  /// Remote changes have waited long enough for others.
+  record ApplyDue() implements TimerKey {}
+
   /// Repeats the requests of waiting clients.
   record WaitTick() implements TimerKey {}
 

@@ -11,13 +11,11 @@ import java.util.TreeMap;
 ///
 /// @param horizon the store maintains it, so it is loaded but not saved with this state
 /// @param parked whether the database contains parked versions; not saved either
-/// @param appliedWatermark see [GcWatermarks#appliedWatermark]
 /// @param members the known members except this node, and the latest absent ones
 /// @param removals the members that operators have removed
 public record TombstoneGcState(
     GcHorizon horizon,
     boolean parked,
-    long appliedWatermark,
     ClusterRetention retention,
     SortedMap<ActorId, Absence> members,
     MemberRemovals removals) {
@@ -25,7 +23,6 @@ public record TombstoneGcState(
       new TombstoneGcState(
           GcHorizon.EMPTY,
           false,
-          0,
           ClusterRetention.NONE,
           Collections.emptySortedMap(),
           MemberRemovals.NONE);

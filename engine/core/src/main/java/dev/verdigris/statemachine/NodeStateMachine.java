@@ -1,5 +1,6 @@
 package dev.verdigris.statemachine;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.broadcast.Broadcast;
 import dev.verdigris.fork.ForkDetector;
 import dev.verdigris.intake.Intake;
@@ -22,7 +23,6 @@ import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.PersistedMember;
 import dev.verdigris.protocol.ProgressBody;
-import dev.verdigris.protocol.ProtocolVersion;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncEnd;
@@ -85,10 +85,13 @@ public final class NodeStateMachine {
   /// The identity under which this node last rebroadcast its latest version.
   private @Nullable Identity rebroadcastIdentity;
 
+  private long rebroadcastIncarnation;
   private DbVersion rebroadcastVersion = DbVersion.ZERO;
   private boolean wasIsolated = true;
   private long otherClusterPushes;
   private boolean hasParked;
+  private BatchPolicy batching;
+  private boolean isLeaving;
 
   /// @param self a new identity for this start
   /// @param versionsByActor the version vector stored in the database
@@ -114,11 +117,9 @@ public final class NodeStateMachine {
             self.actor(),
             self.cluster(),
             new Broadcast.Roster(
-                swim::peers,
-                swim::neighbors,
-                swim::zone,
-                () -> swim.doNeighborsSupport(ProtocolVersion.SHARES)),
+                swim::peers, swim::neighbors, swim::zone, swim::doNeighborsSupport),
             random);
+    batching = config.broadcast().batching();
     intake = new Intake(config.intake(), self.actor(), this.versionVector);
     forks =
         new ForkDetector(self.actor(), epochs, this.versionVector, swim::peerCount, clock, random);
@@ -159,19 +160,30 @@ public final class NodeStateMachine {
     swim.start(persistedMembers, now, out);
     runBootstrap(now, out);
     MemberPersistence.startTimer(out);
-    flushSync(now, out);
+    flushSync(now, withEpochs(out));
   }
 
-  /// Applies the settings that can change at runtime: the broadcast mode and the tombstone GC
-  /// settings.
+  /// Applies the settings that can change at runtime: the broadcast mode, batching and the
+  /// tombstone GC settings.
   public void reconfigure(ProtocolConfig config) {
     broadcast.setMode(config.broadcast().mode());
+    batching = config.broadcast().batching();
+    broadcast.setBatching(batching);
     shared.retention().reconfigure(config.retention());
     catchUp.setTimeout(config.catchUpTimeout());
   }
 
   /// Processes one input and passes the resulting effects to `out`, in order.
   public void handle(Input input, Moment now, Consumer<? super Effect> out) {
+    step(input, now, withEpochs(out));
+  }
+
+  /// Completes the effects of the protocols, which know nothing of epochs.
+  private Consumer<Effect> withEpochs(Consumer<? super Effect> out) {
+    return effect -> out.accept(forks.withEpochs(effect));
+  }
+
+  private void step(Input input, Moment now, Consumer<? super Effect> out) {
     switch (input) {
       case Input.Received(Message.SwimPacket packet) -> onSwimPacket(packet, now, out);
       case Input.Received(Message.Push push) -> onPush(push, now, out);
@@ -206,7 +218,7 @@ public final class NodeStateMachine {
       }
       case Input.HorizonRaised(var added) -> shared.gate().onHorizonRaised(added);
       case Input.KeysCompared(var succeeded) ->
-          syncClient.onKeysCompared(succeeded, swim.peers(), now, withEpochs(out));
+          syncClient.onKeysCompared(succeeded, swim.peers(), now, out);
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
           clocks.observePeer(first.from(), first.clock(), out);
@@ -237,25 +249,17 @@ public final class NodeStateMachine {
     // Each protocol ends the step by flushing its accumulated output as a batch.
     boolean needsBatch = forks.needsBatch(now);
     if (needsBatch || !isMembershipInput(input)) {
-      intake.flush(needsBatch, withEpochs(out));
-      broadcast.flush(now, effect -> out.accept(forks.withEpochs(withWatermark(effect))));
+      boolean endsBatches = isLeaving || waits.awaitsApplied() || waits.awaitsReplicas();
+      if (endsBatches) {
+        intake.endBatch();
+      }
+      intake.flush(needsBatch, out);
+      broadcast.flush(endsBatches, now, out);
       waits.flush(out);
     }
     forks.flush(now, out);
     flushSync(now, out);
     rebroadcastLatestVersion(out);
-  }
-
-  private Consumer<Effect> withEpochs(Consumer<? super Effect> out) {
-    return effect -> out.accept(forks.withEpochs(effect));
-  }
-
-  /// Adds the applied watermark to a push, without which release 0.4.0 rejects it.
-  private Effect withWatermark(Effect effect) {
-    long watermark = shared.gate().watermarks().appliedWatermark();
-    return watermark > 0 && effect instanceof Effect.Send(var to, Message.Push push)
-        ? new Effect.Send(to, push.withAppliedWatermark(watermark))
-        : effect;
   }
 
   /// Returns whether an input concerns only membership, as most do because members ping constantly.
@@ -286,13 +290,18 @@ public final class NodeStateMachine {
       return;
     }
     forks.onEpochs(push.epochs(), now, out);
+    if (push.isBatch()) {
+      broadcast.onBatchReceived(now);
+    }
     for (Message.Rumor rumor : push.rumors()) {
       clocks.observeChange(rumor.changeset().timestamp());
       lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
-      switch (intake.offerPushed(rumor.changeset())) {
-        case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), now);
+      boolean isBatched = push.isBatch() || rumor.changeset().isUrgent();
+      boolean mayWait = !isBatched && !broadcast.isRequested(rumor.changeset());
+      switch (intake.offerPushed(rumor.changeset(), mayWait ? batching : BatchPolicy.OFF, now)) {
+        case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), isBatched, now);
         case REQUEUED -> broadcast.onSeen(rumor.changeset());
-        case DUPLICATE -> broadcast.onDuplicate(rumor.changeset());
+        case DUPLICATE -> broadcast.onDuplicate(rumor, push.sender(), isBatched, now);
       }
     }
     for (RumorId id : push.advertised()) {
@@ -337,13 +346,14 @@ public final class NodeStateMachine {
         MemberPersistence.startTimer(out);
       }
       case TimerKey.PushDue _ -> broadcast.timerFired();
+      case TimerKey.ApplyDue _ -> intake.endBatch();
       case TimerKey.WaitTick _ -> {
         if (waits.tick(out)) {
           syncClient.scheduleEarlyRound(now, out);
         }
       }
       case TimerKey.SyncRound _ ->
-          syncClient.onRoundTimer(swim.peers(), intake.hasPending(), now, withEpochs(out));
+          syncClient.onRoundTimer(swim.peers(), intake.isWriterBusy(), now, out);
       case TimerKey.SyncTimeout(var id) -> {
         switch (id.role()) {
           case CLIENT ->
@@ -461,7 +471,6 @@ public final class NodeStateMachine {
       case SyncMessage.Changes(Changeset.Cleared _),
           SyncMessage.Start _,
           SyncMessage.Epochs _,
-          SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
@@ -506,18 +515,21 @@ public final class NodeStateMachine {
 
   private void leave(Moment now, Consumer<? super Effect> out) {
     memberPersistence.saveIfChanged(swim.membersToPersist(), out);
+    isLeaving = true;
     syncClient.leave(out);
     syncServer.leave();
     swim.leave(now, out);
   }
 
-  /// Rebroadcasts the latest local version after a start or rejoin, because peers may have missed
-  /// writes made while or just before this node was offline. A peer that receives it detects the
+  /// Rebroadcasts the latest local version after a start, a rejoin or a refutation,
+  /// because peers may have missed writes made while or just before this node was offline. A peer that receives it detects the
   /// gap immediately instead of at a later sync. Each version is rebroadcast at most once, however
   /// often this node is declared down.
   private void rebroadcastLatestVersion(Consumer<? super Effect> out) {
     Identity self = swim.self();
-    if (swim.peerCount() > 0 && !self.equals(rebroadcastIdentity)) {
+    if (swim.peerCount() > 0
+        && (!self.equals(rebroadcastIdentity) || swim.incarnation() != rebroadcastIncarnation)) {
+      rebroadcastIncarnation = swim.incarnation();
       rebroadcastIdentity = self;
       DbVersion latest = versionVector.get(self.actor()).head();
       if (latest.isAfter(rebroadcastVersion)) {
@@ -541,8 +553,7 @@ public final class NodeStateMachine {
       syncClient.scheduleEarlyRound(now, out);
     }
     catchUp.flush(swim::peers, now, out);
-    syncClient.flush(
-        swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, withEpochs(out));
+    syncClient.flush(swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, out);
   }
 
   /// Returns this node's current identity.
@@ -555,7 +566,7 @@ public final class NodeStateMachine {
     return swim.members();
   }
 
-  /// Returns the live members that are known to run a release before 0.4.0.
+  /// Returns the live members that are known to run a release before 0.5.0.
   public List<Identity> outdatedMembers() {
     return outdatedMembers.live();
   }
@@ -679,6 +690,12 @@ public final class NodeStateMachine {
   /// gap, the driver may defer it until just before the next input.
   public boolean awaitsApplied() {
     return intake.awaitsApplied() || forks.awaitsApplied() || waits.awaitsApplied();
+  }
+
+  /// Returns whether a commit would be sent at once. If not, the driver may defer [Input.Committed]
+  /// until just before the next input, unless a changeset [is urgent][Changeset.Full#isUrgent].
+  public boolean awaitsCommits() {
+    return waits.awaitsApplied() || swim.peerCount() > 0 && !broadcast.isLocalBatchOpen();
   }
 
   /// See [Swim#checkInvariants].

@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The live members that run a release before 0.4.0, which must not share a cluster with this one.
-/// Those releases start a sync without a hash of their records.
+/// The live members that run a release before 0.5.0, which must not share a cluster with this one.
+/// Those releases cannot compare keys.
 final class OutdatedMembers {
   private final ClusterView cluster;
 
@@ -20,7 +20,8 @@ final class OutdatedMembers {
   }
 
   void onSyncAccepted(SyncMessage.Start first) {
-    if (first.recordsHash() == 0) {
+    // For a consistent read, release 0.5.0 omits the epoch digest and all that follows it.
+    if (first.epochDigest() != null && !first.comparesKeys()) {
       List<Identity> live = cluster.liveIdentities();
       found.retainAll(new HashSet<>(live));
       live.stream().filter(member -> member.actor().equals(first.from())).forEach(found::add);

@@ -38,6 +38,10 @@ public record ProtocolConfig(
     return new ProtocolConfig(swim, broadcast, other, sync, retention, catchUpTimeout);
   }
 
+  public ProtocolConfig withBatchDelay(Duration delay) {
+    return with(broadcast.with(broadcast.batching().withDelay(delay)));
+  }
+
   public ProtocolConfig withRetention(Duration other) {
     return new ProtocolConfig(swim, broadcast, intake, sync, other, catchUpTimeout);
   }

@@ -220,8 +220,15 @@ final class FailureDetector {
   ///
   /// @return whether the update changed the member's state
   boolean applyReported(MemberUpdate update, Moment now, Consumer<? super Effect> out) {
-    Member member = update.isVerdict() ? members.find(update.member().actor()) : null;
-    if (member == null || !member.isActive() || !member.identity().equals(update.member())) {
+    Member member = members.find(update.member().actor());
+    if (member != null && mayBeOutdatedReturn(member, update)) {
+      sender.send(update.member(), new SwimBody.Ping(Probe.UNTIMED), out);
+      return false;
+    }
+    if (member == null
+        || !update.isVerdict()
+        || !member.isActive()
+        || !member.identity().equals(update.member())) {
       return updater.apply(update, false, DownReason.REPORTED, now, out);
     }
     if (update.incarnation() < member.state().incarnation()) {
@@ -243,6 +250,15 @@ final class FailureDetector {
       beginCheck(member, isDoubtful, now, out);
     }
     return changed;
+  }
+
+  /// A member may have rejoined and failed while this node was offline. A peer that has been paused
+  /// since then still lists that generation as alive, so only the member's own response counts.
+  private static boolean mayBeOutdatedReturn(Member member, MemberUpdate update) {
+    return !member.isActive()
+        && update.liveness().isActive()
+        && update.member().supersedes(member.identity())
+        && update.member().generation().unixMillis() < member.omittedUntilMillis;
   }
 
   /// Pings a suspected member repeatedly, and declares it down unless it responds.

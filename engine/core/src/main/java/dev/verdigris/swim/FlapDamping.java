@@ -18,9 +18,11 @@ final class FlapDamping {
   }
 
   /// Spends one update from the member's allowance, or else marks it as [damped][Member#isDamped]. It stays
-  /// damped while it is [unstable][#isUnstable].
-  void recordChange(Member member, Moment now) {
-    member.isDamped = !trySpend(member, now) || (member.isDamped && isUnstable(member, now));
+  /// damped while it is [unstable][#isUnstable], except for a return. A node that misses that leaves
+  /// the member out until its next comparison.
+  void recordChange(Member member, boolean isReturn, Moment now) {
+    member.isDamped =
+        !trySpend(member, now) || (member.isDamped && !isReturn && isUnstable(member, now));
     dampedCount += member.isDamped ? 1 : 0;
   }
 

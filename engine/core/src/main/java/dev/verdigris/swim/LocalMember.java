@@ -7,7 +7,6 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -123,14 +122,11 @@ final class LocalMember {
   /// Like [#renewIdentity], but also moves to another cluster.
   void renewIdentityIn(ClusterId cluster, Moment now) {
     Identity before = identity;
-    boolean isMarked = ReleaseMark.isOn(before.generation());
-    Timestamp fresh = isMarked ? ReleaseMark.atOrBefore(clock.now()) : clock.now();
+    Timestamp fresh = clock.now();
     latestGeneration =
         fresh.isAfter(latestGeneration) || !isPlausibleGeneration(latestGeneration)
             ? fresh
-            : isMarked
-                ? ReleaseMark.after(latestGeneration)
-                : new Timestamp(latestGeneration.ntp64() + 1);
+            : new Timestamp(latestGeneration.ntp64() + 1);
     identity = before.withGeneration(latestGeneration, cluster);
     incarnation = 0;
     renewedAt = now;

@@ -49,6 +49,14 @@ final class Member {
   /// Maintained by [Reconnector].
   boolean isListedAsUnreachable;
 
+  /// Whether the member has been down since this node's start. The stored list does not say whether
+  /// it had left or failed.
+  boolean isStoredAsDown;
+
+  /// If a neighbor's list has omitted this member, its generations up to this Unix time have probably
+  /// failed too, although this node has never seen them. Otherwise 0.
+  long omittedUntilMillis;
+
   /// The links in [IndirectlyKnownMembers]; null at the ends of the list.
   @Nullable Member previousIndirect;
 
@@ -152,6 +160,11 @@ final class Member {
   /// Returns whether the member should be running: it is active, or it failed without leaving.
   boolean isExpected() {
     return isActive() || failedSilently;
+  }
+
+  /// Records that a member that is down had not left.
+  void markFailed() {
+    failedSilently = true;
   }
 
   /// Returns whether the member is suspected, or was declared down because it did not respond.

@@ -6,6 +6,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Effect.StartTimer;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.random.RandomGenerator;
 /// Sends the announcements through which this node joins a cluster, learns of members that gossip
 /// missed, and finds members that have recovered.
 final class MemberDiscovery {
+  /// After a partition, gossip removes most differences between the member lists in this time.
+  private static final Duration REJOIN_COMPARISON_DELAY = Duration.ofSeconds(3);
+
   private final SwimConfig.Joining config;
   private final LocalMember self;
   private final Members members;
@@ -94,6 +98,11 @@ final class MemberDiscovery {
   /// is missing.
   void announceAgainSoon(Consumer<? super Effect> out) {
     out.accept(new StartTimer(new TimerKey.AnnounceToActive(), config.learningPeriod()));
+  }
+
+  /// Brings the next comparison forward, because peers sent this node no verdicts while it was down.
+  void onDeclaredDown(Consumer<? super Effect> out) {
+    out.accept(new StartTimer(new TimerKey.AnnounceToActive(), REJOIN_COMPARISON_DELAY));
   }
 
   private void announce(List<Member> recipients, Consumer<? super Effect> out) {

@@ -21,6 +21,9 @@ final class MembershipUpdater {
 
   private static final Duration RECOVERY_WINDOW = Duration.ofSeconds(5);
 
+  /// The time within which every member learns of a new generation.
+  private static final Duration SPREAD_TIME = Duration.ofSeconds(5);
+
   private final Duration removeDownAfter;
   private final Duration minSuspicionTimeout;
   private final LocalMember self;
@@ -86,6 +89,7 @@ final class MembershipUpdater {
         members.recordRoundTrip(change.member(), persisted.rttMin());
       }
       onChanged(change, DownReason.REPORTED, out);
+      change.member().isStoredAsDown = !active;
     }
   }
 
@@ -103,7 +107,7 @@ final class MembershipUpdater {
     removeImplausibleGeneration(update.member(), out);
     MemberChange change = members.apply(update, direct);
     if (change == null) {
-      reconnector.onOverruled(update);
+      reconnector.onOverruled(update, out);
       // The zone is not news to others if it comes from a list of members.
       return update.zone() != 0
           && members.assignZone(update.member().actor(), update.zone()) != null;
@@ -163,6 +167,7 @@ final class MembershipUpdater {
   /// Adopts a verdict that the other members have reached long ago. Listeners see a suspicion first,
   /// because a member that goes down without one has left.
   void markFailedWithoutGossip(Member member, Consumer<? super Effect> out) {
+    member.omittedUntilMillis = self.identity().generation().unixMillis() - SPREAD_TIME.toMillis();
     MemberChange change =
         members.apply(
             new MemberUpdate(member.identity(), member.state().incarnation(), Liveness.SUSPECT),
@@ -184,7 +189,7 @@ final class MembershipUpdater {
   private void queueForGossip(MemberChange change, Moment now) {
     Member member = change.member();
     if (!change.isConfirmation()) {
-      damping.recordChange(member, now);
+      damping.recordChange(member, change.isReturn(), now);
     }
     if (!member.isDamped) {
       dissemination.add(member.state());

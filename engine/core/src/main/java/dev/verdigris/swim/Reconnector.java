@@ -97,6 +97,7 @@ final class Reconnector {
   private long sideSizeKeptUntil;
   private boolean hasRecovery;
   private boolean hasReconnected;
+  private boolean hasStoredMemberReturned;
   private int credit;
 
   /// An estimate of the number of other nodes on this side of a partition.
@@ -116,28 +117,46 @@ final class Reconnector {
       credit += CREDIT_PER_RETURN;
       sideSizeKeptUntil = periods + SIDE_SIZE_PERIODS;
     }
+    hasStoredMemberReturned |= member.isStoredAsDown && change.isReturn();
+    member.isStoredAsDown = false;
+    listIfUnreachable(member, change.before() == null && !member.isActive() ? old : recent, out);
+  }
+
+  private void listIfUnreachable(Member member, Rotation rotation, Consumer<? super Effect> out) {
     if (member.isUnreachable() && !member.isListedAsUnreachable) {
       if (size() == 0) {
         out.accept(new StartTimer(new TimerKey.Reconnect(), PERIOD));
       }
       member.isListedAsUnreachable = true;
-      (change.before() == null && !member.isActive() ? old : recent).add(member);
+      rotation.add(member);
     }
   }
 
   /// Notes a member that only a new generation can bring back, although a peer reports it alive.
-  void onOverruled(MemberUpdate update) {
+  void onOverruled(MemberUpdate update, Consumer<? super Effect> out) {
     Member member =
-        size() > 0 && update.liveness() == Liveness.ALIVE
+        members.downCount() > 0 && update.liveness() == Liveness.ALIVE
             ? members.find(update.member().actor())
             : null;
-    if (member != null
-        && !member.isActive()
-        && member.isListedAsUnreachable
-        && member.identity().equals(update.member())
-        && disputed.size() < DISPUTED_MAX) {
+    if (member == null || member.isActive() || !member.identity().equals(update.member())) {
+      return;
+    }
+    if (member.isStoredAsDown) {
+      member.isStoredAsDown = false;
+      member.markFailed();
+      listIfUnreachable(member, recent, out);
+    }
+    if (member.isListedAsUnreachable && disputed.size() < DISPUTED_MAX) {
       disputed.add(member);
     }
+  }
+
+  /// Returns whether a member that was stored as down has returned since the last call. This node may
+  /// have restarted during a partition, and its peers' lists then show which others are alive.
+  boolean takeStoredMemberReturned() {
+    boolean result = hasStoredMemberReturned;
+    hasStoredMemberReturned = false;
+    return result;
   }
 
   /// Called when this node learns that it was declared down, which suggests that a partition has

@@ -18,6 +18,7 @@ final class Refuter {
   private final LocalHealthMultiplier health;
   private final FailureDetector detector;
   private final Reconnector reconnector;
+  private final MemberDiscovery discovery;
   private final PacketSender sender;
   private final SwimCounters counters;
 
@@ -28,6 +29,7 @@ final class Refuter {
       LocalHealthMultiplier health,
       FailureDetector detector,
       Reconnector reconnector,
+      MemberDiscovery discovery,
       PacketSender sender,
       SwimCounters counters) {
     this.rejoinPause = config.joining().rejoinPause();
@@ -36,6 +38,7 @@ final class Refuter {
     this.health = health;
     this.detector = detector;
     this.reconnector = reconnector;
+    this.discovery = discovery;
     this.sender = sender;
     this.counters = counters;
   }
@@ -105,6 +108,7 @@ final class Refuter {
       rejoin(now, out);
       detector.restartSuspicions(now, out);
       reconnector.onDeclaredDown();
+      discovery.onDeclaredDown(out);
     }
   }
 }

@@ -115,7 +115,16 @@ public final class Swim {
             counters,
             random);
     refuter =
-        new Refuter(config, self, dissemination, health, detector, reconnector, sender, counters);
+        new Refuter(
+            config,
+            self,
+            dissemination,
+            health,
+            detector,
+            reconnector,
+            discovery,
+            sender,
+            counters);
     stored = new StoredMembers(config, members, comparison, updater, sender);
     var responder =
         new PacketResponder(
@@ -176,6 +185,9 @@ public final class Swim {
   /// cluster, or are implausible are dropped.
   public void receive(SwimPacket packet, Moment now, Consumer<? super Effect> out) {
     handler.handle(packet, now, out);
+    if (reconnector.takeStoredMemberReturned()) {
+      discovery.announceAgainSoon(out);
+    }
   }
 
   /// Returns whether a packet is addressed to this node and comes from its cluster.

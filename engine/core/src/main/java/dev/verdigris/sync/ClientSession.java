@@ -4,7 +4,6 @@ import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.time.Moment;
@@ -24,9 +23,6 @@ final class ClientSession {
   final ArrayDeque<Need> unrequested = new ArrayDeque<>();
 
   final InFlightRequests requested = new InFlightRequests();
-
-  /// The peer's tombstone GC watermarks.
-  GcWatermarks peerWatermarks = GcWatermarks.NONE;
 
   GcHorizon peerHorizon = GcHorizon.EMPTY;
 
@@ -50,6 +46,9 @@ final class ClientSession {
   boolean isReceivingSnapshot;
 
   long changesets;
+
+  /// Whether it has delivered a changeset that was too old to be still in transit or in a batch.
+  boolean hasRepairedLoss;
 
   /// Whether more is missing than fits in one request.
   boolean isFarBehind;

@@ -72,9 +72,6 @@ public final class SharedState {
   /// Sends a sync client the retention, and the removals if it lacks any.
   public void sendTo(
       SyncId session, SyncMessage.Start client, Moment now, Consumer<? super Effect> out) {
-    if (client.isFromLegacyMember()) {
-      retention.onLegacyMember(now);
-    }
     if (retention.shared().seconds() > 0) {
       out.accept(new Effect.SendSync(session, new SyncMessage.Retention(retention.shared())));
     }
@@ -114,7 +111,7 @@ public final class SharedState {
             .collect(Collectors.toCollection(TreeSet::new));
     absent.update(known, now);
     gate.retainPeers(live, out);
-    retention.tick(live.isEmpty() && !isIsolated, now, out);
+    retention.tick(live.isEmpty() && !isIsolated, out);
     if (savedAt == null
         || now.since(savedAt).compareTo(SAVE_INTERVAL) >= 0
         || savedRetentionSeconds != retention.shared().seconds()) {
@@ -138,11 +135,6 @@ public final class SharedState {
   /// Returns the state that must survive a restart.
   public TombstoneGcState snapshot() {
     return new TombstoneGcState(
-        gate.horizon(),
-        false,
-        gate.watermarks().appliedWatermark(),
-        retention.shared(),
-        absent.members(),
-        removals.removals());
+        gate.horizon(), false, retention.shared(), absent.members(), removals.removals());
   }
 }

@@ -240,14 +240,16 @@ public final class SyncClient {
     }
     boolean madeProgress = session.changesets > 0 && progress > session.progressAtStart;
     // Whatever this session did not deliver is now requested from other peers.
-    if (madeProgress || session.isBroken) {
+    if (madeProgress
+            && (session.hasRepairedLoss || session.isFarBehind || !session.hasAllDifferences())
+        || session.isBroken) {
       scheduleEarlyRound(now, out);
     }
     return madeProgress && session.isFarBehind || session.isPeerGone;
   }
 
   private void recordCaughtUp(ClientSession session, Timestamp at, Consumer<? super Effect> out) {
-    shared.gate().onCaughtUp(session.peer, session.peerWatermarks, out);
+    shared.gate().onCaughtUp(session.peer, out);
     if (catchUp.isCaughtUp() || session.peerCatchingUp == null) { // two joining nodes prove nothing
       shared.retention().onCaughtUp(at);
     }
@@ -342,8 +344,6 @@ public final class SyncClient {
     }
     session.lastActivityAt = now;
     switch (message) {
-      case SyncMessage.Watermarks(var watermarks) when !session.hasState ->
-          session.peerWatermarks = watermarks;
       case SyncMessage.CatchingUp catchingUp when !session.hasState ->
           session.peerCatchingUp = catchingUp;
       case SyncMessage.Removals(var removals) when !session.hasState ->
@@ -378,7 +378,6 @@ public final class SyncClient {
         sendNextRequests(id, session, out);
       }
       case SyncMessage.State _,
-          SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
@@ -440,6 +439,10 @@ public final class SyncClient {
     }
     lag.onFetched(changeset);
     session.changesets++;
+    session.hasRepairedLoss |=
+        !(changeset instanceof Changeset.Full full)
+            || session.startedAt.unixMillis() - full.timestamp().unixMillis()
+                > config.gapGrace().toMillis();
     changesetsReceived++;
     return true;
   }
@@ -475,7 +478,6 @@ public final class SyncClient {
             session.comparedGroups(),
             remote,
             session.peerHorizon,
-            session.peerWatermarks,
             session.peerCatchingUp == null,
             hasOnePeer);
     if (shared.gate().admits(peer, localState.state(), now, out)) {

@@ -11,7 +11,6 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
@@ -53,20 +52,20 @@ public final class SyncServer {
   private long rejected;
   private long malformed;
 
-  private record Comparison(Timestamp clock, GcWatermarks watermarks, long snapshotBytes) {}
+  private record Comparison(Timestamp clock, long snapshotBytes) {}
 
   private static final class Session {
     final ActorId peer;
     final ArrayDeque<List<Need>> waiting = new ArrayDeque<>();
     boolean serving;
 
-    /// Whether the client runs release 0.4.0, and so ignores the horizon.
-    boolean isLegacyMember;
+    /// Whether the client is outdated, or only reads the state.
+    boolean ignoresHorizon;
 
     /// The horizon that the client has received.
     GcHorizon horizon = GcHorizon.EMPTY;
 
-    /// The time and the watermarks at which a comparison of groups began; null unless the client has
+    /// The time at which a comparison of groups began; null unless the client has
     /// yet to ask for the state.
     @Nullable Comparison comparison;
 
@@ -129,21 +128,19 @@ public final class SyncServer {
     if (comparesGroups
         ? first.recordsHash() == localState.recordsHash()
         : first.digest() == localState.digest()) {
-      sendWatermarks(id, gate.watermarks(), out);
       out.accept(new Effect.SendSync(id, new SyncMessage.Equal(clock.now())));
       out.accept(new Effect.CloseSync(id, SyncEnd.DONE));
       return;
     }
     var session = new Session(first.from(), now);
 
-    session.isLegacyMember = first.isFromLegacyMember();
+    session.ignoresHorizon = !first.comparesKeys();
     sessions.put(id, session);
     SyncInvariants.checkServer(config, sessions.size());
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, first.from())));
     // Such a client would merge its old rows into the snapshot without comparing their keys.
-    boolean withholdsSnapshot = session.isLegacyMember && !gate.horizon().isEmpty();
-    var start =
-        new Comparison(clock.now(), gate.watermarks(), withholdsSnapshot ? 0 : snapshotBytes);
+    boolean withholdsSnapshot = session.ignoresHorizon && !gate.horizon().isEmpty();
+    var start = new Comparison(clock.now(), withholdsSnapshot ? 0 : snapshotBytes);
     if (comparesGroups) {
       session.comparison = start;
       sendDigests(id, List.of(ActorGroup.ALL), out);
@@ -200,7 +197,7 @@ public final class SyncServer {
   /// The actors that have versions come first, because the client can request only those.
   private void sendHorizon(
       SyncId id, Session session, List<ActorGroup> groups, Consumer<? super Effect> out) {
-    if (session.isLegacyMember || gate.horizon().isEmpty()) {
+    if (session.ignoresHorizon || gate.horizon().isEmpty()) {
       return;
     }
     session.horizon =
@@ -218,20 +215,9 @@ public final class SyncServer {
       SyncId id, Session session, SyncState state, Comparison start, Consumer<? super Effect> out) {
     session.offersSnapshot = start.snapshotBytes() > 0;
     SyncState advertised = AdvertisedSyncState.of(state, self);
-    // A client that gets a truncated state must not conclude that it has caught up.
-    if (advertised.equals(state)) {
-      sendWatermarks(id, start.watermarks(), out);
-    }
     out.accept(
         new Effect.SendSync(
             id, new SyncMessage.State(start.clock(), advertised, start.snapshotBytes())));
-  }
-
-  private static void sendWatermarks(
-      SyncId id, GcWatermarks watermarks, Consumer<? super Effect> out) {
-    if (!watermarks.equals(GcWatermarks.NONE)) {
-      out.accept(new Effect.SendSync(id, new SyncMessage.Watermarks(watermarks)));
-    }
   }
 
   /// Closes any open session with the peer. A peer needs only one, so a new session means that the
@@ -279,7 +265,6 @@ public final class SyncServer {
       case SyncMessage.Start _,
           SyncMessage.Epochs _,
           SyncMessage.State _,
-          SyncMessage.Watermarks _,
           SyncMessage.CatchingUp _,
           SyncMessage.GroupDigests _,
           SyncMessage.SplitGroups _,
@@ -320,9 +305,6 @@ public final class SyncServer {
         }
       }
       if (servable.stream().anyMatch(need -> gate.mayOmitDeletions(need, session.horizon))) {
-        if (session.isLegacyMember) {
-          gate.onLegacyMemberRejected(session.peer);
-        }
         close(id, SyncEnd.REJECTED, out);
         return;
       }

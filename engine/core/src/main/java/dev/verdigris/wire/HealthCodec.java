@@ -73,7 +73,7 @@ public final class HealthCodec {
     for (Numbered each : delta.entries()) {
       out.counter(each.sequence(), "sequence number");
       int section = out.beginSection();
-      Release040Entries.write(out, each.entry());
+      HealthEntryCodec.write(out, each.entry());
       out.endSection(section);
     }
   }

@@ -30,6 +30,7 @@ public final class MessageCodec {
   private static final int RUMOR_WITH_HOPS = 1;
   private static final int RUMOR_WITH_SLICE = 2;
   private static final int RUMOR_WITH_SHARE = 3;
+  private static final int FLAG_BATCH = 1;
 
   private MessageCodec() {}
 
@@ -114,11 +115,12 @@ public final class MessageCodec {
     }
     writeIds(rumors, actors, push.advertised());
     writeIds(rumors, actors, push.requested());
-    if (push.appliedWatermark() > 0 || !push.epochs().isEmpty()) {
-      rumors.counter(push.appliedWatermark(), "applied watermark");
-    }
-    if (!push.epochs().isEmpty()) {
+    if (push.isBatch() || !push.epochs().isEmpty()) {
+      rumors.counter(0, "unused field");
       EpochCodec.write(rumors, actors, push.epochs());
+    }
+    if (push.isBatch()) {
+      rumors.u8(FLAG_BATCH);
     }
     var out = new WireWriter(rumors.bufferedBytes() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     out.u8(WireFormat.PUSH);
@@ -188,10 +190,12 @@ public final class MessageCodec {
     }
     List<RumorId> advertised = readIds(in, actors);
     List<RumorId> requested = readIds(in, actors);
-    // The field is optional: most pushes omit it, as do all from the first release.
-    long appliedWatermark = in.remaining() > 0 ? in.counter("applied watermark") : 0;
+    if (in.remaining() > 0) {
+      var _ = in.counter("unused field");
+    }
     List<Epoch> epochs = in.remaining() > 0 ? EpochCodec.read(in, actors) : List.of();
-    return new Push(sender, cluster, rumors, advertised, requested, appliedWatermark, epochs);
+    boolean isBatch = in.remaining() > 0 && (in.u8("flags") & FLAG_BATCH) != 0;
+    return new Push(sender, cluster, rumors, advertised, requested, epochs, isBatch);
   }
 
   /// @return null if the rumor kind is unknown

@@ -13,15 +13,12 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.MalformedMessageException;
 import java.util.List;
 
-/// Writes and reads health entries in the forms of release 0.4.0, and leaves all else to
-/// [HealthEntryCodec].
+/// Reads the forms of health entries that release 0.4.0 defined and release 0.5.0 still sends, and
+/// leaves all else to [HealthEntryCodec].
 ///
-/// That release knows the kinds 1 to 4, and drops all others from the logs that it passes on. It
-/// represents four more entries as check results with reserved IDs.
-///
-/// Delete [#write] in the first release that does not share a cluster with 0.4.0, and the rest of this
-/// class in the one after it. Until then, [HealthEntry#sizeBytes] must allow for these longer forms,
-/// because a relay of this release converts a whole datagram to them.
+/// Delete this class in the first release that does not share a cluster with 0.5.0. Until then,
+/// [HealthEntry#sizeBytes] must allow for these longer forms, because a relay of 0.5.0 converts a whole
+/// datagram to them.
 final class Release040Entries {
   private static final int OBSERVATION = 4;
 
@@ -45,39 +42,10 @@ final class Release040Entries {
 
   private Release040Entries() {}
 
-  /// Replaces [HealthEntryCodec#write].
-  static void write(WireWriter out, HealthEntry entry) {
-    switch (entry) {
-      case Maintenance each -> HealthEntryCodec.write(out, wrap(each));
-      case Registration each -> HealthEntryCodec.write(out, wrap(each));
-      case Restart each -> HealthEntryCodec.write(out, wrap(each));
-      case DeregistrationRequest each -> HealthEntryCodec.write(out, wrap(each));
-      case Observation each -> writeObservation(out, each);
-      case HealthEntry.Presence _,
-          CheckResult _,
-          HealthEntry.Unchecked _,
-          HealthEntry.BrokenLink _,
-          HealthEntry.Unknown _ ->
-          HealthEntryCodec.write(out, entry);
-    }
-  }
-
   /// Replaces [HealthEntryCodec#read].
   static HealthEntry read(int kind, WireReader in) throws MalformedMessageException {
     HealthEntry entry = kind == OBSERVATION ? readObservation(in) : HealthEntryCodec.read(kind, in);
     return entry instanceof CheckResult result ? unwrap(result) : entry;
-  }
-
-  private static void writeObservation(WireWriter out, Observation entry) {
-    out.u8(OBSERVATION);
-    SwimCodec.writeActor(out, entry.owner());
-    HealthEntryCodec.writeText(out, entry.instance());
-    boolean isFlagged = !FINDINGS.contains(entry.finding());
-    out.u8((isFlagged ? FLAGGED_FINDINGS : FINDINGS).indexOf(entry.finding()));
-    out.signed(entry.atMillis());
-    if (isFlagged) {
-      out.u8(1);
-    }
   }
 
   private static Observation readObservation(WireReader in) throws MalformedMessageException {
@@ -88,31 +56,6 @@ final class Release040Entries {
     boolean isFlagged = in.remaining() > 0 && in.u8("flag") != 0;
     return new Observation(
         owner, instance, isFlagged ? FLAGGED_FINDINGS.get(FINDINGS.indexOf(finding)) : finding, at);
-  }
-
-  private static CheckResult wrap(Maintenance entry) {
-    return new CheckResult(
-        entry.instance().isEmpty() ? NODE_MAINTENANCE : SERVICE_MAINTENANCE + entry.instance(),
-        entry.isOn() ? CheckStatus.CRITICAL : CheckStatus.PASSING,
-        entry.changedAtMillis(),
-        entry.reason());
-  }
-
-  private static CheckResult wrap(Registration entry) {
-    CheckStatus status = entry.isRegistered() ? CheckStatus.PASSING : CheckStatus.CRITICAL;
-    return new CheckResult(DEREGISTRATION + entry.instance(), status, entry.endpointHash(), "");
-  }
-
-  private static CheckResult wrap(Restart entry) {
-    return new CheckResult(RESTART + entry.instance(), CheckStatus.PASSING, entry.keepMillis(), "");
-  }
-
-  private static CheckResult wrap(DeregistrationRequest entry) {
-    return new CheckResult(
-        REQUEST + entry.owner().toUuidString() + entry.instance(),
-        CheckStatus.PASSING,
-        entry.requestedAtMillis(),
-        Long.toHexString(entry.seenHash()));
   }
 
   /// Returns the entry that a result stands for, which is the result itself if its ID is not reserved.

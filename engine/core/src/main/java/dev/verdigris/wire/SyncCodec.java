@@ -7,7 +7,6 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessageException;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.EpochDigest;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncMessage.Reason;
@@ -90,13 +89,6 @@ public final class SyncCodec {
         writeChanges(out, changeset);
       }
       case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
-      case SyncMessage.Watermarks(
-              GcWatermarks(var appliedWatermark, var gcWatermark, var initialCausalLength)) -> {
-        out.u8(WireFormat.SYNC_WATERMARKS);
-        out.counter(appliedWatermark, "applied watermark");
-        out.counter(gcWatermark, "GC watermark");
-        out.counter(initialCausalLength, "initial causal length");
-      }
       case SyncMessage.CatchingUp catchingUp -> SyncNoticeCodec.write(out, catchingUp);
       case SyncMessage.Removals removals -> SyncNoticeCodec.write(out, removals);
       case SyncMessage.GroupDigests(var digests) -> GroupCodec.writeDigests(out, digests);
@@ -145,7 +137,6 @@ public final class SyncCodec {
             : known(new SyncMessage.Changes(changeset), in);
       }
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
-      case WireFormat.SYNC_WATERMARKS -> known(new SyncMessage.Watermarks(readWatermarks(in)), in);
       case WireFormat.SYNC_CATCHING_UP -> known(SyncNoticeCodec.readCatchingUp(in), in);
       case WireFormat.SYNC_REMOVALS -> known(SyncNoticeCodec.readRemovals(in), in);
       case WireFormat.SYNC_GROUP_DIGESTS -> known(GroupCodec.readDigests(in), in);
@@ -169,16 +160,6 @@ public final class SyncCodec {
           known(new SyncMessage.SnapshotDone(in.counter("snapshot size")), in);
       default -> new Decoded.Unknown<>(kind);
     };
-  }
-
-  private static GcWatermarks readWatermarks(WireReader in) throws MalformedMessageException {
-    long appliedWatermark = in.counter("applied watermark");
-    long gcWatermark = in.counter("GC watermark");
-    long initialCausalLength = in.counter("initial causal length");
-    if (initialCausalLength % 2 == 0) {
-      throw new MalformedMessageException("initial causal length", initialCausalLength);
-    }
-    return new GcWatermarks(appliedWatermark, gcWatermark, initialCausalLength);
   }
 
   private static Decoded<SyncMessage> known(SyncMessage message, WireReader in) {

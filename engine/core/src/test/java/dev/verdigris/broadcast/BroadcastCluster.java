@@ -274,6 +274,9 @@ class BroadcastCluster {
     }
 
     private void receive(Message.Push push) {
+      if (push.isBatch()) {
+        broadcast.onBatchReceived(moment());
+      }
       if (down) {
         return;
       }
@@ -281,12 +284,12 @@ class BroadcastCluster {
         int message = numberOf(RumorId.of(rumor.changeset()));
         if (seen.get(message)) {
           duplicates++;
-          broadcast.onDuplicate(rumor.changeset());
+          broadcast.onDuplicate(rumor, push.sender(), push.isBatch(), moment());
         } else {
           seen.set(message);
           deliveries++;
           written.get(message).delay[index] = now - written.get(message).at;
-          broadcast.relay(rumor, push.sender(), moment());
+          broadcast.relay(rumor, push.sender(), push.isBatch(), moment());
         }
       }
       for (RumorId id : push.advertised()) {

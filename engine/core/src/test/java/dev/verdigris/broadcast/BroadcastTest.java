@@ -5,6 +5,7 @@ import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
@@ -49,7 +50,8 @@ class BroadcastTest {
         BroadcastConfig.Mode.GOSSIP,
         TreeConfig.DEFAULT,
         new GossipConfig(3, 2, 10, 3, 1, Duration.ofMillis(500)),
-        limits(bytesPerSecond, burstBytes, pendingMax, 1L << 30));
+        limits(bytesPerSecond, burstBytes, pendingMax, 1L << 30),
+        BatchPolicy.DEFAULT);
   }
 
   private static BroadcastLimits limits(
@@ -152,8 +154,8 @@ class BroadcastTest {
   @Test
   void rumorWithoutRemainingHopsIsNotRelayed() {
     Broadcast broadcast = broadcast(config());
-    broadcast.relay(rumor(1, 0), actor(1), now);
-    broadcast.relay(rumor(2, Integer.MIN_VALUE), actor(1), now);
+    broadcast.relay(rumor(1, 0), actor(1), false, now);
+    broadcast.relay(rumor(2, Integer.MIN_VALUE), actor(1), false, now);
     flush(broadcast, peers(20));
     assertThat(sends()).isEmpty();
     assertThat(broadcast.stats().relayed()).isZero();
@@ -163,7 +165,7 @@ class BroadcastTest {
   void relaySkipsSenderAndOriginAndDecrementsHops() {
     for (int seed = 0; seed < 50; seed++) {
       Broadcast broadcast = broadcast(config(), seed);
-      broadcast.relay(rumor(1, 4), actor(2), now);
+      broadcast.relay(rumor(1, 4), actor(2), false, now);
       flush(broadcast, peers(20));
       assertThat(receivers())
           .as("seed " + seed)
@@ -178,7 +180,7 @@ class BroadcastTest {
   @Test
   void receivedHopCountIsCappedAtLocalLimit() {
     Broadcast broadcast = broadcast(config());
-    broadcast.relay(rumor(1, Integer.MAX_VALUE), actor(2), now);
+    broadcast.relay(rumor(1, Integer.MAX_VALUE), actor(2), false, now);
     flush(broadcast, peers(20));
     assertThat(rumors())
         .isNotEmpty()

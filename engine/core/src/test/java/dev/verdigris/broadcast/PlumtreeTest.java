@@ -5,6 +5,7 @@ import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.completeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -25,6 +26,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PlumtreeTest {
   private static final ActorId SELF = actor(0);
@@ -89,6 +92,28 @@ class PlumtreeTest {
     return pushes.stream().flatMap(push -> push.requested().stream()).toList();
   }
 
+  @Test
+  void instructionThatAnotherCopyHasOvertakenIsFollowedOnce() {
+    Broadcast broadcast = broadcast();
+    Changeset.Full chunk = completeVersion(actor(9), 1);
+    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), NEAR.actor(), false, now);
+    assertThat(rumors(drain(broadcast))).isEmpty();
+    var late =
+        new Message.Rumor(
+            chunk,
+            new RelayInstruction.Slice(ClusterMap.firstPosition(1), ClusterMap.lastPosition(1), 0));
+
+    broadcast.onDuplicate(late, NEAR.actor(), true, now);
+    assertThat(rumors(drain(broadcast))).hasSize(peers.size() - 1);
+
+    broadcast.onDuplicate(late, NEAR.actor(), true, now);
+    assertThat(rumors(drain(broadcast))).isEmpty();
+  }
+
+  private static BroadcastConfig withBatchDelay(int millis) {
+    return BroadcastConfig.DEFAULT.with(BatchPolicy.DEFAULT.withDelay(Duration.ofMillis(millis)));
+  }
+
   private static BroadcastLimits smallLimits(
       int cacheEntriesMax, int responsesMax, int missingMax, int missingPerPeerMax) {
     BroadcastLimits all = BroadcastLimits.DEFAULT;
@@ -110,14 +135,15 @@ class PlumtreeTest {
         all.pendingIdsMax());
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {0, 40})
   @Tag("long")
-  void globalClusterDeliversToAllWithFewDuplicates() {
+  void globalClusterDeliversToAllWithFewDuplicates(int delayMillis) {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster =
           new BroadcastCluster(
               GeoTopology.create(200),
-              BroadcastConfig.DEFAULT,
+              withBatchDelay(delayMillis),
               0,
               BroadcastCluster.Loss.DROPPED,
               seed);
@@ -125,20 +151,21 @@ class PlumtreeTest {
       cluster.run(6);
       BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
       assertThat(statistics.delivered()).as("seed " + seed).isEqualTo(1);
-      assertThat(statistics.p50()).as("seed " + seed).isLessThan(135);
-      assertThat(statistics.max()).as("seed " + seed).isLessThan(180);
+      assertThat(statistics.p50()).as("seed " + seed).isLessThan(135 + delayMillis);
+      assertThat(statistics.max()).as("seed " + seed).isLessThan(180 + delayMillis);
       assertThat(statistics.extra()).as("seed " + seed).isLessThan(0.25);
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {0, 40})
   @Tag("long")
-  void lostRumorsAreRequestedAndArriveQuickly() {
+  void lostRumorsAreRequestedAndArriveQuickly(int delayMillis) {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster =
           new BroadcastCluster(
               GeoTopology.create(200),
-              BroadcastConfig.DEFAULT,
+              withBatchDelay(delayMillis),
               0.05,
               BroadcastCluster.Loss.DROPPED,
               seed);
@@ -146,7 +173,8 @@ class PlumtreeTest {
       cluster.run(6);
       BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
       assertThat(statistics.delivered()).as("seed " + seed).isGreaterThan(0.9999);
-      assertThat(statistics.p50()).as("seed " + seed).isLessThan(150);
+      // The rumor waits for a batch, and so does the advertisement that repairs its loss.
+      assertThat(statistics.p50()).as("seed " + seed).isLessThan(150 + 2 * delayMillis);
     }
   }
 
@@ -279,6 +307,7 @@ class PlumtreeTest {
     broadcast.relay(
         new Message.Rumor(completeVersion(NEAR.actor(), 1), RelayInstruction.NONE),
         NEAR.actor(),
+        false,
         now);
     now = now.plus(Duration.ofMillis(249));
     assertThat(flush(broadcast)).isEmpty();
@@ -321,8 +350,8 @@ class PlumtreeTest {
     Changeset.Full small = completeVersion(actor(9), 1);
     Changeset.Full bulky = chunk(actor(9), 2, 0, 99, 99);
 
-    broadcast.relay(new Message.Rumor(small, RelayInstruction.NONE), NEAR.actor(), now);
-    broadcast.relay(new Message.Rumor(bulky, RelayInstruction.NONE), NEAR.actor(), now);
+    broadcast.relay(new Message.Rumor(small, RelayInstruction.NONE), NEAR.actor(), false, now);
+    broadcast.relay(new Message.Rumor(bulky, RelayInstruction.NONE), NEAR.actor(), false, now);
     now = now.plus(Duration.ofMillis(100));
 
     assertThat(flushTo(remote, broadcast))
@@ -331,7 +360,7 @@ class PlumtreeTest {
   }
 
   private Broadcast broadcastWithOnlyNeighbor(Peer neighbor) {
-    var roster = new Broadcast.Roster(() -> peers, () -> List.of(neighbor), () -> 1, () -> true);
+    var roster = new Broadcast.Roster(() -> peers, () -> List.of(neighbor), () -> 1, _ -> true);
     return new Broadcast(
         BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));
   }
@@ -355,7 +384,7 @@ class PlumtreeTest {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = completeVersion(actor(9), 1);
     broadcast.onAdvertised(RumorId.of(chunk), NEAR.actor(), now);
-    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
+    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), false, now);
     assertThat(requested(drain(broadcast))).isEmpty();
   }
 
@@ -385,7 +414,7 @@ class PlumtreeTest {
   void repeatedRequestsFromOnePeerGetTwoCopies() {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = completeVersion(actor(9), 1);
-    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
+    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), false, now);
     for (int i = 0; i < 100; i++) {
       broadcast.onRequested(RumorId.of(chunk), NEAR.actor(), now);
       broadcast.onRequested(RumorId.of(completeVersion(actor(9), 2)), NEAR.actor(), now);
@@ -403,7 +432,7 @@ class PlumtreeTest {
     }
     Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
     Changeset.Full chunk = completeVersion(actor(99), 1);
-    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
+    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), false, now);
     peers.forEach(peer -> broadcast.onRequested(RumorId.of(chunk), peer.actor(), now));
     assertThat(rumors(drain(broadcast))).hasSize(10);
   }
@@ -415,6 +444,7 @@ class PlumtreeTest {
       broadcast.relay(
           new Message.Rumor(completeVersion(actor(9), version), RelayInstruction.NONE),
           FAR.actor(),
+          false,
           now);
     }
     assertThat(broadcast.stats().cached()).isEqualTo(5);
@@ -427,7 +457,10 @@ class PlumtreeTest {
   void cacheEntriesExpireWhileIdle() {
     Broadcast broadcast = broadcast();
     broadcast.relay(
-        new Message.Rumor(completeVersion(actor(9), 1), RelayInstruction.NONE), FAR.actor(), now);
+        new Message.Rumor(completeVersion(actor(9), 1), RelayInstruction.NONE),
+        FAR.actor(),
+        false,
+        now);
     drain(broadcast);
     assertThat(broadcast.stats().cached()).isEqualTo(1);
     now = now.plus(BroadcastLimits.DEFAULT.cacheTtl()).plus(Duration.ofSeconds(1));
@@ -439,7 +472,7 @@ class PlumtreeTest {
   void ignoresAdvertisementsAndRequestsFromNonMembers() {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = completeVersion(actor(9), 1);
-    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
+    broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), false, now);
     broadcast.onRequested(RumorId.of(chunk), actor(77), now);
     broadcast.onAdvertised(RumorId.of(completeVersion(actor(9), 2)), actor(77), now);
     assertThat(drain(broadcast))
@@ -504,6 +537,7 @@ class PlumtreeTest {
               completeVersion(actor(500), 1),
               new RelayInstruction.Slice(Math.min(a, b), Math.max(a, b), random.nextInt(17))),
           actor(1),
+          false,
           now);
       var receivers = new ArrayList<NodeAddress>();
       broadcast.flush(
@@ -521,20 +555,21 @@ class PlumtreeTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {0, 40})
   @Tag("long")
   @Tag("extended")
-  void nodesOfALargeClusterExchangeMessagesWithFewPeersWhileAllWrite() {
+  void nodesOfALargeClusterExchangeMessagesWithFewPeersWhileAllWrite(int delayMillis) {
     var oneRegion = new BroadcastCluster.Topology(new int[600], new double[][] {{1}}, false);
     for (var topology : List.of(GeoTopology.create(600), oneRegion)) {
       var cluster =
           new BroadcastCluster(
-              topology, BroadcastConfig.DEFAULT, 0, BroadcastCluster.Loss.DROPPED, 1);
+              topology, withBatchDelay(delayMillis), 0, BroadcastCluster.Loss.DROPPED, 1);
       cluster.write(600, 200);
       cluster.run(4);
       BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
       assertThat(statistics.delivered()).isEqualTo(1);
-      assertThat(statistics.p99()).isLessThan(150);
+      assertThat(statistics.p99()).isLessThan((topology == oneRegion ? 5 : 150) + delayMillis);
       assertThat(statistics.extra()).isLessThan(0.3);
       assertThat(
               cluster.hosts.stream()
@@ -603,7 +638,7 @@ class PlumtreeTest {
     broadcast.onAdvertised(RumorId.of(rumor.changeset()), NEAR.actor(), now);
     now = now.plus(delay);
     flush(broadcast);
-    broadcast.relay(rumor, NEAR.actor(), now);
+    broadcast.relay(rumor, NEAR.actor(), false, now);
     now = now.plus(Duration.ofMillis(100));
     return flush(broadcast).stream().filter(push -> !push.advertised().isEmpty()).count();
   }
@@ -656,7 +691,7 @@ class PlumtreeTest {
     for (int number = 10; number < 800; number++) {
       peers.add(peer(number, 1));
     }
-    var roster = new Broadcast.Roster(() -> peers, () -> peers, () -> 1, () -> false);
+    var roster = new Broadcast.Roster(() -> peers, () -> peers, () -> 1, _ -> false);
     var broadcast =
         new Broadcast(
             BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));

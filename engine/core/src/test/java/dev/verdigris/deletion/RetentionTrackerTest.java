@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.protocol.ClusterRetention;
 import dev.verdigris.time.HybridClock;
-import dev.verdigris.time.Moment;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,7 @@ class RetentionTrackerTest {
       new RetentionTracker(Duration.ofDays(7), ClusterRetention.NONE, clock);
 
   private long tick(boolean isSingleNode) {
-    tracker.tick(isSingleNode, Moment.START.plus(Duration.ofSeconds(seconds - START)), _ -> {});
+    tracker.tick(isSingleNode, _ -> {});
     return tracker.collectionTime();
   }
 
@@ -42,13 +41,5 @@ class RetentionTrackerTest {
     seconds += DAY + 1;
     tick(true);
     assertThat(tracker.effective()).isEqualTo(Duration.ofDays(7));
-  }
-
-  @Test
-  void collectionPausesForADayAfterASyncWithALegacyMember() {
-    tracker.onLegacyMember(Moment.START);
-    assertThat(tick(true)).isZero();
-    seconds += DAY;
-    assertThat(tick(true)).isEqualTo(seconds);
   }
 }

@@ -11,7 +11,6 @@ import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
@@ -40,19 +39,7 @@ class SyncGateTest {
   }
 
   private static PeerState peer(long head, GcHorizon horizon, boolean isCaughtUp) {
-    return new PeerState(
-        PEER, List.of(ActorGroup.ALL), upTo(head), horizon, GcWatermarks.NONE, isCaughtUp, false);
-  }
-
-  private static PeerState legacyPeer(long gcWatermark) {
-    return new PeerState(
-        PEER,
-        List.of(ActorGroup.ALL),
-        upTo(9),
-        GcHorizon.EMPTY,
-        new GcWatermarks(gcWatermark + 10, gcWatermark, 3),
-        true,
-        false);
+    return new PeerState(PEER, List.of(ActorGroup.ALL), upTo(head), horizon, isCaughtUp, false);
   }
 
   private boolean admits(PeerState peer, long localHead) {
@@ -75,9 +62,9 @@ class SyncGateTest {
     assertThat(admits(peer(9, FIVE, true), 4)).isTrue();
     assertThat(effects)
         .containsExactly(
-            new Effect.EmitEvent(new Event.Staleness(PEER, false)),
+            new Effect.EmitEvent(new Event.Staleness(PEER)),
             new Effect.CompareKeys(PEER, FIVE, new TreeMap<>(Map.of(WRITER, RangeSet.of(5, 9)))),
-            new Effect.EmitEvent(new Event.Staleness(null, false)));
+            new Effect.EmitEvent(new Event.Staleness(null)));
   }
 
   @Test
@@ -114,9 +101,7 @@ class SyncGateTest {
 
   @Test
   void onlyPeerIsUsedAtOnce() {
-    admits(
-        new PeerState(PEER, List.of(ActorGroup.ALL), upTo(9), FIVE, GcWatermarks.NONE, false, true),
-        4);
+    admits(new PeerState(PEER, List.of(ActorGroup.ALL), upTo(9), FIVE, false, true), 4);
     assertThat(gate.isComparing()).isTrue();
   }
 
@@ -137,23 +122,5 @@ class SyncGateTest {
         .isFalse();
     assertThat(gate.mayOmitDeletions(new Need.Whole(WRITER, VersionRange.of(1, 9)), FIVE))
         .isFalse();
-  }
-
-  @Test
-  void newNodeJoinsThroughALegacyPeerAndNeverAdvertisesAGcWatermark() {
-    assertThat(admits(legacyPeer(100), 1)).isFalse();
-    GcHorizon all = GcHorizon.EMPTY.with(WRITER, 9);
-    assertThat(effects).containsExactly(new Effect.AdoptHorizon(all, 3));
-    gate.onHorizonRaised(all);
-    gate.onCompared(true, now, effects::add);
-    assertThat(admits(legacyPeer(105), 1)).isTrue();
-    assertThat(gate.watermarks()).isEqualTo(new GcWatermarks(110, 0, 1));
-  }
-
-  @Test
-  void nodeBehindTheWatermarkOfALegacyPeerAsksForAnUpgrade() {
-    gate.onCaughtUp(PEER, new GcWatermarks(50, 40, 3), effects::add);
-    assertThat(admits(legacyPeer(100), 4)).isFalse();
-    assertThat(effects).containsExactly(new Effect.EmitEvent(new Event.Staleness(PEER, true)));
   }
 }

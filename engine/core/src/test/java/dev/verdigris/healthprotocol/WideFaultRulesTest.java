@@ -123,6 +123,33 @@ class WideFaultRulesTest implements InstanceDirectory {
     assertThat(verdictOn(1)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"LOST, UNREACHABLE_FROM_HERE", "OPEN, SUPERVISED"})
+  void memberThatRefutesIsTestedIfAProberHasLostItsInstance(
+      HealthEntry.Finding finding, Verdict expected) {
+    receivePresences(MEMBERS);
+    severed.add(1);
+    suspect(1);
+    receive(2, 2, new HealthEntry.Observation(member(1).actor(), WEB, finding, 0));
+
+    report(new Event.MemberCleared(member(1)));
+    run(3);
+
+    assertThat(verdictOn(1)).isEqualTo(expected);
+  }
+
+  @Test
+  void newerGenerationFromBeforeTheOutageDoesNotExtendTheGracePeriod() {
+    receivePresences(MEMBERS);
+    receive(1, 2, new HealthEntry.Presence(new Timestamp(2L << 32), false));
+    run(10);
+
+    report(new Event.MemberDown(member(1), Event.DownReason.REPORTED));
+    run(5);
+
+    assertThat(verdictOn(1)).isEqualTo(Verdict.DROPPED);
+  }
+
   @Test
   void suspectIsTestedIfAPeerHasRecentlyAnnouncedABrokenLink() {
     receivePresences(MEMBERS);

@@ -8,6 +8,7 @@ import static dev.verdigris.model.Samples.completeVersion;
 import static dev.verdigris.protocol.Effect.GrantSyncCredit.costOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.intake.Intake.PushResult;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -19,6 +20,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.VersionVector;
 import dev.verdigris.versionvector.VersionVectorView;
@@ -43,6 +45,10 @@ class IntakeTest {
   }
 
   /// Ends the step and returns the batch that it starts, or an empty list.
+  private static Intake.PushResult push(Intake intake, Changeset.Full changeset) {
+    return intake.offerPushed(changeset, BatchPolicy.OFF, Moment.START);
+  }
+
   private List<Changeset> flush(Intake intake) {
     effects.clear();
     intake.flush(effects::add);
@@ -65,10 +71,10 @@ class IntakeTest {
   @Test
   void appliesImmediatelyWhenIdleAndBatchesWhenBusy() {
     Intake intake = intake(100, 100);
-    intake.offerPushed(completeVersion(A, 1));
+    push(intake, completeVersion(A, 1));
     assertThat(flush(intake)).containsExactly(completeVersion(A, 1));
-    intake.offerPushed(completeVersion(A, 2));
-    intake.offerPushed(completeVersion(A, 3));
+    push(intake, completeVersion(A, 2));
+    push(intake, completeVersion(A, 3));
     assertThat(flush(intake)).isEmpty();
     store(List.of(completeVersion(A, 1)));
     intake.onBatchFinished(false);
@@ -78,9 +84,9 @@ class IntakeTest {
   @Test
   void batchRespectsChangeLimitButHasAtLeastOneChangeset() {
     Intake intake = intake(100, 10);
-    intake.offerPushed(chunk(A, 1, 0, 19, 19));
-    intake.offerPushed(chunk(A, 2, 0, 5, 5));
-    intake.offerPushed(chunk(A, 3, 0, 5, 5));
+    push(intake, chunk(A, 1, 0, 19, 19));
+    push(intake, chunk(A, 2, 0, 5, 5));
+    push(intake, chunk(A, 3, 0, 5, 5));
     for (int version = 1; version <= 3; version++) {
       assertThat(flush(intake)).hasSize(1);
       intake.onBatchFinished(false);
@@ -90,12 +96,12 @@ class IntakeTest {
   @Test
   void queuedOrStoredChangesetIsDuplicate() {
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
-    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
     store(flush(intake));
-    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
     intake.onBatchFinished(false);
-    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.stats().duplicates()).isEqualTo(3);
   }
 
@@ -107,14 +113,14 @@ class IntakeTest {
           new ActorVersions(new DbVersion(1), RangeSet.EMPTY, new TreeMap<>()));
     }
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
     assertThat(intake.offerSynced(SESSION, completeVersion(actor(2), 1))).isTrue();
   }
 
   @Test
   void localVersionsFromPeersAreIgnored() {
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(completeVersion(SELF, 1))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(push(intake, completeVersion(SELF, 1))).isEqualTo(PushResult.DUPLICATE);
     assertThat(intake.offerSynced(SESSION, cleared(SELF, 1, 3))).isFalse();
     assertThat(flush(intake)).isEmpty();
   }
@@ -124,11 +130,11 @@ class IntakeTest {
   @Test
   void failedChangesetIsAppliedAgainButNotRelayedAgain() {
     Intake intake = intake(100, 100);
-    assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.FIRST_SEEN);
     for (int i = 0; i < 50; i++) {
       assertThat(flush(intake)).containsExactly(completeVersion(A, 1));
       intake.onBatchFinished(true);
-      assertThat(intake.offerPushed(completeVersion(A, 1))).isEqualTo(PushResult.REQUEUED);
+      assertThat(push(intake, completeVersion(A, 1))).isEqualTo(PushResult.REQUEUED);
     }
     assertThat(intake.stats().batchesFailed()).isEqualTo(50);
   }
@@ -147,7 +153,7 @@ class IntakeTest {
           case 1 -> intake.offerSynced(SESSION, piece);
           case 2 -> flush(intake);
           default -> {
-            if (intake.offerPushed(piece) == PushResult.FIRST_SEEN) {
+            if (push(intake, piece) == PushResult.FIRST_SEEN) {
               firsts.merge(piece.actor() + "/" + piece.version(), 1, Integer::sum);
             }
           }
@@ -160,26 +166,26 @@ class IntakeTest {
   @Test
   void fullQueueDropsOldestBroadcastAndAcceptsItAgain() {
     Intake intake = intake(2, 100);
-    intake.offerPushed(completeVersion(A, 1));
+    push(intake, completeVersion(A, 1));
     flush(intake);
-    intake.offerPushed(completeVersion(A, 2));
-    intake.offerPushed(completeVersion(actor(2), 2));
-    intake.offerPushed(completeVersion(A, 4));
+    push(intake, completeVersion(A, 2));
+    push(intake, completeVersion(actor(2), 2));
+    push(intake, completeVersion(A, 4));
     assertThat(flush(intake)).isEmpty();
     assertThat(effects)
         .containsExactly(new Effect.EmitEvent(new Event.ChangesDropped(Event.Queue.INTAKE, 1)));
     intake.onBatchFinished(false);
     assertThat(flush(intake)).containsExactly(completeVersion(actor(2), 2), completeVersion(A, 4));
-    assertThat(intake.offerPushed(completeVersion(A, 2))).isEqualTo(PushResult.REQUEUED);
-    assertThat(intake.offerPushed(completeVersion(actor(2), 2))).isEqualTo(PushResult.DUPLICATE);
+    assertThat(push(intake, completeVersion(A, 2))).isEqualTo(PushResult.REQUEUED);
+    assertThat(push(intake, completeVersion(actor(2), 2))).isEqualTo(PushResult.DUPLICATE);
   }
 
   @Test
   void syncedChangesetsAreNeverDropped() {
     Intake intake = intake(2, 100);
-    intake.offerPushed(completeVersion(A, 1));
+    push(intake, completeVersion(A, 1));
     flush(intake);
-    intake.offerPushed(completeVersion(A, 2));
+    push(intake, completeVersion(A, 2));
     for (int version = 3; version <= 9; version++) {
       assertThat(intake.offerSynced(SESSION, completeVersion(A, version))).isTrue();
     }
@@ -190,6 +196,16 @@ class IntakeTest {
         .containsExactlyEntriesOf(
             new TreeMap<>(Map.of(SESSION, 7 * costOf(completeVersion(A, 3)))));
     assertThat(intake.hasPendingFrom(SESSION)).isFalse();
+  }
+
+  @Test
+  void pushThatSyncHasOvertakenIsRelayedOnceAndAppliedOnce() {
+    Intake intake = intake(10, 10);
+    intake.offerSynced(SESSION, completeVersion(A, 1));
+
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(Intake.PushResult.FIRST_SEEN);
+    assertThat(push(intake, completeVersion(A, 1))).isEqualTo(Intake.PushResult.DUPLICATE);
+    assertThat(flush(intake)).containsExactly(completeVersion(A, 1));
   }
 
   @Test

@@ -16,7 +16,6 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
@@ -98,8 +97,7 @@ final class HostileInputs {
         cluster(),
         list(4, () -> new Message.Rumor(full(), instruction())),
         list(4, () -> RumorId.of(full())),
-        list(4, () -> RumorId.of(full())),
-        oneIn(2) ? 0 : random.nextLong() >>> 2);
+        list(4, () -> RumorId.of(full())));
   }
 
   private RelayInstruction instruction() {
@@ -147,18 +145,12 @@ final class HostileInputs {
       case 4 -> new SyncMessage.Request(list(5, this::need));
       case 5 ->
           new SyncMessage.Changes(oneIn(2) ? full() : new Changeset.Cleared(actor(), versions()));
-      case 6 -> watermarks();
+      case 6 -> new SyncMessage.CatchingUp(List.of(actor()), oneIn(2));
       case 7 -> new SyncMessage.WantSnapshot();
       case 8 -> new SyncMessage.SnapshotPart(new byte[random.nextInt(9)]);
       case 9 -> new SyncMessage.SnapshotDone(random.nextInt(9));
       default -> new SyncMessage.RequestDone();
     };
-  }
-
-  private SyncMessage watermarks() {
-    return new SyncMessage.Watermarks(
-        new GcWatermarks(
-            random.nextLong() >>> 2, random.nextLong() >>> 2, random.nextLong() >>> 2 | 1));
   }
 
   /// Returns a changeset with arbitrary content for a requested version.

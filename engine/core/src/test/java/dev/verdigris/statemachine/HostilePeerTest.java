@@ -247,7 +247,6 @@ class HostilePeerTest {
             Effect.AllowTombstoneGc _,
             Effect.CompareKeys _,
             Effect.Reissue _,
-            Effect.AdoptHorizon _,
             Effect.WaitEnded _ -> {}
       }
     }

@@ -66,11 +66,16 @@ final class LogStore {
     return versionVector.get(self);
   }
 
-  /// Commits a local transaction with `rowCount` rows and returns its chunks.
   List<Changeset.Full> commit(int rowCount) {
+    return commit(rowCount, new Timestamp(1));
+  }
+
+  /// Commits a local transaction with `rowCount` rows and returns its chunks.
+  List<Changeset.Full> commit(int rowCount, Timestamp at) {
     var pending = versionVector.beginTransaction();
     DbVersion version = localVersions().head().next();
-    merge(Samples.chunk(self, version.value(), 0, rowCount - 1, rowCount - 1));
+    Changeset.Full rows = Samples.chunk(self, version.value(), 0, rowCount - 1, rowCount - 1);
+    merge(new Changeset.Full(self, version, rows.changes(), rows.seqs(), rows.lastSeq(), at));
     pending.recordLocalCommit(self, version);
     versionVector.publish(pending);
     return chunks(version);

@@ -6,15 +6,24 @@ import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.EpochDigest;
 import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.GcDigest;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.RelayInstruction;
+import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
+import dev.verdigris.protocol.WaitGoal;
 import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +66,56 @@ class NodeStateMachineTest {
   }
 
   @Test
-  void memberThatSyncsLikeAReleaseBefore040IsOutdatedUntilItRestarts() {
+  void suspectedWriterRepeatsItsLatestVersion() {
+    TestCluster cluster = joined(3, 1);
+    cluster.run(Duration.ofMinutes(1));
+    Host writer = cluster.hosts.getFirst();
+    Host peer = cluster.hosts.getLast();
+    cluster.pushLoss = 1;
+    writer.commit(1);
+    cluster.run(Duration.ofSeconds(1));
+    cluster.pushLoss = 0;
+    Identity suspect = writer.node().self();
+    var suspicion = new MemberUpdate(suspect, 0, Liveness.SUSPECT, List.of(peer.actor));
+
+    writer.feed(
+        new Input.Received(
+            new Message.SwimPacket(
+                peer.node().self(),
+                0,
+                suspect.actor(),
+                suspect.address(),
+                new SwimBody.Gossip(),
+                List.of(suspicion))));
+    cluster.run(Duration.ofMillis(20));
+
+    assertThat(writer.node().self()).isEqualTo(suspect);
+    assertThat(peer.rumorsReceived).isOne();
+  }
+
+  /// The codec omits all that follows a missing digest, so the peer would see an old release.
+  @Test
+  void syncForAConsistentReadHasAnEpochDigest() {
+    TestCluster cluster = joined(3, 1);
+    cluster.run(Duration.ofSeconds(20));
+    var effects = new ArrayList<Effect>();
+
+    cluster
+        .hosts
+        .getFirst()
+        .node()
+        .handle(new Input.BeginWait(1, new WaitGoal.Synced()), cluster.now(), effects::add);
+
+    assertThat(effects)
+        .filteredOn(Effect.OpenSync.class::isInstance)
+        .isNotEmpty()
+        .allMatch(
+            each ->
+                each instanceof Effect.OpenSync(_, _, var start) && start.epochDigest() != null);
+  }
+
+  @Test
+  void memberThatSyncsLikeAReleaseBefore050IsOutdatedUntilItRestarts() {
     TestCluster cluster = joined(3, 1);
     cluster.run(Duration.ofSeconds(20));
     Host observer = cluster.hosts.get(0);
@@ -66,6 +124,18 @@ class NodeStateMachineTest {
 
     var start = new SyncMessage.Start(old.actor, ClusterId.DEFAULT, Timestamp.ZERO, 0);
     observer.feed(new Input.SyncAccepted(new SyncId(SyncId.Role.SERVER, 1_000), start));
+    assertThat(observer.node().outdatedMembers()).as("0.5.0 also sends this").isEmpty();
+    observer.feed(
+        new Input.SyncAccepted(
+            new SyncId(SyncId.Role.SERVER, 1_001),
+            new SyncMessage.Start(
+                old.actor,
+                ClusterId.DEFAULT,
+                Timestamp.ZERO,
+                0,
+                new EpochDigest(0, 0),
+                1,
+                new GcDigest(false, 0))));
     assertThat(observer.node().outdatedMembers()).containsExactly(old.node().self());
 
     old.crash();
@@ -137,7 +207,7 @@ class NodeStateMachineTest {
         writer.commit(1);
       }
       cluster.run(Duration.ofMillis(5));
-      int stepsBehindMax = step <= 700 ? 600 : 60;
+      int stepsBehindMax = step <= 700 ? 600 : 68; // an advertisement, a batch and the network
       if (step > stepsBehindMax) {
         assertThat(
                 partitioned

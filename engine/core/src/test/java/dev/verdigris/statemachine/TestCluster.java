@@ -8,6 +8,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Samples;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
 import dev.verdigris.protocol.Event;
@@ -37,6 +38,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ final class TestCluster {
   final List<Host> hosts = new ArrayList<>();
   double pushLoss;
   long syncBytes;
+  BiConsumer<Host, Effect> observer = (_, _) -> {};
   private final SplittableRandom random;
   private final ProtocolConfig config;
   private final PriorityQueue<ScheduledTask> tasks =
@@ -91,7 +94,7 @@ final class TestCluster {
     }
 
     void start() {
-      var clock = new HybridClock(() -> 1_000_000_000_000L + now.nanos());
+      var clock = new HybridClock(TestCluster.this::unixNanos);
       var self = new Identity(actor, address(index), clock.now(), ClusterId.DEFAULT);
       node =
           new NodeStateMachine(
@@ -115,7 +118,7 @@ final class TestCluster {
     }
 
     void commit(int rows) {
-      List<Changeset.Full> chunks = store.commit(rows);
+      List<Changeset.Full> chunks = store.commit(rows, Timestamp.ofUnixNanos(unixNanos()));
       feed(new Input.Committed(store.localVersions()));
       chunks.forEach(chunk -> feed(new Input.LocalChunkRead(chunk)));
     }
@@ -145,6 +148,7 @@ final class TestCluster {
     }
 
     private void perform(Effect effect) {
+      observer.accept(this, effect);
       switch (effect) {
         case Effect.Send(var to, var message) -> send(to, message);
         case Effect.StartTimer(var key, var after) -> {
@@ -201,7 +205,6 @@ final class TestCluster {
             Effect.AllowTombstoneGc _,
             Effect.CompareKeys _,
             Effect.Reissue _,
-            Effect.AdoptHorizon _,
             Effect.WaitEnded _ -> {}
         case Effect.EmitEvent(var event) -> events.add(event);
       }
@@ -420,6 +423,14 @@ final class TestCluster {
 
   LagView lagOf(Host host) {
     return host.node().lag(now);
+  }
+
+  private long unixNanos() {
+    return 1_000_000_000_000L + now.nanos();
+  }
+
+  Moment now() {
+    return now;
   }
 
   String trace() {

@@ -85,6 +85,22 @@ class LargeClusterTest {
   }
 
   @Test
+  void nodeThatWasDeclaredDownLearnsOfTheVerdictsThatItMissed() {
+    startInRegions();
+    IntStream.range(1, SIZE)
+        .filter(each -> !neighborsOf(0).contains(each))
+        .limit(8)
+        .forEach(cluster::crash);
+    cluster.reachable = (from, to) -> from != 0 && to != 0;
+    cluster.run(Duration.ofSeconds(10));
+
+    cluster.reachable = (_, _) -> true;
+
+    assertThat(cluster.runUntil(Duration.ofSeconds(90), cluster::hasConverged))
+        .isLessThan(Duration.ofSeconds(20));
+  }
+
+  @Test
   void joiningNodeLearnsAllMembersWithinSecondsAndCausesNoSuspicion() {
     cluster.regions = REGIONS;
     IntStream.range(1, SIZE).forEach(each -> cluster.start(each, 1));

@@ -29,8 +29,7 @@ class StoredMembersTest {
   private static final Timestamp GENERATION = CLOCK.now();
 
   private final List<Message.SwimPacket> sent = new ArrayList<>();
-  private final Swim swim =
-      new Swim(SwimConfig.DEFAULT, identity(0), CLOCK, new SplittableRandom(1));
+  private Swim swim = new Swim(SwimConfig.DEFAULT, identity(0), CLOCK, new SplittableRandom(1));
   private Moment now = Moment.START;
 
   @Test
@@ -41,6 +40,31 @@ class StoredMembersTest {
 
     assertThat(swim.peers()).extracting(Peer::actor).containsExactly(SwimCluster.actor(1));
     assertThat(swim.stats().updatesPending()).isZero();
+  }
+
+  @Test
+  void generationFromBeforeThisNodesStartRevivesAnOmittedMemberOnlyIfItResponds() {
+    swim = new Swim(SwimConfig.DEFAULT, identityAfter(0, 60), CLOCK, new SplittableRandom(1));
+    startWithPeerThatListsNoOne();
+    endPeriod();
+    sent.clear();
+    Identity earlier = identityAfter(2, 30);
+    Identity later = identityAfter(3, 61);
+
+    receive(
+        identity(1),
+        new SwimBody.Feed(),
+        List.of(
+            new MemberUpdate(earlier, 0, Liveness.ALIVE),
+            new MemberUpdate(later, 0, Liveness.ALIVE)));
+
+    assertThat(swim.peers())
+        .extracting(Peer::actor)
+        .contains(later.actor())
+        .doesNotContain(earlier.actor());
+    assertThat(sent).extracting(Message.SwimPacket::to).contains(earlier.actor());
+    receive(earlier, new SwimBody.Ack(Probe.UNTIMED), List.of());
+    assertThat(swim.peers()).extracting(Peer::actor).contains(earlier.actor());
   }
 
   @Test
@@ -78,16 +102,51 @@ class StoredMembersTest {
         .containsExactly(SwimCluster.actor(1), SwimCluster.actor(2));
   }
 
+  @Test
+  void nodeThatRestartedDuringAPartitionContactsTheMembersThatAReturningPeerLists() {
+    start(Liveness.DOWN);
+    var timers = new ArrayList<TimerKey.Swim>();
+    var rejoined =
+        new Identity(SwimCluster.actor(1), SwimCluster.address(1), CLOCK.now(), ClusterId.DEFAULT);
+    List<MemberUpdate> listed =
+        IntStream.of(2, 3).mapToObj(i -> new MemberUpdate(identity(i), 0, Liveness.ALIVE)).toList();
+
+    swim.receive(
+        new Message.SwimPacket(
+            rejoined,
+            0,
+            SwimCluster.actor(0),
+            SwimCluster.address(0),
+            new SwimBody.Gossip(),
+            listed),
+        now,
+        effect -> {
+          if (effect instanceof Effect.StartTimer(TimerKey.Swim key, _)) {
+            timers.add(key);
+          }
+        });
+    timers.forEach(key -> swim.timerFired(key, now, this::record));
+
+    assertThat(sent).anyMatch(packet -> packet.body() instanceof SwimBody.CompareMembers);
+    assertThat(sent)
+        .filteredOn(packet -> packet.body() instanceof SwimBody.Announce)
+        .extracting(Message.SwimPacket::to)
+        .containsExactly(SwimCluster.actor(2), SwimCluster.actor(3));
+  }
+
   private void startWithPeerThatListsNoOne() {
     start();
     receive(1, new SwimBody.MemberRange(0, -1));
   }
 
   private void start() {
+    start(Liveness.ALIVE);
+  }
+
+  private void start(Liveness stored) {
     swim.start(
         IntStream.rangeClosed(1, STORED)
-            .mapToObj(
-                i -> new PersistedMember(new MemberUpdate(identity(i), 0, Liveness.ALIVE), null))
+            .mapToObj(i -> new PersistedMember(new MemberUpdate(identity(i), 0, stored), null))
             .toList(),
         Moment.START,
         _ -> {});
@@ -98,22 +157,34 @@ class StoredMembersTest {
   }
 
   private void receive(int from, SwimBody body) {
+    receive(identity(from), body, List.of());
+  }
+
+  private void receive(Identity from, SwimBody body, List<MemberUpdate> updates) {
     swim.receive(
         new Message.SwimPacket(
-            identity(from),
+            from,
             0,
             SwimCluster.actor(0),
             SwimCluster.address(0),
             body,
-            List.of(),
+            updates,
             List.of(),
             ProtocolVersion.CURRENT),
         now,
-        effect -> {
-          if (effect instanceof Effect.Send(_, Message.SwimPacket packet)) {
-            sent.add(packet);
-          }
-        });
+        this::record);
+  }
+
+  private void record(Effect effect) {
+    if (effect instanceof Effect.Send(_, Message.SwimPacket packet)) {
+      sent.add(packet);
+    }
+  }
+
+  private static Identity identityAfter(int host, long seconds) {
+    var generation = new Timestamp(GENERATION.ntp64() + (seconds << Integer.SIZE));
+    return new Identity(
+        SwimCluster.actor(host), SwimCluster.address(host), generation, ClusterId.DEFAULT);
   }
 
   private static Identity identity(int host) {

@@ -10,7 +10,6 @@ import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.time.Moment;
@@ -53,8 +52,7 @@ class SyncInvariantsTest {
   void syncDuringAComparisonOfKeysFails() {
     var empty = new SyncState(new TreeMap<>());
     GcHorizon horizon = GcHorizon.EMPTY.with(PEER, 1);
-    var collector =
-        new PeerState(PEER, List.of(ActorGroup.ALL), empty, horizon, GcWatermarks.NONE, true, true);
+    var collector = new PeerState(PEER, List.of(ActorGroup.ALL), empty, horizon, true, true);
     gate.admits(collector, empty, Moment.START, _ -> {});
 
     assertViolated(() -> checkClient(0), "compares keys");

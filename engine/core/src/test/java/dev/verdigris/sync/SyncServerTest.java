@@ -117,7 +117,6 @@ class SyncServerTest {
             SyncMessage.State.class, state -> assertThat(state.snapshotBytes()).isZero());
     request(1, versionRangeNeed(5, 10));
     assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.REJECTED));
-    assertThat(gate.staleLegacyMembers()).containsExactly(PEER);
   }
 
   @Test

@@ -17,7 +17,6 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.EpochDigest;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.LocalityUpdate;
@@ -152,9 +151,6 @@ final class GoldenMessages {
                 new RumorId(A, new DbVersion(7), SeqRange.of(0, 0)),
                 new RumorId(B, new DbVersion(70_000), SeqRange.of(3, 9))),
             List.of(new RumorId(B, new DbVersion(69_999), SeqRange.of(0, 0)))));
-    cases.put(
-        "push/applied-watermark",
-        new Message.Push(A, ClusterId.DEFAULT, List.of()).withAppliedWatermark(1_800_000_000));
     return cases;
   }
 
@@ -203,9 +199,6 @@ final class GoldenMessages {
         "changes/cleared",
         new SyncMessage.Changes(new Changeset.Cleared(A, VersionRange.of(2, 1_000))));
     cases.put("request-done/plain", new SyncMessage.RequestDone());
-    cases.put(
-        "holds/plain",
-        new SyncMessage.Watermarks(new GcWatermarks(1_800_000_000, 1_799_900_000, 3)));
     cases.put(
         "state/snapshot", new SyncMessage.State(CLOCK, new SyncState(new TreeMap<>()), 90_000_000));
     cases.put("want-snapshot/plain", new SyncMessage.WantSnapshot());

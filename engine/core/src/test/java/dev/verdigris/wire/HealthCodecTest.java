@@ -56,7 +56,7 @@ class HealthCodecTest {
                 "010a" + "01" + "0000000000000003" + "01",
                 "0208" + "02" + "0163" + "02" + "0a" + "026e6f",
                 "0404" + "03" + "0177" + "01",
-                "0515" + "04" + TWO_HEX + "0177" + "03" + "0c")),
+                "0516" + "0912" + TWO_HEX + "0177" + "06" + "0c")),
         Arguments.of(new HealthPacket.Digest(List.of(1, -1)), "02" + "02" + "01" + "ffffffff0f"),
         Arguments.of(
             new HealthPacket.Heads(ONE, TWO, List.of(new Head(TWO, 7, 9)), true),
@@ -158,15 +158,15 @@ class HealthCodecTest {
 
   @ParameterizedTest
   @MethodSource("entries")
-  void entryIsSentInTheFormOfRelease040(HealthEntry entry, String ownForm, String hex)
-      throws Exception {
+  void entryIsSentInItsOwnFormAndFitsWhenRelease050RelaysIt(
+      HealthEntry entry, String ownForm, String hex) throws Exception {
     byte[] encoded = HealthCodec.encode(packetOf(entry));
 
-    assertThat(encoded).isEqualTo(datagramOf(hex));
-    assertThat(HealthCodec.decode(encoded)).isEqualTo(packetOf(entry));
+    assertThat(encoded).isEqualTo(datagramOf(ownForm));
+    assertThat(HealthCodec.decode(datagramOf(hex))).isEqualTo(packetOf(entry));
     int emptyBytes = HealthCodec.encode(packetOf()).length;
     assertThat(encoded.length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
-    assertThat(datagramOf(ownForm).length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
+    assertThat(datagramOf(hex).length - emptyBytes).isLessThanOrEqualTo(entry.sizeBytes());
   }
 
   @Test

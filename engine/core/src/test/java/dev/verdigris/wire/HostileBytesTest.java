@@ -98,7 +98,7 @@ class HostileBytesTest {
     for (Sample sample : samples) {
       for (int length = 0; length < sample.bytes().length; length++) {
         byte[] truncated = Arrays.copyOf(sample.bytes(), length);
-        if (omitsOnlyWatermarkOrEpochs(truncated, sample.bytes())
+        if (omitsOnlyOptionalFieldsOfPush(truncated, sample.bytes())
             || omitsOnlyProtocolVersion(truncated, sample.bytes())
             || omitsOnlyEpochDigest(truncated, sample.bytes())
             || omitsOnlySnapshotSize(truncated, sample.bytes())) {
@@ -149,17 +149,25 @@ class HostileBytesTest {
     }
   }
 
-  /// The applied watermark and the epochs are optional trailing fields of a push.
-  private static boolean omitsOnlyWatermarkOrEpochs(byte[] truncated, byte[] whole) {
+  /// The epochs and the flags are optional trailing fields of a push.
+  private static boolean omitsOnlyOptionalFieldsOfPush(byte[] truncated, byte[] whole) {
     try {
       return MessageCodec.decode(whole) instanceof Decoded.Known<Message>(Message.Push push, _)
           && MessageCodec.decode(truncated)
               instanceof Decoded.Known<Message>(Message.Push shorter, _)
-          && (shorter.equals(push.withEpochs(List.of()))
-              || shorter.equals(push.withEpochs(List.of()).withAppliedWatermark(0)));
+          && shorterFormsOf(push).contains(shorter);
     } catch (MalformedMessageException _) {
       return false;
     }
+  }
+
+  private static List<Message.Push> shorterFormsOf(Message.Push push) {
+    var required =
+        new Message.Push(
+            push.sender(), push.cluster(), push.rumors(), push.advertised(), push.requested());
+    return push.isBatch()
+        ? List.of(required, required.withEpochs(push.epochs()))
+        : List.of(required);
   }
 
   static LongStream seeds() {

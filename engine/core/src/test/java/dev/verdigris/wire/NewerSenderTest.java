@@ -57,7 +57,15 @@ class NewerSenderTest {
   /// A later release writes all optional fields before it appends its own.
   private static Message withAllFields(Message message) {
     return switch (message) {
-      case Message.Push push -> push.withEpochs(List.of(new Epoch(push.sender(), 1, 2, 3)));
+      case Message.Push push ->
+          new Message.Push(
+              push.sender(),
+              push.cluster(),
+              push.rumors(),
+              push.advertised(),
+              push.requested(),
+              List.of(new Epoch(push.sender(), 1, 2, 3)),
+              true);
       case Message.SwimPacket packet ->
           new Message.SwimPacket(
               packet.sender(),

@@ -19,7 +19,6 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.ClusterRetention;
 import dev.verdigris.protocol.GcHorizon;
-import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.LocalityUpdate;
@@ -137,7 +136,8 @@ final class RandomMessages {
         listOf(6, () -> new Message.Rumor(full(), instruction())),
         listOf(3, this::rumorId),
         listOf(3, this::rumorId),
-        counter(1));
+        List.of(),
+        random.nextBoolean());
   }
 
   SyncMessage syncMessage() {
@@ -167,9 +167,7 @@ final class RandomMessages {
       case 3 -> new SyncMessage.Rejected(pick(List.of(SyncMessage.Reason.values())));
       case 4 -> new SyncMessage.Request(listOf(6, this::need));
       case 5 -> new SyncMessage.Changes(changeset());
-      case 6 ->
-          new SyncMessage.Watermarks(
-              new GcWatermarks(counter(0), counter(0), 1 + 2 * random.nextLong(1_000)));
+      case 6 -> new SyncMessage.CatchingUp(List.of(actor()), random.nextBoolean());
       case 7 -> new SyncMessage.WantSnapshot();
       case 8 -> new SyncMessage.SnapshotPart(bytes(40));
       case 9 -> new SyncMessage.SnapshotDone(counter(0));

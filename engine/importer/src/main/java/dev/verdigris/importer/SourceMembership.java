@@ -9,7 +9,6 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.PersistedMember;
-import dev.verdigris.protocol.ReleaseMark;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// bootstrap peers are gone.
 final class SourceMembership {
   /// Any identity that the member takes when it starts supersedes this one.
-  private static final Timestamp GENERATION = ReleaseMark.atOrBefore(Timestamp.ZERO);
+  private static final Timestamp GENERATION = new Timestamp(1);
 
   private static final String LIVE_MEMBERS =
       """

@@ -290,8 +290,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter
       stream.close();
     } else if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
       stream.config().setReadFrames(true);
-      DelayedAcks acks = stream.parent().parent().pipeline().get(DelayedAcks.class);
-      stream.pipeline().addLast(new UniReader(context, this, from, acks));
+      stream.pipeline().addLast(new UniReader(context, this, from));
     } else {
       inbound.serveBiStream(stream, from, budget);
     }

@@ -103,7 +103,7 @@ public final class PreparedTransport implements AutoCloseable {
         address,
         context.config(),
         new Routes(context),
-        new DelayedAcks(inbound::hasOpenBiStreams, System::nanoTime),
+        new DeferredAcks(inbound::hasOpenBiStreams),
         QuicCodecs.server(tls, context, inbound, loop));
   }
 

@@ -65,7 +65,7 @@ final class QuicCodecs {
         .maxSendUdpPayloadSize(config.sentBytesMax())
         .maxRecvUdpPayloadSize(config.receivedBytesMax())
         .discoverPmtu(config.maxMtuBytes() == 0)
-        .maxAckDelay(DelayedAcks.ADVERTISED_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+        .maxAckDelay(DeferredAcks.ADVERTISED_DELAY.toMillis(), TimeUnit.MILLISECONDS)
         .initialMaxData(CONNECTION_WINDOW_BYTES)
         .hystart(false) // it left slow start at the first burst: 4 to 8 times slower
         .activeMigration(false)

@@ -14,14 +14,10 @@ final class UniReader extends ChannelInboundHandlerAdapter {
   private final InboundConnection connection;
   private final InetSocketAddress from;
   private final FrameReader frames;
-  private final DelayedAcks acks;
+
   private boolean done;
 
-  UniReader(
-      TransportContext context,
-      InboundConnection connection,
-      InetSocketAddress from,
-      DelayedAcks acks) {
+  UniReader(TransportContext context, InboundConnection connection, InetSocketAddress from) {
     this.context = context;
     this.connection = connection;
     this.from = from;
@@ -30,7 +26,6 @@ final class UniReader extends ChannelInboundHandlerAdapter {
             context.limits().uniFrameBytes(),
             connection.budget(),
             context.handler()::acceptsUniFrame);
-    this.acks = acks;
   }
 
   @Override
@@ -69,7 +64,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
     }
     context.counters().uniReceivedFrames.increment();
     context.counters().uniReceivedBytes.add(frame.length);
-    acks.recordMessage();
+
     connection.recordUse();
     try {
       context.handler().uniFrame(from, frame);

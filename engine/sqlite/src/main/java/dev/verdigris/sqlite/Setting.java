@@ -4,6 +4,10 @@ package dev.verdigris.sqlite;
 ///
 /// Sources: sqlite.org/c3ref/c_dbconfig_defensive.html.
 public enum Setting {
+  /// The query planner stability guarantee: a plan does not depend on bound values. Without it, SQLite
+  /// compiles some statements again for each execution.
+  STABLE_PLANS(1007),
+
   /// Foreign keys are enforced.
   FOREIGN_KEYS(1002),
   /// Triggers are enabled. Changing this recompiles all statements.

@@ -31,8 +31,7 @@ public final class Inbox {
   /// The maximum number of consecutive inputs taken while a message is waiting.
   static final int CONSECUTIVE_INPUTS_MAX = 16;
 
-  /// The maximum number of commits in one input. A full batch wakes the event loop even while it is
-  /// polling.
+  /// The maximum number of commits in one input. A full batch always wakes the event loop.
   static final int COMMIT_BATCH_MAX = 256;
 
   /// The maximum size of queued local chunks that were read back from the database. Their reader
@@ -64,7 +63,7 @@ public final class Inbox {
 
   private long localChunkBytes;
 
-  /// Whether the event loop is polling for commits, so that a commit need not wake it.
+  /// Whether the event loop would not send a commit yet, so that the commit need not wake it.
   private boolean batching;
 
   /// Whether the event loop has work to do as soon as a batch of remote changes is applied.
@@ -175,7 +174,9 @@ public final class Inbox {
         changesWaiting++;
       }
       versionsAfterBatch = localVersions;
-      if (!batching || openBatch.size() >= COMMIT_BATCH_MAX) {
+      if (!batching
+          || openBatch.size() >= COMMIT_BATCH_MAX
+          || changes != null && changes.isUrgent()) {
         wakeUp = takeWakeUpAction();
       }
     } finally {
@@ -217,14 +218,13 @@ public final class Inbox {
   ///
   /// @param onAvailable if there is no item, called once, on any thread, when one arrives or the
   ///     inbox is closed; must be fast
-  /// @param batching whether to leave a partial batch of commits queued without calling
-  ///     `onAvailable`, because the caller will poll again soon
+  /// @param batching whether ordinary commits may stay queued without a call of `onAvailable`
   /// @param awaitsApplied whether every result passed to [#putApplied] triggers `onAvailable`
   /// @return null if there is no item
   @Nullable Item take(Runnable onAvailable, boolean batching, boolean awaitsApplied) {
     lock.lock();
     try {
-      if (inputs.isEmpty() && (!batching || closed || openBatch.size() >= COMMIT_BATCH_MAX)) {
+      if (inputs.isEmpty()) {
         flushCommitBatch();
       }
       if (inputs.isEmpty() && messages.isEmpty()) {
@@ -253,11 +253,10 @@ public final class Inbox {
     }
   }
 
-  /// Returns whether both queues are empty, ignoring the open batch of commits.
   boolean isEmpty() {
     lock.lock();
     try {
-      return inputs.isEmpty() && messages.isEmpty();
+      return versionsAfterBatch == null && inputs.isEmpty() && messages.isEmpty();
     } finally {
       lock.unlock();
     }
@@ -288,7 +287,7 @@ public final class Inbox {
   boolean isDrained() {
     lock.lock();
     try {
-      return closed && versionsAfterBatch == null && inputs.isEmpty() && messages.isEmpty();
+      return closed && isEmpty();
     } finally {
       lock.unlock();
     }

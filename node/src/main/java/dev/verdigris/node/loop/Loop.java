@@ -1,7 +1,6 @@
 package dev.verdigris.node.loop;
 
 import dev.verdigris.protocol.Effect;
-import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -37,7 +36,6 @@ public final class Loop {
   private final Consumer<? super Effect> driver;
   private final Consumer<Throwable> onFailure;
   private final ScheduledExecutorService thread;
-  private final CommitBatchPolicy batchPolicy;
 
   /// This callback and the next are allocated once instead of on every step.
   private final Runnable wakeCallback = this::wake;
@@ -49,8 +47,6 @@ public final class Loop {
 
   /// The number of inbox items processed since a timer expired.
   private int itemsBeforeTimer;
-
-  private boolean hasHadPeer;
 
   private record Alarm(Moment due, Future<?> task) {}
 
@@ -71,7 +67,6 @@ public final class Loop {
     this.thread = thread;
     this.driver = driver;
     this.onFailure = onFailure;
-    this.batchPolicy = new CommitBatchPolicy(clock.get());
   }
 
   public void start() {
@@ -87,13 +82,8 @@ public final class Loop {
   }
 
   private void wake() {
-    Moment requestedAt = clock.get();
     try {
-      thread.execute(
-          () -> {
-            batchPolicy.recordWakeUp(requestedAt, clock.get());
-            run(this::step);
-          });
+      thread.execute(() -> run(this::step));
     } catch (RejectedExecutionException _) {
       end(); // the executor has shut down, so the loop ends too
     }
@@ -121,24 +111,14 @@ public final class Loop {
       node.handle(new Input.TimerFired(due), now, effectSink);
       return true;
     }
-    Moment pollAt = batchPolicy.nextPoll(now);
-    switch (inbox.take(wakeCallback, pollAt != null, node.awaitsApplied())) {
-      case Inbox.Item.ForNode(var input) -> {
-        if (input instanceof Input.Committed committed) {
-          if (hasHadPeer) {
-            batchPolicy.recordCommits(committed.changes().size(), now);
-          } else {
-            batchPolicy.recordCommitsWithoutPeers(now);
-          }
-        }
-        node.handle(input, now, effectSink);
-      }
+    switch (inbox.take(wakeCallback, !node.awaitsCommits(), node.awaitsApplied())) {
+      case Inbox.Item.ForNode(var input) -> node.handle(input, now, effectSink);
       case Inbox.Item.Query(var query) -> query.run();
       case null -> {
         if (inbox.isDrained()) {
           end();
         } else {
-          setAlarm(now, pollAt);
+          setAlarm(now);
         }
         return false;
       }
@@ -161,16 +141,10 @@ public final class Loop {
     return false;
   }
 
-  /// Schedules a wake-up for the next timer or the next poll of the inbox. An earlier alarm is not
-  /// cancelled, even if it is no longer needed, because timers are postponed more often than they
-  /// fire.
-  ///
-  /// @param pollAt null if the inbox wakes the loop
-  private void setAlarm(Moment now, @Nullable Moment pollAt) {
+  /// Schedules a wake-up for the next timer. An earlier alarm is not cancelled, even if it is no
+  /// longer needed, because timers are postponed more often than they fire.
+  private void setAlarm(Moment now) {
     Moment next = timers.next();
-    if (next == null || pollAt != null && next.isAfter(pollAt)) {
-      next = pollAt;
-    }
     if (next == null || alarm != null && !alarm.due().isAfter(next)) {
       return;
     }
@@ -199,10 +173,7 @@ public final class Loop {
     switch (effect) {
       case Effect.StartTimer(var key, var after) -> timers.start(key, after, clock.get());
       case Effect.StopTimer(var key) -> timers.stop(key);
-      default -> {
-        hasHadPeer |= effect instanceof Effect.EmitEvent(Event.MemberUp _);
-        driver.accept(effect);
-      }
+      default -> driver.accept(effect);
     }
   }
 

@@ -51,7 +51,6 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
-import dev.verdigris.protocol.ReleaseMark;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.ProtocolConfig;
@@ -339,7 +338,7 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
         new Identity(
             store.actor(),
             Addresses.of(address),
-            ReleaseMark.atOrBefore(clock.now()),
+            clock.now(),
             new ClusterId(store.clusterId(), settings.gossip().memberId()));
     var random =
         RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong());
@@ -361,7 +360,8 @@ final class ActorRuntime implements NodeContext, ReplicaVerifier.Host {
             .withRetention(
                 Objects.requireNonNullElse(
                     settings.tombstoneGc().defaultRetention(), Duration.ZERO))
-            .withCatchUpTimeout(settings.gossip().catchUpTimeout()),
+            .withCatchUpTimeout(settings.gossip().catchUpTimeout())
+            .withBatchDelay(settings.gossip().batchDelay()),
         settings.gossip());
   }
 

@@ -98,7 +98,6 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.AllowTombstoneGc(var now, var retention) ->
           store.allowTombstoneGc(now, retention);
       case Effect.CompareKeys task -> staleness.compare(task);
-      case Effect.AdoptHorizon task -> staleness.adopt(task);
       case Effect.EmitEvent(var event) -> {
         eventLog.accept(event);
         if (event instanceof Event.ClockBehind(var peer, var offset)) {

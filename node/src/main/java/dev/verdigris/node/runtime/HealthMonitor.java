@@ -1,6 +1,5 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.model.ActorId;
 import dev.verdigris.node.lifecycle.Scheduler;
 import dev.verdigris.node.status.CatchUpStatus;
 import dev.verdigris.node.status.NodeProblem;
@@ -139,7 +138,7 @@ final class HealthMonitor {
         ProblemCode.ISOLATED,
         sample.isIsolated(),
         "no other node is reachable, so writes do not replicate and reads may be stale");
-    reportOutdated(sample.outdatedMembers(), sample.staleLegacyMembers());
+    reportOutdated(sample.outdatedMembers());
     // A schema change applies parked versions without notifying the event loop.
     if (sample.mayHaveParked() || hasParked) {
       var _ = parked.refresh();
@@ -147,16 +146,12 @@ final class HealthMonitor {
     return sample;
   }
 
-  private void reportOutdated(List<Identity> members, List<ActorId> stale) {
-    boolean isPresent = !members.isEmpty() || !stale.isEmpty();
+  private void reportOutdated(List<Identity> members) {
+    boolean isPresent = !members.isEmpty();
     String message =
-        members.isEmpty()
-            ? "members that run release 0.4.0 have missed collected deletions, and cannot sync with"
-                + " this node until you upgrade them: "
-                + stale.stream().limit(ADDRESSES_SHOWN_MAX).map(ActorId::toUuidString).toList()
-            : "members run a Verdigris release before 0.4.0, which cannot share a cluster with this"
-                + " one; upgrade them to 0.4.0 first: "
-                + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
+        "members run a Verdigris release before 0.5.0, which cannot share a cluster with this"
+            + " one; upgrade them to 0.5.0 first: "
+            + members.stream().limit(ADDRESSES_SHOWN_MAX).map(Identity::address).toList();
     if (report(ProblemCode.OUTDATED_PEER, isPresent, message) && isPresent) {
       LOG.log(Level.WARNING, "{0} problem={1}", message, ProblemCode.OUTDATED_PEER.code());
     }

@@ -22,7 +22,6 @@ import java.util.Set;
 ///     another actor at the same address
 /// @param isIsolated whether the node has no live peer although it knows of some or looks for them
 /// @param mayHaveParked whether the last merge left parked versions
-/// @param staleLegacyMembers the live members that are stale and whose release cannot compare keys
 /// @param outdatedMembers the live members whose release is too old to share a cluster with this one
 public record ProtocolSample(
     ProtocolStats stats,
@@ -32,10 +31,8 @@ public record ProtocolSample(
     long missingMembers,
     boolean isIsolated,
     boolean mayHaveParked,
-    List<ActorId> staleLegacyMembers,
     List<Identity> outdatedMembers) {
   public ProtocolSample {
-    staleLegacyMembers = List.copyOf(staleLegacyMembers);
     outdatedMembers = List.copyOf(outdatedMembers);
   }
 
@@ -50,7 +47,6 @@ public record ProtocolSample(
         stats.swim().down() == 0 ? 0 : missingMembers(machine),
         machine.isIsolated(),
         machine.hasParkedVersions(),
-        machine.shared().gate().staleLegacyMembers(),
         machine.outdatedMembers());
   }
 

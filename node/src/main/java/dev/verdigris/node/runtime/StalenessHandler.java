@@ -10,7 +10,6 @@ import dev.verdigris.node.status.ProblemCode;
 import dev.verdigris.node.status.ProblemRegistry;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.protocol.Input;
 import java.lang.System.Logger.Level;
 
@@ -30,11 +29,6 @@ final class StalenessHandler {
     LocalRows.Outcome compare(KeyComparison comparison, ActorId peer) throws InterruptedException;
   }
 
-  @FunctionalInterface
-  private interface Work {
-    void run() throws InterruptedException;
-  }
-
   StalenessHandler(LocalRows rows, Peers peers, ProblemRegistry problems, Inbox inbox) {
     this.rows = rows;
     this.peers = peers;
@@ -50,43 +44,28 @@ final class StalenessHandler {
     String message =
         "this node lacks deletions whose tombstones a peer has collected, so that peer does not"
             + " accept its changes"
-            + (event.needsUpgrade()
-                ? "; upgrade the peer, whose release cannot compare keys"
-                : " until they have compared their keys, which is automatic");
+            + " until they have compared their keys, which is automatic";
     if (problems.raise(ProblemCode.STALE, message)) {
-      LOG.log(
-          event.needsUpgrade() ? Level.ERROR : Level.INFO, "{0} peer={1}", message, event.peer());
+      LOG.log(Level.INFO, "{0} peer={1}", message, event.peer());
     }
   }
 
   void compare(Effect.CompareKeys task) {
-    start(
-        task.horizon(),
-        () -> {
-          LocalRows.Outcome outcome = peers.compare(new KeyComparison(task, rows), task.peer());
-          LOG.log(
-              outcome.undecided() > 0 ? Level.WARNING : Level.INFO,
-              "compared keys with a peer; verdigris_discarded_writes lists the rows peer={0}"
-                  + " removed={1} possibly_revived={2}",
-              task.peer(),
-              Long.toString(outcome.removed()),
-              Long.toString(outcome.undecided()));
-        });
+    Thread.ofVirtual().name("compare-keys").start(() -> run(task));
   }
 
-  void adopt(Effect.AdoptHorizon task) {
-    start(task.horizon(), () -> rows.adopt(task));
-  }
-
-  private void start(GcHorizon horizon, Work work) {
-    Thread.ofVirtual().name("compare-keys").start(() -> run(horizon, work));
-  }
-
-  private void run(GcHorizon horizon, Work work) {
+  private void run(Effect.CompareKeys task) {
     boolean succeeded = false;
     try {
-      work.run();
-      inbox.submit(new Input.HorizonRaised(horizon));
+      LocalRows.Outcome outcome = peers.compare(new KeyComparison(task, rows), task.peer());
+      LOG.log(
+          outcome.undecided() > 0 ? Level.WARNING : Level.INFO,
+          "compared keys with a peer; verdigris_discarded_writes lists the rows peer={0}"
+              + " removed={1} possibly_revived={2}",
+          task.peer(),
+          Long.toString(outcome.removed()),
+          Long.toString(outcome.undecided()));
+      inbox.submit(new Input.HorizonRaised(task.horizon()));
       succeeded = true;
     } catch (InterruptedException | NodeStoppingException _) {
       // The node is stopping, and repeats the comparison after its next start.

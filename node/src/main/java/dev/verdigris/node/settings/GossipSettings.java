@@ -1,5 +1,6 @@
 package dev.verdigris.node.settings;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.broadcast.BroadcastConfig;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.statemachine.ProtocolConfig;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param broadcast how local changes are pushed to peers
 /// @param link the options of each connection
 /// @param catchUpTimeout how long a node that has just started waits for a peer to catch up with
+/// @param batchDelay see [BatchPolicy#delay]
 public record GossipSettings(
     Endpoints addresses,
     List<String> bootstrap,
@@ -25,8 +27,10 @@ public record GossipSettings(
     @Nullable Integer memberId,
     BroadcastConfig.Mode broadcast,
     Link link,
-    Duration catchUpTimeout) {
+    Duration catchUpTimeout,
+    Duration batchDelay) {
   public static final Duration CATCH_UP_TIMEOUT = ProtocolConfig.DEFAULT.catchUpTimeout();
+  public static final Duration BATCH_DELAY = BatchPolicy.DEFAULT.delay();
 
   /// The addresses of a node.
   ///
@@ -70,6 +74,7 @@ public record GossipSettings(
         null,
         BroadcastConfig.Mode.PLUMTREE,
         Link.DEFAULT,
-        CATCH_UP_TIMEOUT);
+        CATCH_UP_TIMEOUT,
+        BATCH_DELAY);
   }
 }

@@ -22,7 +22,8 @@ public record NodeSettings(
             gossip.memberId(),
             gossip.broadcast(),
             gossip.link(),
-            gossip.catchUpTimeout());
+            gossip.catchUpTimeout(),
+            gossip.batchDelay());
     return new NodeSettings(storage, schema, other, tombstoneGc);
   }
 

@@ -194,7 +194,7 @@ class InboxTest {
   }
 
   @Test
-  void commitsWakePollingConsumerOnlyWhenBatchIsFull() throws InterruptedException {
+  void commitsWakeBatchingConsumerOnlyWhenBatchIsFull() throws InterruptedException {
     assertThat(inbox.take(wakeUps::incrementAndGet, true, false)).isNull();
     for (int i = 1; i < Inbox.COMMIT_BATCH_MAX; i++) {
       inbox.putCommit(ActorVersions.EMPTY, version(i));
@@ -205,7 +205,7 @@ class InboxTest {
   }
 
   @Test
-  void messageWakesPollingConsumer() throws InterruptedException {
+  void messageWakesBatchingConsumer() throws InterruptedException {
     assertThat(inbox.take(wakeUps::incrementAndGet, true, false)).isNull();
     inbox.putCommit(ActorVersions.EMPTY, version(1));
     inbox.offer(message(1));
@@ -214,8 +214,8 @@ class InboxTest {
 
   @Test
   void closeFlushesOpenCommitBatch() throws InterruptedException {
-    inbox.putCommit(ActorVersions.EMPTY, version(1));
     assertThat(inbox.take(wakeUps::incrementAndGet, true, false)).isNull();
+    inbox.putCommit(ActorVersions.EMPTY, version(1));
 
     inbox.close();
 

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.EpochState;
@@ -39,6 +42,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -103,21 +107,71 @@ class LoopTest {
   }
 
   @Test
-  void batchesFrequentCommitsWhenWakeUpsAreLate() throws Exception {
-    assertThat(alarmsAfterCommits(node(peer()), CommitBatchPolicy.LATE_THRESHOLD))
-        .contains(CommitBatchPolicy.SHORT_DELAY);
+  void commitsJoinAnOpenBatchWithoutWakingTheLoopUntilOneIsUrgent() throws Exception {
+    var nanos = new AtomicLong();
+    var sent = new ArrayList<Message.Rumor>();
+    Consumer<Effect> driver =
+        effect -> {
+          if (effect instanceof Effect.Send(_, Message.Push push)) {
+            sent.addAll(push.rumors());
+          }
+        };
+    try (var executor = new ManualExecutor()) {
+      new Loop(
+              node(peer()),
+              inbox,
+              () -> new Moment(nanos.get()),
+              executor,
+              driver,
+              failure::complete)
+          .start();
+      int version = 0;
+      do {
+        executor.run();
+        nanos.addAndGet(Duration.ofMillis(8).toNanos());
+        commit(++version, "items");
+        assertThat(version).isLessThan(100);
+      } while (!executor.tasks.isEmpty());
+      assertThat(sent).hasSize(version - 2);
+
+      commit(++version, Changeset.PROTECTED_TABLE);
+      executor.run();
+
+      assertThat(sent).hasSize(version);
+    }
   }
 
   @Test
-  void doesNotBatchFrequentCommitsWhenWakeUpsAreOnTime() throws Exception {
-    assertThat(alarmsAfterCommits(node(peer()), CommitBatchPolicy.LATE_THRESHOLD.minusNanos(1)))
-        .doesNotContain(CommitBatchPolicy.SHORT_DELAY, CommitBatchPolicy.LONG_DELAY);
+  void commitWithoutPeersDoesNotWakeTheLoop() throws Exception {
+    try (var executor = new ManualExecutor()) {
+      new Loop(node(), inbox, () -> Moment.START, executor, _ -> {}, failure::complete).start();
+      executor.run();
+
+      commit(1, "items");
+
+      assertThat(executor.tasks).isEmpty();
+    }
   }
 
-  @Test
-  void batchesFrequentCommitsBeforeFirstPeerIsUp() throws Exception {
-    assertThat(alarmsAfterCommits(node(), CommitBatchPolicy.LATE_THRESHOLD.minusNanos(1)))
-        .contains(CommitBatchPolicy.LONG_DELAY);
+  private void commit(int version, String table) throws InterruptedException {
+    var change =
+        new Change(
+            table,
+            PackedKey.pack(List.of(SqlValue.of(1))),
+            "value",
+            SqlValue.of(version),
+            1,
+            1,
+            Seq.ZERO);
+    inbox.putCommit(
+        ActorVersions.EMPTY,
+        new Changeset.Full(
+            new ActorId(0, 1),
+            new DbVersion(version),
+            List.of(change),
+            SeqRange.upTo(Seq.ZERO),
+            Seq.ZERO,
+            new Timestamp(version)));
   }
 
   private static PersistedMember peer() {
@@ -125,21 +179,6 @@ class LoopTest {
         new Identity(
             new ActorId(0, 3), new NodeAddress(0, 1, 3), new Timestamp(1), ClusterId.DEFAULT);
     return new PersistedMember(new MemberUpdate(identity, 0, Liveness.ALIVE), null);
-  }
-
-  /// @param lateness the latency of each wake-up
-  private List<Duration> alarmsAfterCommits(NodeStateMachine node, Duration lateness)
-      throws Exception {
-    var nanos = new AtomicLong();
-    try (var executor = new ManualExecutor()) {
-      new Loop(node, inbox, () -> new Moment(nanos.get()), executor, _ -> {}, failure::complete)
-          .start();
-      for (int commits = 0; commits <= 20; commits++) {
-        executor.run(() -> nanos.addAndGet(lateness.toNanos()));
-        inbox.putCommit(ActorVersions.EMPTY, null);
-      }
-      return executor.alarms;
-    }
   }
 
   @Test
@@ -159,13 +198,13 @@ class LoopTest {
               },
               failure::complete)
           .start();
-      executor.run(() -> {});
+      executor.run();
       done.clear();
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
       for (int i = 0; i < Loop.ITEMS_BEFORE_TIMER_MAX + 1; i++) {
         inbox.put(new Inbox.Item.Query(() -> done.add("message")));
       }
-      executor.run(() -> {});
+      executor.run();
     }
     assertThat(done.indexOf("timer")).isEqualTo(Loop.ITEMS_BEFORE_TIMER_MAX);
   }
@@ -192,18 +231,18 @@ class LoopTest {
                     ClusterId.DEFAULT,
                     List.of(new Message.Rumor(changes, RelayInstruction.NONE)))));
       }
-      executor.run(() -> {});
+      executor.run();
       assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(1);
 
       inbox.putApplied(new Input.Applied(new TreeMap<>()));
-      executor.run(() -> {});
+      executor.run();
     }
     assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(2);
   }
 
-  /// Runs submitted tasks only on request, and records the delays of scheduled ones.
+  /// Runs submitted tasks only on request, and never runs scheduled ones.
   private static final class ManualExecutor extends ScheduledThreadPoolExecutor {
-    final List<Duration> alarms = new ArrayList<>();
+
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
     ManualExecutor() {
@@ -217,13 +256,13 @@ class LoopTest {
 
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-      alarms.add(Duration.of(delay, unit.toChronoUnit()));
+
       return super.schedule(() -> {}, 0, TimeUnit.SECONDS);
     }
 
-    void run(Runnable before) {
+    void run() {
       while (!tasks.isEmpty()) {
-        before.run();
+
         tasks.remove().run();
       }
     }

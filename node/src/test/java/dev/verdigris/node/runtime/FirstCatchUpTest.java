@@ -85,7 +85,8 @@ class FirstCatchUpTest {
                 gossip.memberId(),
                 gossip.broadcast(),
                 gossip.link(),
-                Duration.ZERO),
+                Duration.ZERO,
+                gossip.batchDelay()),
             ReaperConfig.OFF),
         NodeHooks.NONE);
   }

@@ -26,7 +26,7 @@ final class NodeSettingsMapper {
     return new NodeSettings(
         storage(db, config.perf()),
         new SchemaSettings(db.schemaPaths(), db.schemaStrict(), db.ddl(), componentTables(config)),
-        gossip(config.gossip()),
+        gossip(config.gossip(), config.perf()),
         tombstoneGc(config.reaper()));
   }
 
@@ -68,7 +68,7 @@ final class NodeSettingsMapper {
     return Math.clamp(kib, StorageSettings.CACHE_KIB_MIN, Integer.MAX_VALUE);
   }
 
-  private static GossipSettings gossip(Config.Gossip gossip) {
+  private static GossipSettings gossip(Config.Gossip gossip, Config.Perf perf) {
     return new GossipSettings(
         new GossipSettings.Endpoints(gossip.bindAddr(), gossip.externalAddr(), gossip.clientAddr()),
         gossip.bootstrap(),
@@ -80,7 +80,8 @@ final class NodeSettingsMapper {
         },
         new GossipSettings.Link(
             gossip.maxMtu(), gossip.idleTimeout(), gossip.compression(), gossip.listenTcp()),
-        gossip.catchUpTimeout());
+        gossip.catchUpTimeout(),
+        perf.batchDelay());
   }
 
   private static ReaperConfig tombstoneGc(Config.Reaper reaper) {

@@ -28,7 +28,8 @@ final class ReloadBindings {
         ReloadableSettings.PROTOCOL,
         "reaper",
         "gossip.broadcast",
-        "gossip.catch_up_timeout_secs");
+        "gossip.catch_up_timeout_secs",
+        "perf.apply_queue_timeout");
     bind(reloader, node, ReloadableSettings.COMPRESSION, "gossip.compression");
     bind(
         reloader, node, ReloadableSettings.TRANSPORT, "gossip.max_mtu", "gossip.idle_timeout_secs");

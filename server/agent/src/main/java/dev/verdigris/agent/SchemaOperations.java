@@ -49,7 +49,7 @@ record SchemaOperations(
     }
     SchemaResult result = applied.result();
     if (result == null) {
-      replies.log("there are no schema files; nothing has changed");
+      replies.log("there are no schema files, so the schema is unchanged");
       return;
     }
     for (String table : result.outcome().omittedTables()) {

@@ -201,8 +201,14 @@ public final class Config {
   ///
   /// @param walThresholdMib the size of the write-ahead log at which the node forces a checkpoint
   ///     to empty it
-  public record Perf(long walThresholdMib) {
+  /// @param batchDelay how long a change may wait for others under steady traffic
+  public record Perf(long walThresholdMib, Duration batchDelay) {
     public static final long WAL_THRESHOLD_MIB = StorageSettings.WAL_THRESHOLD_MIB_DEFAULT;
+
+    /// Creates the section with the default delay.
+    public Perf(long walThresholdMib) {
+      this(walThresholdMib, GossipSettings.BATCH_DELAY);
+    }
   }
 
   /// The `[reaper]` section: how long the tombstones of deleted rows are retained.

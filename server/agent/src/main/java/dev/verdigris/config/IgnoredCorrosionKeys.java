@@ -39,8 +39,7 @@ record IgnoredCorrosionKeys(List<String> keys, String reason) {
                   "perf.apply_queue_batch_threshold_ratio",
                   "perf.apply_queue_max_batch_size",
                   "perf.apply_queue_min_batch_size",
-                  "perf.apply_queue_step_base",
-                  "perf.apply_queue_timeout"),
+                  "perf.apply_queue_step_base"),
               "queued changes are merged in batches of a fixed size"),
           new IgnoredCorrosionKeys(
               List.of(

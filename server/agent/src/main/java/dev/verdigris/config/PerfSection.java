@@ -2,9 +2,11 @@ package dev.verdigris.config;
 
 import static dev.verdigris.component.config.Types.number;
 
+import dev.verdigris.batching.BatchPolicy;
 import dev.verdigris.component.config.Key;
 import dev.verdigris.component.config.Section;
 import dev.verdigris.component.config.Values;
+import java.time.Duration;
 import java.util.List;
 
 /// `[perf]`: resource limits.
@@ -14,6 +16,12 @@ final class PerfSection implements Section<Config.Perf> {
           .orElse(Config.Perf.WAL_THRESHOLD_MIB)
           .reloadable();
 
+  /// Corrosion accepts any number, so a larger one than the maximum counts as the maximum.
+  private static final Key<Long> BATCH_DELAY_MILLIS =
+      Key.of("perf.apply_queue_timeout", number(0, Long.MAX_VALUE))
+          .orElse(BatchPolicy.DEFAULT.delay().toMillis())
+          .reloadable();
+
   @Override
   public Class<Config.Perf> type() {
     return Config.Perf.class;
@@ -21,11 +29,12 @@ final class PerfSection implements Section<Config.Perf> {
 
   @Override
   public List<Key<?>> keys() {
-    return List.of(WAL_THRESHOLD);
+    return List.of(WAL_THRESHOLD, BATCH_DELAY_MILLIS);
   }
 
   @Override
   public Config.Perf read(Values values) {
-    return new Config.Perf(values.get(WAL_THRESHOLD));
+    long delayMillis = Math.min(values.get(BATCH_DELAY_MILLIS), BatchPolicy.DELAY_MAX.toMillis());
+    return new Config.Perf(values.get(WAL_THRESHOLD), Duration.ofMillis(delayMillis));
   }
 }

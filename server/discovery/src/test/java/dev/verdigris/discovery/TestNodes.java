@@ -136,7 +136,8 @@ final class TestNodes implements AutoCloseable {
                       null,
                       BroadcastConfig.Mode.PLUMTREE,
                       GossipSettings.Link.DEFAULT,
-                      catchUpTimeout),
+                      catchUpTimeout,
+                      GossipSettings.BATCH_DELAY),
                   ReaperConfig.OFF),
               (node, resources) -> {
                 if (isEnabled) {

@@ -188,11 +188,14 @@ public final class VerdigrisBroadcast implements BaselineProtocol {
     }
 
     private void receive(Message.Push push) {
+      if (push.isBatch()) {
+        broadcast.onBatchReceived(now());
+      }
       for (Message.Rumor rumor : push.rumors()) {
         if (harness.arrived(index, numberOf(rumor))) {
-          broadcast.relay(rumor, push.sender(), now());
+          broadcast.relay(rumor, push.sender(), push.isBatch(), now());
         } else {
-          broadcast.onDuplicate(rumor.changeset());
+          broadcast.onDuplicate(rumor, push.sender(), push.isBatch(), now());
         }
       }
       for (RumorId id : push.advertised()) {

@@ -48,7 +48,7 @@ final class DeletionCheck {
   }
 
   void effect(Effect effect) {
-    if (effect instanceof Effect.CompareKeys || effect instanceof Effect.AdoptHorizon) {
+    if (effect instanceof Effect.CompareKeys) {
       isComparing = true;
     } else if (effect instanceof Effect.OpenSync
         || effect instanceof Effect.SendSync(_, SyncMessage.Request _)) {

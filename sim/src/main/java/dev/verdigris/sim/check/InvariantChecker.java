@@ -127,7 +127,6 @@ public final class InvariantChecker {
           Effect.AllowTombstoneGc _,
           Effect.CompareKeys _,
           Effect.Reissue _,
-          Effect.AdoptHorizon _,
           Effect.WaitEnded _ -> {}
       case Effect.EmitEvent(var event) -> {
         if (event instanceof Event.ClockSetBack) {

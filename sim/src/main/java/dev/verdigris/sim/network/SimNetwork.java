@@ -27,8 +27,9 @@ public final class SimNetwork {
   /// lost.
   private static final int RETRANSMISSIONS_MAX = 6;
 
-  /// The maximum acknowledgment delay, which a sender waits for before retransmitting.
-  private static final long ACK_DELAY_NANOS = Duration.ofMillis(25).toNanos();
+  /// The acknowledgment delay that the real transport advertises. A sender waits for it before
+  /// retransmitting.
+  private static final long ACK_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
   /// A lost packet of a handshake is repeated after this time, because no round trip has been measured.
   private static final long FIRST_RETRANSMISSION_NANOS = Duration.ofSeconds(1).toNanos();

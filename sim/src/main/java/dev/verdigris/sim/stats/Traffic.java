@@ -87,7 +87,6 @@ public final class Traffic {
           case SyncMessage.GroupDigests _, SyncMessage.SplitGroups _, SyncMessage.ListGroups _ ->
               SyncCodec.encode(message).length;
           case SyncMessage.Start _,
-              SyncMessage.Watermarks _,
               SyncMessage.CatchingUp _,
               SyncMessage.Removals _,
               SyncMessage.Retention _,

@@ -30,6 +30,7 @@ final class StartupCheck {
     }
     checkReadable("member list", () -> new MemberTable(sql).load());
     checkReadable("tombstone GC state", () -> new TombstoneGcStateTable(sql).load());
+    checkReadable("tombstone GC watermark", () -> new TombstoneGcStateTable(sql).loadGcWatermark());
     checkReadable("list of unrepaired rows", () -> DivergenceTable.load(sql));
     sql.query("SELECT name FROM sqlite_schema WHERE type = 'view'")
         .texts()

@@ -1,9 +1,11 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.model.Changeset;
+
 /// The replicated table that holds the node's own secrets, such as credential hashes. Clients can
 /// neither read nor write it. Its keys also appear in the version log and are not secret.
 public final class ProtectedTable {
-  public static final String NAME = Names.TABLE_PREFIX + "protected";
+  public static final String NAME = Changeset.PROTECTED_TABLE;
 
   public static final String CREATE =
       "CREATE TABLE "

@@ -30,7 +30,7 @@ public final class TombstoneGcStateTable {
   }
 
   public void store(TombstoneGcState state) {
-    var text = new StringBuilder().append(state.appliedWatermark()).append(" 0 0 0");
+    var text = new StringBuilder("0 0 0 0");
     state
         .members()
         .forEach(
@@ -88,7 +88,6 @@ public final class TombstoneGcStateTable {
   /// Returns the stored state, or [TombstoneGcState#NEW] if there is none.
   public TombstoneGcState load() {
     String[] lines = loadLines();
-    String[] first = lines[0].split(" ", -1);
     var members = new TreeMap<ActorId, Absence>();
     for (int i = 1; i < lines.length; i++) {
       String[] member = lines[i].split(" ", -1);
@@ -98,15 +97,12 @@ public final class TombstoneGcStateTable {
               NodeAddress.of(HexFormat.of().parseHex(member[1]), Integer.parseInt(member[2])),
               Duration.ofSeconds(Long.parseLong(member[3]))));
     }
-    // A joining node of release 0.4.0 stored the present time, although it had applied nothing.
-    boolean wasJoining = Long.parseLong(first[2]) > 0;
     boolean parked = sql.queryLong("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
     String[] numbers =
         sql.state(RETENTION_KEY).firstOr("0 0 0 0 0 0 0", row -> row.requireText(0)).split(" ", -1);
     return new TombstoneGcState(
         new GcMarks(sql).horizon(),
         parked,
-        wasJoining ? 0 : Long.parseLong(first[0]),
         new ClusterRetention(Long.parseLong(numbers[4]), Long.parseLong(numbers[5])),
         members,
         loadRemovals());

@@ -133,7 +133,7 @@ record Explainer(
               : "last known: this node has lost most of its peers, and reaches no other instance";
       case UNREACHABLE -> "it sets probe_remotely, and " + peerFailure(owner, id);
       case UNREACHABLE_FROM_HERE ->
-          "this node cannot connect to its port, and reaches its agent only through other nodes";
+          "this node cannot connect to its port, and gets no response from its agent";
       case DROPPED -> dropReason(owner, instance.service());
     };
   }

@@ -433,6 +433,11 @@ public final class HealthTracker implements AutoCloseable {
                     .containsValue(OwnerStatus.Verdict.DROPPED)));
   }
 
+  /// See [HealthProtocol#awaitsLogs].
+  public boolean awaitsLogs() {
+    return Objects.requireNonNull(call(() -> protocol().awaitsLogs()));
+  }
+
   /// Returns whether a member runs discovery, as far as this node knows.
   public boolean isAnnouncing(ActorId member) {
     return Objects.requireNonNull(call(() -> protocol().isAnnouncing(member)));

@@ -6,6 +6,8 @@ import dev.verdigris.discovery.model.Check;
 import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.discovery.model.Status;
+import dev.verdigris.discovery.tables.CatalogRows;
+import dev.verdigris.healthprotocol.HealthEntry;
 import dev.verdigris.healthprotocol.InstanceDirectory;
 import dev.verdigris.healthprotocol.ProbePlan;
 import dev.verdigris.model.ActorId;
@@ -134,6 +136,12 @@ final class OwnerDirectory implements InstanceDirectory {
   public boolean isPassing(ActorId owner, String instance) {
     return instancesOf(owner).contains(instance)
         && editor.get().reportedStatus(nameOf(owner), instance) != Status.CRITICAL;
+  }
+
+  @Override
+  public boolean isTargetOf(HealthEntry.DeregistrationRequest request) {
+    Service service = serviceOf(request.owner(), request.instance());
+    return service != null && CatalogRows.fingerprint(service) == request.seenHash();
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.verdigris.discovery.history.HistoryEntry.Gap;
 import dev.verdigris.discovery.history.InstanceChange.State;
 import dev.verdigris.discovery.history.InstanceChange.Subject;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.Setting;
 import dev.verdigris.sqlite.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ public final class HistoryFile implements AutoCloseable {
   /// Takes over a connection, unless it throws.
   public HistoryFile(Connection connection) {
     this.connection = connection;
+    connection.set(Setting.STABLE_PLANS, true);
     connection.exec(SCHEMA);
     lastNumber = number("SELECT max(number) FROM entries");
     lastGapNumber = lastNumber;
@@ -92,7 +94,7 @@ public final class HistoryFile implements AutoCloseable {
               number("SELECT is_stopped FROM period") == 1
                   ? "this node was not running: it was shut down"
                   : "this node was not running: it crashed, was killed, or could not record its"
-                      + " shutdown"));
+                      + " shutdown; it may have run for the first 30 s of this gap"));
     }
   }
 

@@ -20,6 +20,9 @@ final class LateDeregistrations {
   private static final Duration PROMPT_AGE_MAX = Duration.ofSeconds(5);
   private static final Duration OWNER_WAIT = Duration.ofSeconds(5);
 
+  /// A request with a time in the future may be late, but more often a clock is merely wrong.
+  private static final Duration UNKNOWN_AGE_WAIT = Duration.ofSeconds(2);
+
   private final Environment node;
   private final Catalog catalog;
 
@@ -38,13 +41,12 @@ final class LateDeregistrations {
     if (listed == null
         || listed.host().liveness() != NodeLiveness.ALIVE
         || requestedAt == null
-        || requestedAt >= node.hybridMillis() - PROMPT_AGE_MAX.toMillis()) {
+        || Math.abs(node.hybridMillis() - requestedAt) <= PROMPT_AGE_MAX.toMillis()) {
       return false;
     }
     Moment now = node.now();
-    return dueAt
-        .computeIfAbsent(CatalogKey.ofService(host, id), _ -> now.plus(OWNER_WAIT))
-        .isAfter(now);
+    Duration wait = requestedAt > node.hybridMillis() ? UNKNOWN_AGE_WAIT : OWNER_WAIT;
+    return dueAt.computeIfAbsent(CatalogKey.ofService(host, id), _ -> now.plus(wait)).isAfter(now);
   }
 
   /// Returns the instances whose wait is over. The caller loads them, and then calls [#remove].

@@ -134,12 +134,12 @@ public record Check(
   /// control characters.
   public String summary() {
     var line = new StringBuilder();
-    (isMaintenance() ? notes : output)
-        .strip()
-        .codePoints()
-        .limit(SUMMARY_CHARS_MAX)
-        .forEach(each -> line.appendCodePoint(Character.isISOControl(each) ? ' ' : each));
-    return line.toString();
+    String text = (isMaintenance() ? notes : output).strip();
+    for (int count = 0; count < SUMMARY_CHARS_MAX && line.length() < text.length(); count++) {
+      int next = text.codePointAt(line.length());
+      line.appendCodePoint(Character.isISOControl(next) ? ' ' : next);
+    }
+    return line.length() < text.length() ? line + "..." : line.toString();
   }
 
   public boolean isMaintenance() {

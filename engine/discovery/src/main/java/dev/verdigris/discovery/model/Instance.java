@@ -50,11 +50,19 @@ public record Instance(
 
   /// Returns [#allChecks] without those that this node derives from liveness and reachability.
   public List<Check> reportedChecks() {
-    var reported = new ArrayList<>(allChecks());
-    reported.removeIf(
-        each ->
-            each.id().equals(Check.LIVENESS_ID) || each.id().startsWith(Check.REACHABILITY_PREFIX));
+    var reported = new ArrayList<Check>();
+    addReported(host.checks(), reported);
+    addReported(checks, reported);
     return reported;
+  }
+
+  private static void addReported(List<Check> source, List<Check> reported) {
+    for (Check each : source) {
+      if (!each.id().equals(Check.LIVENESS_ID)
+          && !each.id().startsWith(Check.REACHABILITY_PREFIX)) {
+        reported.add(each);
+      }
+    }
   }
 
   /// Returns the weight for the current status, which may be 0 for a warning. A critical instance,
@@ -111,6 +119,15 @@ public record Instance(
 
   /// Returns whether the instance or its node is in maintenance.
   public boolean isInMaintenance() {
-    return status == Status.CRITICAL && allChecks().stream().anyMatch(Check::isMaintenance);
+    return status == Status.CRITICAL && (hasMaintenance(host.checks()) || hasMaintenance(checks));
+  }
+
+  private static boolean hasMaintenance(List<Check> source) {
+    for (Check each : source) {
+      if (each.isMaintenance()) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -74,12 +74,21 @@ public final class ForeignRows {
   }
 
   /// The rows that a deregistration concerns; null if they do not exist.
-  private record Target(@Nullable NodeRow node, @Nullable ServiceRow service) {}
+  ///
+  /// @param ownerMillis the hybrid time of the owner's latest transaction that this node has
+  private record Target(@Nullable NodeRow node, @Nullable ServiceRow service, long ownerMillis) {
+    static Target read(CatalogRows rows, String host, String id) {
+      NodeRow node = rows.node(host);
+      ActorId owner = node == null ? null : node.owner();
+      return new Target(
+          node, rows.service(host, id), owner == null ? 0 : rows.lastCommitMillis(owner));
+    }
+  }
 
   public CompletableFuture<Void> deregister(String host, String id) {
     return catalog.isReady()
         ? loader
-            .read(rows -> new Target(rows.node(host), rows.service(host, id)))
+            .read(rows -> Target.read(rows, host, id))
             .thenCompose(target -> deregister(host, id, target))
             .thenCompose(_ -> rowSync.request())
         : notReady();
@@ -105,14 +114,17 @@ public final class ForeignRows {
     }
     return target.service.origin() == Origin.FILE && isAlive(host)
         ? CompletableFuture.failedFuture(Registrations.definedInFile("service " + id, host))
-        : requestDeregistration(host, owner, target.service.service());
+        : requestDeregistration(host, owner, target.service.service(), target.ownerMillis);
   }
 
   /// Sends the request as an announcement and as a row. It has succeeded when either has made the
   /// instance disappear here, because the owner or the database has then stored it.
-  private CompletableFuture<Void> requestDeregistration(String host, ActorId owner, Service seen) {
+  private CompletableFuture<Void> requestDeregistration(
+      String host, ActorId owner, Service seen, long ownerMillis) {
     String id = seen.id();
-    long requestedAt = node.hybridMillis();
+    // The hybrid clock does not follow a peer that is far ahead, but the request follows what it
+    // saw.
+    long requestedAt = Math.max(node.hybridMillis(), ownerMillis);
     var done = new CompletableFuture<Void>();
     Catalog.Watch watch =
         catalog.watch(
@@ -167,7 +179,7 @@ public final class ForeignRows {
           }
           NodeRow stored = requireExternal(rows, name);
           var keys = new ArrayList<CatalogKey>();
-          var wanted = new NodeRow(host, null, false, "");
+          var wanted = new NodeRow(host, null, "");
           if (stored == null || (!keepNode && !stored.equals(wanted))) {
             rows.put(wanted);
             keys.add(CatalogKey.ofNode(name));

@@ -16,6 +16,7 @@ import dev.verdigris.discovery.tables.CatalogKey;
 import dev.verdigris.discovery.tables.CatalogReader;
 import dev.verdigris.healthprotocol.HealthEntry;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -151,7 +152,7 @@ public final class LocalRegistry implements AutoCloseable {
               file,
               monitor,
               mirror,
-              node::hybridMillis,
+              this::registrationMillis,
               settings,
               counters,
               key -> parts().rows().markOutdated(key));
@@ -163,6 +164,13 @@ public final class LocalRegistry implements AutoCloseable {
     } catch (IOException | InvalidDefinitionException problem) {
       throw new UncheckedIOException(problem.getMessage(), new IOException(problem));
     }
+  }
+
+  /// The hybrid time stands still after the physical clock is set back. A registration must still be
+  /// later than the earlier transactions, whose time a request for deregistration can have.
+  private long registrationMillis() {
+    long hybrid = node.hybridMillis();
+    return hybrid > node.unixMillis() + HybridClock.DRIFT_MAX.toMillis() ? hybrid + 1 : hybrid;
   }
 
   /// Loads the catalog and publishes this node's rows, as soon as the node has caught up.

@@ -143,7 +143,7 @@ final class Publisher {
     if (isOwnedByAnother(rows, namesake == null ? stored : rows.node(namesake.name()))) {
       return plan;
     }
-    var wanted = new NodeRow(catalog.localNode(), node.actor(), true, node.release());
+    var wanted = new NodeRow(catalog.localNode(), node.actor(), node.release());
     if (!wanted.equals(stored)) {
       comparesAll = true;
       plan.add(CatalogKey.ofNode(name), target -> target.put(wanted));

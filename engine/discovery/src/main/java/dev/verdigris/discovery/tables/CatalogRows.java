@@ -7,6 +7,7 @@ import dev.verdigris.discovery.model.Node;
 import dev.verdigris.discovery.model.Service;
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.SqlNames;
@@ -87,6 +88,17 @@ public final class CatalogRows {
   public boolean hasNodeOf(ActorId owner) {
     return !names("SELECT name FROM discovery_nodes WHERE actor = ? LIMIT 1", owner.toString())
         .isEmpty();
+  }
+
+  /// Returns the hybrid time, in Unix milliseconds, of an actor's latest stored transaction, or 0.
+  public long lastCommitMillis(ActorId actor) {
+    String sql =
+        """
+        SELECT ts FROM __vg_log WHERE site = (SELECT ordinal FROM __vg_site WHERE site_id = unhex(?))
+        ORDER BY version DESC LIMIT 1\
+        """;
+    Timestamp last = first(query(sql, row -> new Timestamp(row.columnLong(0)), actor.toString()));
+    return last == null ? 0 : last.unixMillis();
   }
 
   public @Nullable ServiceRow service(String node, String id) {
@@ -237,9 +249,6 @@ public final class CatalogRows {
     var meta = new TreeMap<>(node.meta());
     if (!row.release().isEmpty()) {
       meta.put(NodeRow.RELEASE_KEY, row.release());
-    }
-    if (row.sharesChecks()) {
-      meta.put(NodeRow.SHARES_CHECKS_KEY, "true");
     }
     execute(
         UPSERT_NODE,

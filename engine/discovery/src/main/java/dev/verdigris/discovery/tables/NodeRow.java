@@ -7,13 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// A row of `discovery_nodes`.
 ///
 /// @param owner the actor that writes the node's rows; null for an external node
-/// @param sharesChecks whether the row has the mark that every owner writes. Only release 0.4.0 reads it,
-///     and tests nothing but the ports of an owner without it
 /// @param release the owner's release of Verdigris; empty if it states none, as 0.5.0 does not
-public record NodeRow(Node node, @Nullable ActorId owner, boolean sharesChecks, String release) {
+public record NodeRow(Node node, @Nullable ActorId owner, String release) {
   /// The key in the `meta` column that stores [#release]. It is no part of the node's metadata.
   static final String RELEASE_KEY = "verdigris-release";
 
-  /// The key in the `meta` column that stores [#sharesChecks]. It is no part of the node's metadata.
+  /// A key that release 0.5.0 writes into the `meta` column. It is no part of the node's metadata.
   static final String SHARES_CHECKS_KEY = "verdigris-shares-checks";
 }

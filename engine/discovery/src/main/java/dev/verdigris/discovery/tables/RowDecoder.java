@@ -43,7 +43,7 @@ public final class RowDecoder {
     String id = text(row, 1);
     String address = text(row, 2);
     var meta = new HashMap<>(map(row, 5));
-    boolean sharesChecks = meta.remove(NodeRow.SHARES_CHECKS_KEY) != null;
+    meta.remove(NodeRow.SHARES_CHECKS_KEY);
     String release = Objects.requireNonNullElse(meta.remove(NodeRow.RELEASE_KEY), "");
     var node =
         new Node(
@@ -54,9 +54,9 @@ public final class RowDecoder {
             map(row, 4),
             meta);
     try {
-      return new NodeRow(node, ActorId.parse(text(row, 6)), sharesChecks, release);
+      return new NodeRow(node, ActorId.parse(text(row, 6)), release);
     } catch (IllegalArgumentException _) {
-      return new NodeRow(node, null, false, "");
+      return new NodeRow(node, null, "");
     }
   }
 

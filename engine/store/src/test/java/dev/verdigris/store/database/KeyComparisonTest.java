@@ -295,14 +295,6 @@ class KeyComparisonTest {
             """);
     TombstoneGcState upgraded = open(ReplicaConfig.image(peer.image())).loadGcState();
     assertThat(upgraded.horizon()).isEqualTo(GcHorizon.EMPTY.with(peer.actor(), 1));
-    assertThat(upgraded.appliedWatermark()).isEqualTo(1_790_000_000);
-  }
-
-  @Test
-  void nodeThatWasJoiningUnderAnEarlierReleaseHasAppliedNothing() {
-    peer.connection()
-        .exec("INSERT INTO __vg_state VALUES ('standing', '1790000000 0 1750000000 9')");
-    assertThat(open(ReplicaConfig.image(peer.image())).loadGcState().appliedWatermark()).isZero();
   }
 
   @Test

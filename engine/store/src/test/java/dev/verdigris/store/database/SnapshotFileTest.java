@@ -185,7 +185,8 @@ class SnapshotFileTest {
         "DROP TABLE __vg_member",
         "DROP TABLE __vg_gap",
         "INSERT INTO __vg_member VALUES (zeroblob(16), x'7f000001', 1, 1, 0, 0, 'LOST', NULL)",
-        "REPLACE INTO __vg_state VALUES ('standing', '1 2')",
+        "REPLACE INTO __vg_state VALUES ('standing', '1')",
+        "REPLACE INTO __vg_state VALUES ('standing', '0 0 0 0' || char(10) || 'x')",
         "REPLACE INTO __vg_state VALUES ('divergence', 'x')"
       })
   void checkReportsStateOnWhichNoNodeCanStart(String damage) {

@@ -112,14 +112,14 @@ public final class Listener implements AutoCloseable {
   /// @throws IOException if an address cannot be bound; the listener must then be closed
   public AddressSet listen(List<InetSocketAddress> addresses, @Nullable ListenerTls tls)
       throws IOException {
-    String key = tls == null ? "addr" : "tls.addr";
+    String key = tls == null ? "addr" : "tls.addr or consul_api_mtls.addr";
     return http.listen(
         "the Consul API", addresses, tls, (address, reason) -> bindError(address, reason, key));
   }
 
   private static String bindError(InetSocketAddress address, String reason, String key) {
     return ("cannot listen for the Consul API on %s:%s: %s; if Consul runs on this host, set"
-            + " discovery.consul_api_%s to another port")
+            + " discovery.consul_api_%s to another port, unless `consul take-over` is stopping it")
         .formatted(address.getHostString(), address.getPort(), reason, key);
   }
 

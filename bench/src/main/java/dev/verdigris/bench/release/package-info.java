@@ -1,0 +1,5 @@
+/// Compares this build with the previous release, on the calling thread. Start with [ReleaseBench].
+@NullMarked
+package dev.verdigris.bench.release;
+
+import org.jspecify.annotations.NullMarked;
