@@ -175,6 +175,12 @@ def test_cluster_moves_and_one_host_returns_without_a_wrong_answer(directory: Pa
             a.verdigris("consul", "import")
             assert "no differences" in c.verdigris("consul", "compare")
 
+            last_registration = {
+                "Node": "b",
+                "Address": b.ip,
+                "NodeMeta": a.call("catalog/node/b").json()["Node"]["Meta"],
+                "Service": {"Service": "orphan"},
+            }
             observer.step = "b moves"
             b.take_over()
             assert b.is_verdigris()
@@ -185,6 +191,13 @@ def test_cluster_moves_and_one_host_returns_without_a_wrong_answer(directory: Pa
             differences = c.verdigris("consul", "compare", status=1)
             assert "key shop/size" in differences
             assert "differences: 1" in differences
+
+            # A leaving agent can register again after the leader has deleted its node.
+            await_true(
+                "b to be no member", lambda: '"Name":"b"' not in a.call("agent/members").text
+            )
+            a.write("catalog/register", last_registration)
+            await_equal(lambda: a.call("catalog/service/orphan").json(), [])
 
             observer.step = "b returns"
             b.undo()

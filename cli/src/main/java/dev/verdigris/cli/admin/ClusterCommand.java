@@ -74,7 +74,7 @@ public final class ClusterCommand extends CommandGroup {
   @Command(
       name = "confirm-members",
       description =
-          "Do nothing, and succeed. Scripts for release 0.4.0 may call it; tombstone collection"
+          "Do nothing, and succeed. Existing scripts may call it; tombstone collection"
               + " needs no quorum.")
   void confirmMembers() {
     send(BasicCommand.CONFIRM_MEMBERS);

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,13 @@ final class ClusterImport {
   /// What an import has read.
   ///
   /// @param conflicts the number of items that it has left as they are
+  /// @param hosts those that run Verdigris
   /// @param acls null if Consul has none
   record Result(
       int conflicts,
       Keys keys,
       List<Dataset> others,
+      Set<String> hosts,
       @Nullable ConsulAcls acls,
       ImportLedger ledger) {}
 
@@ -65,7 +68,8 @@ final class ClusterImport {
           "Consul has %d keys, but the limit is %d; leave some out with `verdigris consul import --exclude PREFIX`"
               .formatted(keys.inConsul().size(), Keys.KEYS_MAX));
     }
-    List<Dataset> others = readOthers(consul.api(), acls, progress);
+    Set<String> hosts = node.hosts();
+    List<Dataset> others = readOthers(consul.api(), hosts, acls, progress);
     list("leaving out", "the keys with the prefix", new TreeSet<>(excluded));
     if (!options.isDryRun()) {
       ledger.begin(options.excluded());
@@ -76,13 +80,15 @@ final class ClusterImport {
           copy(
               each, each.readNode(node), Objects.requireNonNull(recorded.get(each.kind())), ledger);
     }
-    return new Result(conflicts, keys, others, acls, ledger);
+    return new Result(conflicts, keys, others, hosts, acls, ledger);
   }
 
   /// Reads everything but the keys, always in the same order.
-  static List<Dataset> readOthers(ConsulClient api, @Nullable ConsulAcls acls, Progress progress)
+  static List<Dataset> readOthers(
+      ConsulClient api, Set<String> hosts, @Nullable ConsulAcls acls, Progress progress)
       throws IOException {
-    var datasets = new ArrayList<Dataset>(List.of(Queries.read(api), ExternalNodes.read(api)));
+    var datasets =
+        new ArrayList<Dataset>(List.of(Queries.read(api), ExternalNodes.read(api, hosts)));
     if (acls != null) {
       datasets.add(Tokens.read(api, acls.withoutCache(), progress));
     }

@@ -82,6 +82,8 @@ public final class ConsulCommand extends CommandGroup {
     if (conflicts > 0) {
       printNotice(
           "verdigris: conflicts: " + conflicts + "; make both sides equal, or add --overwrite");
+    } else {
+      printNotice(options.isDryRun() ? "Nothing was changed." : "The import is complete.");
     }
     return conflicts == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
   }

@@ -7,6 +7,7 @@ import static dev.verdigris.admin.JsonFields.text;
 
 import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulException;
+import dev.verdigris.consul.PublishedNodes;
 import dev.verdigris.discovery.definition.DefinitionWriter;
 import dev.verdigris.discovery.definition.ExternalDefinition;
 import dev.verdigris.discovery.definition.InvalidDefinitionException;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -43,6 +45,11 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
   }
 
   static ExternalNodes read(ConsulClient api) throws IOException {
+    return read(api, Set.of());
+  }
+
+  /// @param hosts those that run Verdigris, whose stopped agents may have left a node in the catalog
+  static ExternalNodes read(ConsulClient api, Set<String> hosts) throws IOException {
     var agents = new HashSet<String>();
     objects(api.get("agent/members")).forEach(each -> agents.add(text(each, "Name")));
     var checks = new HashMap<String, List<Map<?, ?>>>();
@@ -55,7 +62,8 @@ record ExternalNodes(Map<String, Entry> nodes, Map<String, String> unsupported) 
     var external = new ExternalNodes(new TreeMap<>(), new TreeMap<>());
     for (Map<?, ?> node : objects(api.get("catalog/nodes"))) {
       String name = text(node, "Node");
-      if (!agents.contains(name) && !ApiEntries.isPublished(node)) {
+      boolean isOrphan = hosts.contains(name) && PublishedNodes.isFromAgent(node);
+      if (!agents.contains(name) && !isOrphan && !ApiEntries.isPublished(node)) {
         try {
           Object services = at(api.get("catalog/node/" + ConsulClient.encode(name)), "Services");
           external.nodes.put(name, entry(node, services, checks.getOrDefault(name, List.of())));

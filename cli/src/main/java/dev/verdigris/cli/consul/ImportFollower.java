@@ -54,7 +54,9 @@ final class ImportFollower implements AutoCloseable {
   }
 
   void readOthers() throws IOException {
-    others = ClusterImport.readOthers(move.consul(), imported.acls(), new Progress(_ -> {}));
+    others =
+        ClusterImport.readOthers(
+            move.consul(), imported.hosts(), imported.acls(), new Progress(_ -> {}));
   }
 
   private void repeat(Duration interval, Read read) {

@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,15 @@ record LocalNode(Target target, Config config, ConsulClient api, VerdigrisClient
     try (AdminClient admin = target.admin()) {
       return request.send(admin);
     }
+  }
+
+  /// Returns the names of the hosts that run Verdigris.
+  Set<String> hosts() {
+    var names = new HashSet<String>();
+    query(
+        Statement.of("SELECT name FROM discovery_nodes WHERE actor <> ''"),
+        row -> names.add(String.valueOf(row.getFirst())));
+    return names;
   }
 
   /// Keys and tokens belong to one Consul datacenter, but to all datacenters of a cluster.

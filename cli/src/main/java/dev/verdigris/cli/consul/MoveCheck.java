@@ -251,7 +251,8 @@ final class MoveCheck {
           .decisions()
           .add(
               "these fields of definitions will have no effect: "
-                  + Report.some(files.ignoredFields()));
+                  + Report.some(files.ignoredFields())
+                  + "; the definitions load without them, so you need not edit the files");
     }
     if (files.checks().values().stream().anyMatch(each -> each.probe() instanceof Probe.Script)) {
       found

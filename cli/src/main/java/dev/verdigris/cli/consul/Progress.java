@@ -17,7 +17,7 @@ final class Progress {
   void update(String step, long done) {
     if (System.nanoTime() - reportedNanos >= INTERVAL_NANOS) {
       reportedNanos = System.nanoTime();
-      lines.accept(step + ": " + done);
+      lines.accept(step + ": " + done + " so far");
     }
   }
 }

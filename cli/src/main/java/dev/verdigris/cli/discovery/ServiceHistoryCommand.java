@@ -90,6 +90,10 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
               + HistoryText.time(from)
               + (from == begins ? ", when this node's history begins" : ""));
       HistoryText.lines(newestFirst.reversed(), listsAll).forEach(this::printLine);
+      if (newestFirst.isEmpty() && !(service + node).isEmpty()) {
+        printNotice(
+            "verdigris: an unknown name has no changes either; see `verdigris service list`");
+      }
     }
     if (cursor != 0) {
       printNotice("verdigris: older entries are omitted; raise --limit, or use --until");

@@ -90,10 +90,10 @@ public final class HostChecks {
                   + " hold the only copy of lost rows",
               name.endsWith("-done")
                   ? "recover any missing rows from it before you delete it"
-                      + " (docs/operations/tombstones.md)"
+                      + " (docs/operations/upgrade.md)"
                   : "keep it: the node merges it once it has caught up, and then appends -done to"
                       + " its name; if that does not happen, check the log"
-                      + " (docs/operations/tombstones.md)"));
+                      + " (docs/operations/upgrade.md)"));
     }
   }
 

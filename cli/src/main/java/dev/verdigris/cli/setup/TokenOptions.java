@@ -67,7 +67,7 @@ final class TokenOptions {
   }
 
   String describe() {
-    return "The token is valid for "
+    return "The join token is valid for "
         + ttl.replace(UNLIMITED, "as long as the CA")
         + " and admits "
         + (uses.equals("1") ? "one host." : uses.replace(UNLIMITED, "any number of") + " hosts.");

@@ -93,6 +93,21 @@ class ConsulImportTest {
   }
 
   @Test
+  void nodeOfAMovedHostsStoppedAgentIsNoExternalNode() {
+    consul.responses.put("agent/members", "[]");
+    consul.responses.put("health/state/any", "[]");
+    consul.responses.put("catalog/node/a", "{'Services':{}}");
+    String nodes = "[{'Node':'a','Address':'127.0.0.1','Meta':{'%s':''}}]";
+
+    consul.responses.put("catalog/nodes", nodes.formatted("consul-network-segment"));
+    assertThat(runImport()).as(cli.out()).isZero();
+
+    consul.responses.put("catalog/nodes", nodes.formatted("external-node"));
+    assertThat(runImport()).isOne();
+    assertThat(cli.out()).contains("conflict in external node a");
+  }
+
+  @Test
   void incompleteViewOfConsulDeletesNothing() throws IOException {
     consul.responses.put("kv/", "[{'Key':'a','Value':'Mg=='}]");
 

@@ -76,7 +76,7 @@ class HostChecksTest {
     assertThat(examine(NOW, VALID_CONFIG + "gossip.plaintext = true"))
         .filteredOn(found -> found.problem().contains("only copy of lost rows"))
         .allMatch(found -> found.level() == Finding.Level.NOTICE)
-        .allMatch(found -> found.fix().contains("docs/operations/tombstones.md"))
+        .allMatch(found -> found.fix().contains("docs/operations/upgrade.md"))
         .satisfiesExactly(
             done -> assertThat(done.toString()).contains("state.db-behind-1-done ", "recover"),
             pending -> assertThat(pending.toString()).contains("state.db-behind-12 ", "merges"));

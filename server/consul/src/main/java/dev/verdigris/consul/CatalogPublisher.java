@@ -56,6 +56,9 @@ public final class CatalogPublisher {
   private final PublisherLease lease;
   private @Nullable ConsulException rejection;
 
+  /// The hosts that had an agent's node but no member in the previous round.
+  private Set<String> orphans = Set.of();
+
   /// @param self the name of this node, whose datacenter is published
   public CatalogPublisher(ConsulClient consul, Rows rows, String self) {
     this.consul = consul;
@@ -75,6 +78,7 @@ public final class CatalogPublisher {
       return; // This node has not written its own row yet.
     }
     var nodes = new HashMap<String, Boolean>();
+    var withAgentNode = new HashSet<String>();
     Object leaseNode = null;
     for (Map<?, ?> each : objects(consul.get("catalog/nodes"))) {
       if (text(each, "Node").equals(PublisherLease.NODE)) {
@@ -82,13 +86,18 @@ public final class CatalogPublisher {
       } else {
         nodes.put(text(each, "Node"), at(each, "Meta", PublishedNodes.META_KEY) != null);
       }
+      if (PublishedNodes.isFromAgent(each) && hosts.containsKey(text(each, "Node"))) {
+        withAgentNode.add(text(each, "Node"));
+      }
     }
     if (!lease.update(leaseNode)) {
       return;
     }
     Set<String> withInstances = publishInstances(hosts);
     publishNodes(hosts, nodes, withInstances);
-    removeStoppedAgents(hosts.keySet(), withInstances);
+    List<Map<?, ?>> members = objects(consul.get("agent/members"));
+    removeStoppedAgents(members, hosts.keySet(), withInstances);
+    removeOrphanedNodes(members, withAgentNode);
     if (rejection != null) {
       throw rejection;
     }
@@ -193,14 +202,29 @@ public final class CatalogPublisher {
 
   /// While an agent is among the members, the leader keeps its instances as critical if it has failed,
   /// and deletes its node every minute if it has left.
-  private void removeStoppedAgents(Set<String> hosts, Set<String> withInstances)
-      throws IOException {
-    for (Map<?, ?> member : objects(consul.get("agent/members"))) {
+  private void removeStoppedAgents(
+      List<Map<?, ?>> members, Set<String> hosts, Set<String> withInstances) throws IOException {
+    for (Map<?, ?> member : members) {
       String name = text(member, "Name");
       long status = number(member, "Status");
       if ((status == LEFT && hosts.contains(name))
           || (status == FAILED && withInstances.contains(name + PublishedNodes.SUFFIX))) {
         write("agent/force-leave/" + ConsulClient.encode(name) + "?prune", null);
+      }
+    }
+  }
+
+  /// An agent that is leaving can register its instances again after the leader has deleted its node.
+  /// Without a member, Consul would keep them for ever, with their last status. This waits for one round,
+  /// because an agent that has just returned can be in the catalog before it is among the members.
+  private void removeOrphanedNodes(List<Map<?, ?>> members, Set<String> withAgentNode)
+      throws IOException {
+    Set<String> earlier = orphans;
+    orphans = new HashSet<>(withAgentNode);
+    members.forEach(member -> orphans.remove(text(member, "Name")));
+    for (String name : orphans) {
+      if (earlier.contains(name)) {
+        write("catalog/deregister", Map.of("Node", name));
       }
     }
   }
