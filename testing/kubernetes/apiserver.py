@@ -21,6 +21,7 @@ class ApiServer:
 
     def __init__(self, directory: Path) -> None:
         self.certificate = directory / "certs/apiserver.crt"
+        self.timeout_seconds = TIMEOUT_SECONDS
         self._environment = {
             "PATH": os.environ["PATH"],
             "HOME": str(directory),
@@ -34,7 +35,7 @@ class ApiServer:
             input=stdin,
             capture_output=True,
             text=True,
-            timeout=TIMEOUT_SECONDS,
+            timeout=self.timeout_seconds,
             check=False,
         )
 
@@ -71,7 +72,8 @@ def running_api_server(directory: Path) -> Iterator[ApiServer]:
     commands = [
         "etcd --data-dir etcd",
         "kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir certs"
-        " --advertise-address 192.0.2.1 --endpoint-reconciler-type none --authorization-mode RBAC"
+        " --advertise-address 192.0.2.1 --authorization-mode RBAC"
+        " --kubelet-preferred-address-types InternalIP"
         " --service-cluster-ip-range 198.51.100.0/24 --token-auth-file tokens.csv"
         " --service-account-issuer test --service-account-key-file accounts.key"
         " --service-account-signing-key-file accounts.key",

@@ -1,6 +1,7 @@
-"""A Debian guest in QEMU, without a network, on a CPU that has no AVX."""
+"""A Debian guest in QEMU, on a CPU that has no AVX."""
 
 import base64
+import os
 import socket
 import subprocess
 import time
@@ -10,12 +11,17 @@ from pathlib import Path
 # Emulation is 20 times slower than the host, or more.
 STEP_SECONDS = 1800
 
+# The files that make-guest-root creates.
+ROOT = Path(os.getenv("XDG_CACHE_HOME") or Path.home() / ".cache") / "verdigris-platforms/guest"
+
 
 class Guest:
     """Runs one command at a time, over a serial port; see guest-shell."""
 
-    def __init__(self, root: Path, work: Path) -> None:
+    def __init__(self, root: Path, work: Path, tap: str | None = None) -> None:
+        """Without the name of a TAP device, the guest has no network."""
         self._root = root
+        self._tap = tap
         self._work = work
         self._disk = work / "disk.img"
         self._qemu: subprocess.Popen[bytes] | None = None
@@ -50,12 +56,17 @@ class Guest:
 
     def _command(self, serial: Path) -> list[str | Path]:
         kernel_options = "root=/dev/vda rw console=ttyS0 quiet mitigations=off no_timer_check"
+        network = ["-nic", "none"]
+        if self._tap:
+            network = ["-netdev", f"tap,id=n,ifname={self._tap},script=no,downscript=no"]
+            network += ["-device", "virtio-net-pci,netdev=n,romfile="]
         return [
             "qemu-system-x86_64",
             *("-accel", "tcg,tb-size=1024", "-cpu", "Nehalem", "-smp", "1", "-m", "3072"),
-            *("-nic", "none", "-display", "none", "-vga", "none", "-device", "virtio-rng-pci"),
+            *network,
+            *("-display", "none", "-vga", "none", "-device", "virtio-rng-pci"),
             *("-kernel", self._root / "vmlinuz", "-initrd", self._root / "initrd.img"),
-            *("-append", f"{kernel_options} tsc=reliable"),
+            *("-append", f"{kernel_options} tsc=reliable net.ifnames=0"),
             *("-drive", f"file={self._disk},format=raw,if=virtio"),
             *("-serial", f"file:{self._work}/console.log", "-serial", f"unix:{serial}"),
         ]

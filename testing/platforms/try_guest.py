@@ -1,18 +1,17 @@
 """Installs and uses the Debian package and the image in a guest. See README.md."""
 
-import os
 import re
 import subprocess
 import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from guest import Guest
+from harness import launchers
+from platforms.guest import ROOT, Guest
 
 HERE = Path(__file__).parent
 PROJECT = HERE.parents[1]
-CACHE = Path(os.getenv("XDG_CACHE_HOME", Path.home() / ".cache")) / "verdigris-platforms"
-PREVIOUS_RELEASE = "fdd6cdf7"
+PREVIOUS_RELEASE = launchers.COMMITS[launchers.PREVIOUS_VERSION]
 
 HELPERS = r"""
 await() { until "$@"; do sleep 2; done; }
@@ -30,17 +29,14 @@ uses_cache() { grep -q " $2/cache/[0-9]*\.aot$" "/proc/$1/maps"; }
 """
 
 INSTALL_PREVIOUS = r"""
-# The cache of 0.4.0 contains machine code for the build machine. The other options save time.
-export VERDIGRIS_JAVA_OPTS="-XX:-AOTAdapterCaching -XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining"
-echo "VERDIGRIS_JAVA_OPTS=\"$VERDIGRIS_JAVA_OPTS\"" >/etc/default/verdigris
+# Emulation makes a start longer than a node keeps its sockets.
+echo VERDIGRIS_JAVA_OPTS=-Dverdigris.socket-hold-seconds=900 >/etc/default/verdigris
 apt-get install --yes ./previous.deb
 echo 'CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY);' >/etc/verdigris/schema/apps.sql
 verdigris init
 verdigris exec "INSERT INTO apps VALUES ('web')"
 verdigris service register --name web --port 80
 await has_instance
-# Emulation makes a start longer than a node keeps its sockets.
-echo VERDIGRIS_JAVA_OPTS=-Dverdigris.socket-hold-seconds=900 >/etc/default/verdigris
 """
 
 UPGRADE = r"""
@@ -207,11 +203,9 @@ def try_package(guest: Guest) -> None:
 
 
 def main(release: Path) -> None:
-    root = CACHE / "guest"
-    subprocess.run([HERE / "make-guest-root", root], check=True)
     [image] = release.glob("*.oci.tar")
     with TemporaryDirectory() as name:
-        guest = Guest(root, Path(name))
+        guest = Guest(ROOT, Path(name))
         guest.create_disk(
             {
                 "previous.deb": previous_package(),

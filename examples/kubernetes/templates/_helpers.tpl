@@ -149,6 +149,7 @@ exec verdigris join --token-file /join/token --name "$NAME" --advertise "$ADDRES
 startupProbe:
   httpGet: { scheme: HTTPS, port: api, path: /v1/health/live }
   periodSeconds: 2
+  timeoutSeconds: 5
   failureThreshold: 900
 livenessProbe:
   httpGet: { scheme: HTTPS, port: api, path: /v1/health/live }

@@ -1,0 +1,1 @@
+"""Runs the packages of a release in emulators."""
