@@ -2,6 +2,7 @@
 
 import json
 import re
+import ssl
 from pathlib import Path
 
 import dns.message
@@ -108,12 +109,16 @@ class Host(Node, ApiClient):
     def admin_token(self) -> str:
         return (self.pki / "admin-token").read_text().strip()
 
-    def api(self, method: str, path: str, body: object = None, token: str = "") -> Response:
-        tls = tls_context(self.pki / "ca.pem")
+    def tls(self) -> ssl.SSLContext:
+        """Returns the context for a client of the HTTP API."""
+        context = tls_context(self.pki / "ca.pem")
         if self.has_shifted_clock:
-            tls.verify_flags |= _NO_CHECK_TIME
+            context.verify_flags |= _NO_CHECK_TIME
+        return context
+
+    def api(self, method: str, path: str, body: object = None, token: str = "") -> Response:
         fields = headers(token or self.admin_token)
-        return request(API_PORT, method, path, body, fields, self.ip, tls)
+        return request(API_PORT, method, path, body, fields, self.ip, self.tls())
 
     def consul(self, method: str, path: str, body: object = None, token: str = "") -> Response:
         """Sends a request to the Consul API, by default with the host's admin token."""

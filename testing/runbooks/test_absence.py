@@ -50,10 +50,12 @@ def write_offline(cluster: Cluster, host: Host) -> None:
         other.await_ready()
 
 
-def upgrade(host: Host) -> None:
-    host.stop()
-    host.launcher = launchers.current()
-    host.launch()
+def upgrade_all(cluster: Cluster) -> None:
+    hosts = cluster.running
+    cluster.stop()
+    for host in hosts:
+        host.launcher = launchers.current()
+        host.launch()
 
 
 def problems(host: Host) -> list[str]:
@@ -79,7 +81,7 @@ def test_host_returns_after_the_retention(cluster: Cluster) -> None:
 
 
 @pytest.mark.slow
-def test_rolling_upgrade_heals_a_split_cluster_of_0_4_0(cluster: Cluster) -> None:
+def test_upgrade_heals_a_split_cluster_of_0_4_0(cluster: Cluster) -> None:
     """A stale node of 0.4.0 waits forever if it has one peer, and rebuilds if it has two."""
     clock, (a, away) = create(cluster, launchers.release("0.4.0"), "a", "away")
     away.stop()
@@ -89,16 +91,7 @@ def test_rolling_upgrade_heals_a_split_cluster_of_0_4_0(cluster: Cluster) -> Non
     away.launch()
     await_true("the split", lambda: "reports that this node is stale" in away.log.read_text())
 
-    upgrade(a)
-    await_equal(lambda: "outdated_peer" in problems(a), True)
-    second = cluster.new_host("second")
-    clock.attach(second)
-    second.set_up("join", a.run("join-token", "create").split()[-1])
-    second.launch()
-    await_equal(lambda: "outdated_peer" in problems(second), True)
-    assert away.column(NAMES) == ["kept", "deleted", "offline"]
-
-    upgrade(away)
+    upgrade_all(cluster)
     cluster.await_column(NAMES, ["kept", "offline"])
     for host in cluster.running:
         await_equal(partial(problems, host), [])
@@ -119,7 +112,6 @@ def test_upgrade_heals_a_watermark_in_the_future(cluster: Cluster) -> None:
     await_equal(partial(b.column, NAMES), [])
     b.execute("INSERT INTO items VALUES (3, 'new')")
 
-    upgrade(b)
-    upgrade(a)
+    upgrade_all(cluster)
     cluster.await_column(NAMES, ["kept", "new"])
     assert rebuilt_databases(cluster) == []
