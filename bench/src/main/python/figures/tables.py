@@ -1,0 +1,54 @@
+"""Formats measurements as Markdown, with no more digits than the noise allows."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from statistics import median
+
+# Medians that differ by less than this factor are within the noise of a shared machine.
+NOISE = 1.2
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """One workload, with each product's value in each round."""
+
+    title: str
+    rounds: dict[str, list[float]]
+    is_higher_better: bool = False
+
+    def winner(self) -> str | None:
+        ranked = sorted((median(values), name) for name, values in self.rounds.items())
+        if len(ranked) < 2:
+            return None
+        lower, higher = ranked[-2:] if self.is_higher_better else ranked[:2]
+        if higher[0] <= NOISE * lower[0]:
+            return None
+        return higher[1] if self.is_higher_better else lower[1]
+
+    def cell(self, product: str) -> str:
+        if product not in self.rounds:
+            return "not measured"
+        text = summary(self.rounds[product])
+        return f"**{text}**" if product == self.winner() else text
+
+
+def number(value: float) -> str:
+    """Rounds to two significant digits, and at most two decimal places."""
+    return f"{float(f'{value:.2g}'):,.2f}".rstrip("0").rstrip(".")
+
+
+def summary(values: list[float]) -> str:
+    """Returns the median and, unless rounding hides it, the range."""
+    low, high = number(min(values)), number(max(values))
+    return number(median(values)) + ("" if low == high else f" ({low} to {high})")
+
+
+def table(heading: list[str], rows: Iterable[list[str]]) -> str:
+    lines = ["| " + " | ".join(row) + " |" for row in [heading, *rows]]
+    lines.insert(1, "|---|" + "--:|" * (len(heading) - 1))
+    return "\n".join(lines)
+
+
+def comparison_table(rows: list[Comparison]) -> str:
+    products = list(dict.fromkeys(name for row in rows for name in row.rounds))
+    return table(["", *products], ([row.title, *map(row.cell, products)] for row in rows))

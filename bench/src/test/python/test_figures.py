@@ -1,0 +1,50 @@
+"""Tests of `bench/figures` that run no benchmark."""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from figures import pages, runs
+from figures.tables import Comparison, summary
+
+
+def test_summary_has_two_digits_and_the_range() -> None:
+    assert summary([297.9, 66_697, 0.694]) == "300 (0.69 to 67,000)"
+    assert summary([101, 104]) == "100"
+    assert summary([0]) == "0"
+
+
+def test_only_a_lead_beyond_the_noise_wins() -> None:
+    rounds = {"a": [10.0], "b": [11.0], "c": [20.0]}
+    assert Comparison("time", rounds).winner() is None
+    assert Comparison("rate", rounds, is_higher_better=True).winner() == "c"
+    assert Comparison("time", {"a": [10.0], "c": [20.0]}).winner() == "a"
+
+
+def test_command_resumes_with_the_missing_and_the_outdated_runs() -> None:
+    stored = {name: {"release": "2"} for name in runs.ARGUMENTS if name != "accuracy-3"}
+    stored["peers"] = {"release": "1"}
+    assert runs.pending(stored, "2") == ["peers", "accuracy-3"]
+
+
+def test_runs_of_two_releases_share_no_median() -> None:
+    old = {"release": "0.9.0", "date": "2027-01-01"}
+    new = {"release": "0.10.0", "date": "2027-02-01"}
+    assert pages.latest_release([old, new, old]) == [new]
+
+
+def test_failed_run_keeps_the_stored_result(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(runs, "REPOSITORY", tmp_path)
+    monkeypatch.setattr(runs, "RESULTS", tmp_path)
+    (tmp_path / "peers.json").write_text('{"release": "1"}')
+    (tmp_path / "bench/target").mkdir(parents=True)
+    command = tmp_path / "bench/run"
+    command.write_text('#!/bin/sh\nfor last; do :; done\necho {} >"$last"\nexit 1\n')
+    command.chmod(0o755)
+
+    with pytest.raises(subprocess.CalledProcessError):
+        runs.measure("peers", None)
+    assert runs.load() == {"peers": {"release": "1"}}
