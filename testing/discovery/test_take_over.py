@@ -106,9 +106,13 @@ def start_traefik(host: Host) -> int:
 
 
 def ask(host: Host, path: str, method: str = "GET") -> Any:
-    """Relies on the agent's default token. A server error is no answer."""
+    """Relies on the agent's default token. Raises OSError if the agent cannot answer yet.
+
+    Until a starting Consul agent has found a server, it fails lookups and rejects every token.
+    A node's rejection always has a reason after those words, and so counts as a wrong answer.
+    """
     response = host.call(path, method, token="")
-    if response.status >= 500:
+    if response.status >= 500 or (response.status, response.text) == (403, "Permission denied"):
         raise OSError(response.text)
     return response.json() if response.body else response.status
 
