@@ -1,6 +1,7 @@
 package dev.verdigris.cli.demo;
 
 import dev.verdigris.admin.JsonFields;
+import dev.verdigris.cli.discovery.HistoryRow;
 import dev.verdigris.cli.discovery.HistoryText;
 import dev.verdigris.cli.nodes.LocalCluster;
 import dev.verdigris.cli.nodes.NodeProcess;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -115,9 +115,10 @@ final class DiscoveryDemo implements AutoCloseable {
   /// Prints the changes since the first failure.
   private void printHistory(NodeProcess node) {
     Object page = node.sendAdminRequest(new HistoryRequest(HistoryQuery.of(SERVICE))).getFirst();
-    List<Map<?, ?>> entries =
+    List<HistoryRow> entries =
         JsonFields.objects(JsonFields.at(page, "entries")).reversed().stream()
-            .dropWhile(each -> !"left".equals(each.get("change")))
+            .map(HistoryRow::fromJson)
+            .dropWhile(each -> !each.change().equals("left"))
             .toList();
     out.printf("%n  Afterwards, `verdigris service history` on %s shows:%n%n", node.name());
     for (String line : HistoryText.lines(entries, false)) {

@@ -1,8 +1,5 @@
 package dev.verdigris.cli.discovery;
 
-import static dev.verdigris.admin.JsonFields.number;
-import static dev.verdigris.admin.JsonFields.text;
-
 import dev.verdigris.cli.sql.TerminalText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -11,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Formats entries of the service history for a terminal.
@@ -22,33 +20,23 @@ public final class HistoryText {
 
   /// @param entries the oldest first
   /// @param listsAll whether to list every instance of a large event
-  public static List<String> lines(List<Map<?, ?>> entries, boolean listsAll) {
-    Map<Long, List<Map<?, ?>>> events =
-        entries.stream().collect(Collectors.groupingBy(each -> number(each, "event")));
+  public static List<String> lines(List<HistoryRow> entries, boolean listsAll) {
+    Map<Long, List<HistoryRow>> events =
+        entries.stream().collect(Collectors.groupingBy(HistoryRow::event));
     var printed = new HashSet<Long>();
     var lines = new ArrayList<String>();
-    for (Map<?, ?> entry : entries) {
-      List<Map<?, ?>> event = Objects.requireNonNull(events.get(number(entry, "event")));
-      String change = text(entry, "change");
-      String time = time(number(entry, "time"));
+    for (HistoryRow entry : entries) {
+      List<HistoryRow> event = Objects.requireNonNull(events.get(entry.event()));
+      String change = entry.change();
+      String time = time(entry.timeMillis());
       if (change.equals("gap")) {
-        lines.add(
-            line(
-                time(number(entry, "since")),
-                change,
-                "until " + time + ", " + text(entry, "reason")));
+        lines.add(line(time(entry.sinceMillis()), change, "until " + time + ", " + entry.reason()));
       } else if (event.size() <= LISTED_MAX) {
         lines.add(line(time, change, describe(entry)));
-      } else if (printed.add(number(entry, "event"))) {
-        lines.add(
-            line(
-                time,
-                change,
-                event.size()
-                    + " instances of "
-                    + names(event, "service")
-                    + " on "
-                    + names(event, "node")));
+      } else if (printed.add(entry.event())) {
+        String services = names(event, HistoryRow::service, "services");
+        String nodes = names(event, HistoryRow::node, "nodes");
+        lines.add(line(time, change, event.size() + " instances of " + services + " on " + nodes));
         event.stream()
             .limit(listsAll ? event.size() : LISTED_MAX)
             .forEach(each -> lines.add(line("", "", "  " + describe(each))));
@@ -69,25 +57,22 @@ public final class HistoryText {
     return TerminalText.visible("%-20s  %-7s  %s".formatted(time, change, description));
   }
 
-  private static String describe(Map<?, ?> entry) {
-    String service = text(entry, "service");
-    String id = text(entry, "id");
-    var line = new StringBuilder(id.equals(service) ? id : service + "/" + id);
-    line.append(" on ").append(text(entry, "node")).append(": ");
-    if (number(entry, "count") > 1) {
-      line.append(
-          "%s changes since %s, and then %s: "
-              .formatted(
-                  number(entry, "count"),
-                  time(number(entry, "since")),
-                  text(entry, "after").replace('_', ' ')));
+  private static String describe(HistoryRow entry) {
+    String id = entry.id();
+    var line = new StringBuilder(id.equals(entry.service()) ? id : entry.service() + "/" + id);
+    line.append(" on ").append(entry.node()).append(": ");
+    if (entry.count() > 1) {
+      String after = entry.after().replace('_', ' ');
+      String since = time(entry.sinceMillis());
+      line.append("%s changes since %s, and then %s: ".formatted(entry.count(), since, after));
     }
-    String detail = text(entry, "detail");
-    return line + text(entry, "reason") + (detail.isEmpty() ? "" : ": " + detail);
+    return line + entry.reason() + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
   }
 
-  private static String names(List<Map<?, ?>> event, String field) {
-    List<String> names = event.stream().map(each -> text(each, field)).distinct().sorted().toList();
-    return names.size() <= LISTED_MAX ? String.join(", ", names) : names.size() + " " + field + "s";
+  /// Returns the distinct names, or their number if there are many.
+  private static String names(
+      List<HistoryRow> event, Function<HistoryRow, String> name, String plural) {
+    List<String> names = event.stream().map(name).distinct().sorted().toList();
+    return names.size() <= LISTED_MAX ? String.join(", ", names) : names.size() + " " + plural;
   }
 }

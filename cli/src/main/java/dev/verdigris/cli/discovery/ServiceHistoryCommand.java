@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -83,14 +84,14 @@ final class ServiceHistoryCommand extends CliCommand implements Runnable {
     if (json) {
       printLine(PrettyJson.of(newestFirst.reversed()));
     } else {
-      long from =
-          cursor == 0 ? Math.max(start, begins) : JsonFields.number(newestFirst.getLast(), "time");
+      List<HistoryRow> rows = newestFirst.reversed().stream().map(HistoryRow::fromJson).toList();
+      long from = cursor == 0 ? Math.max(start, begins) : rows.getFirst().timeMillis();
       printLine(
-          (newestFirst.isEmpty() ? "No changes since " : "Changes since ")
+          (rows.isEmpty() ? "No changes since " : "Changes since ")
               + HistoryText.time(from)
               + (from == begins ? ", when this node's history begins" : ""));
-      HistoryText.lines(newestFirst.reversed(), listsAll).forEach(this::printLine);
-      if (newestFirst.isEmpty() && !(service + node).isEmpty()) {
+      HistoryText.lines(rows, listsAll).forEach(this::printLine);
+      if (rows.isEmpty() && !(service + node).isEmpty()) {
         printNotice(
             "verdigris: an unknown name has no changes either; see `verdigris service list`");
       }

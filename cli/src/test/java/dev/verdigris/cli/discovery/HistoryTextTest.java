@@ -3,15 +3,13 @@ package dev.verdigris.cli.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistoryTextTest {
   @Test
   void massFailureIsOneEventWithItsFirstInstances() {
-    List<Map<?, ?>> entries =
-        IntStream.range(0, 30).<Map<?, ?>>mapToObj(i -> left("n" + i, "")).toList();
+    List<HistoryRow> entries = IntStream.range(0, 30).mapToObj(i -> left("n" + i, "")).toList();
 
     assertThat(HistoryText.lines(entries, false))
         .hasSize(6)
@@ -28,23 +26,7 @@ class HistoryTextTest {
         .containsExactly("1970-01-01T00:00:01Z  left     web on a: it failed: ·[2J·x");
   }
 
-  private static Map<?, ?> left(String node, String detail) {
-    return Map.of(
-        "time",
-        1_000,
-        "event",
-        1,
-        "change",
-        "left",
-        "service",
-        "web",
-        "id",
-        "web",
-        "node",
-        node,
-        "reason",
-        "it failed",
-        "detail",
-        detail);
+  private static HistoryRow left(String node, String detail) {
+    return new HistoryRow(1_000, 1_000, 1, 1, "left", "web", "web", node, "", "it failed", detail);
   }
 }
