@@ -60,8 +60,7 @@ final class ProblemChecks {
       case EVENT_LOOP_STALLED ->
           fault(
               text,
-              "save a thread dump with `jcmd PID Thread.print` for a bug report, and restart the"
-                  + " node");
+              "run `verdigris doctor --bundle FILE` for a bug report, and restart the node");
       case DUPLICATE_ACTOR ->
           fault(
               text,

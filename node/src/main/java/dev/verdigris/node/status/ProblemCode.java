@@ -67,7 +67,7 @@ public enum ProblemCode {
   /// This node has no peers, and a signer has another cluster ID, as after a missed rollback.
   CLUSTER_ID_MISMATCH(false),
 
-  /// A live member runs a release that is older than the previous one, or runs that one and is stale.
+  /// A live member runs a release that is older than the previous one.
   OUTDATED_PEER(false),
 
   /// This node can connect to peers that cannot connect to it.
