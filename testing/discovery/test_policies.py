@@ -102,9 +102,12 @@ def write(agent: Agent, token: str, case: Write) -> tuple[int, list[str]]:
     return response.status, names(json.loads(response.body)) if response.status == 409 else []
 
 
-def test_every_decision_equals_consuls_or_is_documented(agents: tuple[Agent, Agent]) -> None:
+@pytest.mark.parametrize("count", [4, pytest.param(POLICIES, marks=pytest.mark.slow)])
+def test_every_decision_equals_consuls_or_is_documented(
+    agents: tuple[Agent, Agent], count: int
+) -> None:
     random = Random(SEED)
-    texts = [policies.policy(random) for _ in range(POLICIES)]
+    texts = [policies.policy(random) for _ in range(count)]
     reads, writes = list(policies.reads()), list(policies.writes())
 
     def outcomes(agent: Agent) -> list[tuple[int, list[str]]]:

@@ -50,6 +50,7 @@ def tcp_connections() -> str:
 
 
 @pytest.mark.usefixtures("_network_namespace")
+@pytest.mark.slow
 def test_cluster_is_set_up_without_udp_and_returns_to_it(cluster: Cluster) -> None:
     nft(RULES)
     signer, joined = cluster.new_host("signer"), cluster.new_host("joined")

@@ -18,9 +18,8 @@ def staging() -> Iterator[Cluster]:
         yield created
 
 
-@pytest.mark.parametrize(
-    "is_old", [False, pytest.param(True, marks=pytest.mark.slow)], ids=["current", "0.2.0"]
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("is_old", [False, True], ids=["current", "0.2.0"])
 def test_host_of_another_cluster_joins_only_without_its_database(
     cluster: Cluster, staging: Cluster, is_old: bool
 ) -> None:

@@ -10,14 +10,8 @@ from harness.cluster import SERVICE, Cluster, join_token
 from harness.waiting import await_equal
 
 
-@pytest.mark.parametrize(
-    "key",
-    [
-        "first",
-        pytest.param("rotated", marks=pytest.mark.slow),
-        pytest.param("lost", marks=pytest.mark.slow),
-    ],
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("key", ["first", "rotated", "lost"])
 def test_init_and_join_recover_the_cluster(cluster: Cluster, key: str) -> None:
     a, b = cluster.create("a", "b")
     saved_key, backup = cluster.directory / "ca.key", cluster.directory / "backup.db"

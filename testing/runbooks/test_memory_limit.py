@@ -129,6 +129,7 @@ def test_largest_rows_replicate(cluster: Cluster, limit_mib: int, size: int) -> 
         cluster.await_healthy()
 
 
+@pytest.mark.slow
 def test_small_node_skips_large_rows_and_makes_its_peers_reject_them(cluster: Cluster) -> None:
     large, small = cluster.new_host("large"), cluster.new_host("small")
     small.variables = {"VERDIGRIS_MEMORY_LIMIT_MIB": "192"}

@@ -24,6 +24,7 @@ class ScenarioTest {
 
   /// With half of the nodes starved, plain SWIM declares a healthy one down in most runs.
   @Test
+  @Tag("extended")
   void plainSwimDeclaresFarMoreLiveNodesDown() {
     FleetConfig config =
         small(Scenario.FALSE_ALARMS, 24, Load.of(1, 0).withMinDuration(Duration.ofSeconds(30)))

@@ -105,6 +105,7 @@ class DevclusterCommandTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void regionsAreConnectedWithLatency() throws IOException, InterruptedException {
     try (var run = new CommandProcess(Map.of(), "devcluster", "--regions", "2")) {
       run.await("web.service.consul SRV");

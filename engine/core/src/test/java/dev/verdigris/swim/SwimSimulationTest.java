@@ -254,6 +254,7 @@ class SwimSimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void hasFarFewerFalsePositivesThanPlainSwim() {
     var plain = falsePositives(SwimConfig.PLAIN);
     var lifeguard = falsePositives(SwimConfig.DEFAULT);

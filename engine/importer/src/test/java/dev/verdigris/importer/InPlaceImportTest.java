@@ -231,6 +231,7 @@ class InPlaceImportTest {
   }
 
   @Tag("long")
+  @Tag("extended")
   @Test
   void killedImportStartsAgainIfCorrosionHasWrittenSince() throws IOException {
     create(database(), ONE, MANY_ROWS, "printf('%01000d', value)").close();

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /// Two gateways of one region, of which the first is slow, frozen, cut off or dead. Another region
 /// must see a counter rise steadily.
 @Tag("long")
+@Tag("extended")
 class BridgeFaultsTest extends BridgeFixture {
   private static final String COUNTER =
       "SELECT n FROM everywhere WHERE region = 'eu' AND app = 'a1'";

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT) // each test has its own nodes
 @Tag("long")
+@Tag("extended")
 class PublishedSchemasTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String TABLES =
