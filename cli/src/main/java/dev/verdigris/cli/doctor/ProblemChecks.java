@@ -59,8 +59,7 @@ final class ProblemChecks {
                   + " node");
       case EVENT_LOOP_STALLED ->
           fault(
-              text,
-              "run `verdigris doctor --bundle FILE` for a bug report, and restart the node");
+              text, "run `verdigris doctor --bundle FILE` for a bug report, and restart the node");
       case DUPLICATE_ACTOR ->
           fault(
               text,
