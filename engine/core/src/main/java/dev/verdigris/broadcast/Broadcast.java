@@ -486,8 +486,6 @@ public final class Broadcast {
   private void deliverToSlice(Tree tree, RelayInstruction.Slice slice) {
     if (slice != BroadcastState.WHOLE_CLUSTER) {
       tree.deliverToSlice(slice);
-    } else if (roster.supports().test(ProtocolVersion.SHARES)) {
-      tree.deliverThroughHubs();
     } else {
       tree.deliverFromRoot();
     }

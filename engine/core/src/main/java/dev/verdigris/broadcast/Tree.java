@@ -70,22 +70,16 @@ final class Tree {
     this.out = out;
   }
 
-  /// Delivers the rumor to the whole cluster.
+  /// Delivers the rumor to the whole cluster, through hubs if that saves connections. This node covers
+  /// the share of a missing hub itself.
   void deliverFromRoot() {
     isRoot = true;
-    deliverToZones(0, map.zones().size());
-  }
-
-  /// Delivers the rumor to the whole cluster through hubs, if that saves connections. This node covers
-  /// the share of a missing hub itself.
-  void deliverThroughHubs() {
     if (bulky
         || map.size() <= config.hublessPeersMax()
         || map.zones().size() > config.zonesDirectMax()) {
-      deliverFromRoot();
+      deliverToZones(0, map.zones().size());
       return;
     }
-    isRoot = true;
     // A node that has just started knows few zones, and would push to nearly all members directly.
     ClusterMap.Zone unzoned = map.find(0);
     long block =

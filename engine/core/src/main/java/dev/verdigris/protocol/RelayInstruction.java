@@ -11,8 +11,7 @@ public sealed interface RelayInstruction {
   /// @param remaining how many more times the rumor may be relayed; at least 0
   record Hops(int remaining) implements RelayInstruction {}
 
-  /// Relay the rumor to one of several equal parts of every zone. It needs
-  /// [ProtocolVersion#SHARES].
+  /// Relay the rumor to one of several equal parts of every zone.
   ///
   /// @param part from 0
   record Share(int part, int parts) implements RelayInstruction {

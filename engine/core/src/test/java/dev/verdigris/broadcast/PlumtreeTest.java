@@ -687,23 +687,6 @@ class PlumtreeTest {
   }
 
   @Test
-  void writerUsesNoHubsWhileNeighborsLackThem() {
-    for (int number = 10; number < 800; number++) {
-      peers.add(peer(number, 1));
-    }
-    var roster = new Broadcast.Roster(() -> peers, () -> peers, () -> 1, _ -> false);
-    var broadcast =
-        new Broadcast(
-            BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT, roster, new SplittableRandom(1));
-
-    broadcast.originate(completeVersion(SELF, 1), now);
-
-    assertThat(rumors(flush(broadcast)))
-        .isNotEmpty()
-        .allMatch(rumor -> rumor.instruction() instanceof RelayInstruction.Slice);
-  }
-
-  @Test
   void isolatedNodeUsesSmallerCache() {
     peers.clear();
     var unzonedRoster = new Broadcast.Roster(() -> peers, () -> 0);
