@@ -1,11 +1,12 @@
 """Tests of `bench/figures` that run no benchmark."""
 
+import re
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from figures import pages, runs
+from figures import chart, pages, runs
 from figures.tables import Comparison, summary
 
 
@@ -20,6 +21,19 @@ def test_only_a_lead_beyond_the_noise_wins() -> None:
     assert Comparison("time", rounds).winner() is None
     assert Comparison("rate", rounds, is_higher_better=True).winner() == "c"
     assert Comparison("time", {"a": [10.0], "c": [20.0]}).winner() == "a"
+
+
+def test_overlapping_ranges_have_no_winner() -> None:
+    rounds = {"a": [307.0, 313.0, 467.0], "b": [379.0, 428.0, 433.0]}
+    assert Comparison("time", rounds).winner() is None
+    assert Comparison("rate", rounds, is_higher_better=True).winner() is None
+
+
+def test_panels_with_one_unit_share_their_scale() -> None:
+    panels = [Comparison("small", {"a": [1.0]}), Comparison("large", {"a": [4.0]})]
+    bar = re.compile(r'<rect x=.* width="(\d+)"')
+    assert bar.findall(chart.render(panels)) == ["180", "180"]
+    assert bar.findall(chart.render(panels, "seconds")) == ["45", "180"]
 
 
 def test_command_resumes_with_the_missing_and_the_outdated_runs() -> None:

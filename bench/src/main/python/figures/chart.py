@@ -18,7 +18,8 @@ BAR_WIDTH_MAX = 180
 ROW_HEIGHT = 24
 
 
-def render(panels: list[Comparison]) -> str:
+def render(panels: list[Comparison], unit: str = "") -> str:
+    """Panels that have a common `unit` share their scale."""
     panel_height = HEADER_HEIGHT + max(len(each.rounds) for each in panels) * ROW_HEIGHT + MARGIN
     width = MARGIN + COLUMNS * PANEL_WIDTH
     height = MARGIN + ceil(len(panels) / COLUMNS) * panel_height
@@ -30,16 +31,21 @@ def render(panels: list[Comparison]) -> str:
     ]
     for index, panel in enumerate(panels):
         row, column = divmod(index, COLUMNS)
-        lines += draw(panel, MARGIN + column * PANEL_WIDTH, MARGIN + row * panel_height)
+        x, y = MARGIN + column * PANEL_WIDTH, MARGIN + row * panel_height
+        lines += draw(panel, x, y, unit, largest_median(panels if unit else [panel]))
     return "\n".join([*lines, "</svg>\n"])
 
 
-def draw(panel: Comparison, x: int, y: int) -> Iterator[str]:
-    better = "higher" if panel.is_higher_better else "lower"
+def largest_median(panels: list[Comparison]) -> float:
+    return max(median(values) for panel in panels for values in panel.rounds.values()) or 1
+
+
+def draw(panel: Comparison, x: int, y: int, unit: str, largest: float) -> Iterator[str]:
+    better = "higher is better" if panel.is_higher_better else "lower is better"
+    subtitle = f"{unit}, {better}" if unit else better
     yield f'<text x="{x}" y="{y + 14}" font-weight="bold">{escape(panel.title)}</text>'
-    yield f'<text x="{x}" y="{y + 32}" fill="#59636e">{better} is better</text>'
+    yield f'<text x="{x}" y="{y + 32}" fill="#59636e">{escape(subtitle)}</text>'
     medians = {product: median(values) for product, values in panel.rounds.items()}
-    largest = max(medians.values()) or 1
     left = x + LABEL_WIDTH
     for index, (product, value) in enumerate(medians.items()):
         top = y + HEADER_HEIGHT + index * ROW_HEIGHT

@@ -22,12 +22,12 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     corrosion = selection.database(stored["corrosion"])
     headline = [
         replace(accuracy["total"], title="Wrong DNS answers under faults, instance-seconds"),
-        replace(accuracy["starts"], title="Of those, in the tests of the agents' starts"),
+        replace(accuracy["starts"], title="Of those, in the restart tests"),
         *discovery,
     ]
     parts = {
         "headline": comparison_table(headline) + origin([*faults, stored["discovery"]]),
-        "accuracy": comparison_table(list(accuracy.values()))
+        "accuracy": comparison_table(list(accuracy.values()), "Wrong answers, instance-seconds")
         + origin(faults)
         + f" Runs: {len(faults)}.",
         "discovery": comparison_table(discovery) + origin([stored["discovery"]]),
@@ -37,7 +37,7 @@ def render(stored: dict[str, Report]) -> dict[Path, str]:
     }
     return {
         **{page: fill(page.read_text(encoding="utf-8"), parts) for page in PAGES},
-        RESULTS / "accuracy.svg": chart.render(list(accuracy.values())),
+        RESULTS / "accuracy.svg": chart.render(list(accuracy.values()), "instance-seconds"),
         RESULTS / "peers.svg": chart.render(peers),
     }
 

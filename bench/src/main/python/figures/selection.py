@@ -9,8 +9,8 @@ from figures.tables import Comparison, summary, table
 DISCOVERY = {
     "DNS queries, per s": "DNS queries per second",
     "HTTP lookups of 3 instances, per s": "Health lookups per second over HTTP",
-    "Cold status change to watcher, p50, ms": "Status change to a watcher, on new nodes, ms",
-    "the first, ms": "The first such change, ms",
+    "Cold status change to watcher, p50, ms": "Status change to a watcher, first minute, ms",
+    "the first, ms": "The first status change after the start, ms",
     "First DNS query, ms": "The first DNS query, 20 s after the start, ms",
     "% of a core": "CPU of an idle agent, % of a core",
     "Idle agent, resident MiB": "Memory of an idle agent, MiB",

@@ -17,13 +17,15 @@ class Comparison:
     is_higher_better: bool = False
 
     def winner(self) -> str | None:
-        ranked = sorted((median(values), name) for name, values in self.rounds.items())
+        """Returns the product that leads the next by more than the noise, and in every round."""
+        ranked = sorted(self.rounds, key=lambda name: median(self.rounds[name]))
         if len(ranked) < 2:
             return None
         lower, higher = ranked[-2:] if self.is_higher_better else ranked[:2]
-        if higher[0] <= NOISE * lower[0]:
+        low, high = self.rounds[lower], self.rounds[higher]
+        if median(high) <= NOISE * median(low) or min(high) <= max(low):
             return None
-        return higher[1] if self.is_higher_better else lower[1]
+        return higher if self.is_higher_better else lower
 
     def cell(self, product: str) -> str:
         if product not in self.rounds:
@@ -49,6 +51,6 @@ def table(heading: list[str], rows: Iterable[list[str]]) -> str:
     return "\n".join(lines)
 
 
-def comparison_table(rows: list[Comparison]) -> str:
+def comparison_table(rows: list[Comparison], heading: str = "") -> str:
     products = list(dict.fromkeys(name for row in rows for name in row.rounds))
-    return table(["", *products], ([row.title, *map(row.cell, products)] for row in rows))
+    return table([heading, *products], ([row.title, *map(row.cell, products)] for row in rows))
