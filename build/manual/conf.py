@@ -7,7 +7,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 project = html_title = "Verdigris"
 root_doc = "README"
-extensions = ["myst_parser", "repository_pages"]
+extensions = ["myst_parser", "repository_pages", "search_sections"]
 source_suffix = {".md": "markdown"}
 exclude_patterns = [".*", "target", "**/target", "**/node_modules", "**/src"]
 # Only the pages that docs/README.md lists are in the navigation. Examples may have placeholders.
@@ -28,8 +28,10 @@ html_theme_options = {
         ["color-brand-primary", "color-brand-content", "color-brand-visited"], "#5ec9b8"
     ),
 }
+templates_path = ["templates"]
 html_static_path = ["static"]
 html_css_files = ["manual.css"]
+html_js_files = ["sidebar.js"]
 html_copy_source = False
 html_show_copyright = False
 html_use_index = False

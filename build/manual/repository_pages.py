@@ -11,11 +11,13 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 LINK = re.compile(r"\[([^\[\]]+)]\(([^():#\s]+)\)")
+PROSE_LENGTH_MIN = 60
 
 
 def setup(app: Sphinx) -> None:
     app.add_directive("mermaid", Diagram)
     app.connect("source-read", adapt_source)
+    app.connect("doctree-read", mark_prose_cells)
     app.connect("html-page-context", load_mermaid)
 
 
@@ -34,6 +36,13 @@ def load_mermaid(
 ) -> None:
     if '<pre class="mermaid">' in context.get("body", ""):
         app.add_js_file("mermaid.min.js")
+
+
+def mark_prose_cells(_app: Sphinx, tree: nodes.document) -> None:
+    """The style sheet gives a minimum width to the table cells that have sentences."""
+    for cell in tree.findall(nodes.entry):
+        if len(cell.astext()) >= PROSE_LENGTH_MIN:
+            cell["classes"].append("prose")
 
 
 def adapt_source(app: Sphinx, page: str, source: list[str]) -> None:

@@ -1,0 +1,78 @@
+// Uses the built site in Chromium, from files and without a network.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { chromium } from "playwright-core";
+
+const SITE = new URL("../../target/site/", import.meta.url);
+const PHONE = { width: 390, height: 800 };
+
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM,
+  args: ["--host-resolver-rules=MAP * ~NOTFOUND"],
+});
+after(() => browser.close());
+
+/** Defines a test that also fails on an exception in the page, or on a failed request. */
+function pageTest(name, path, body) {
+  test(name, async () => {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(120_000);
+    const errors = [];
+    page.on("pageerror", (error) => errors.push(error.message));
+    page.on("requestfailed", (request) => errors.push(request.url()));
+    await page.goto(new URL(path, SITE).href);
+    await body(page);
+    assert.deepEqual(errors, []);
+    await page.close();
+  });
+}
+
+pageTest("a search from the sidebar leads to the section", "docs/guides/dns.html", async (page) => {
+  await page.fill(".sidebar-search", "removing nodes");
+  await page.keyboard.press("Enter");
+  await page.getByRole("link", { name: "Run a cluster › Remove a node" }).click();
+  await page.waitForURL(/cluster\.html/);
+  assert.match(await page.textContent(":target > h2"), /^Remove a node/);
+});
+
+pageTest("tasks, ports, options, keys and problems are among the first results", "search.html", async (page) => {
+  for (const [query, expected] of [
+    ["how do I remove a node", "operations/cluster.html#remove-a-node"],
+    ["8787", "operations/production.html#ports-and-firewall-rules"],
+    ["--skip-down", "operations/verify.html#"],
+    ["perf.apply_queue_timeout", "reference/configuration.html#perf"],
+    ["inbound_blocked", "operations/monitoring.html#problems"],
+    ["rollback upgrade", "operations/upgrade.html#downgrade-a-node"],
+    ["downgarde", "operations/upgrade.html#downgrade-a-node"],
+  ]) {
+    await page.fill("#query", query);
+    const first = await page.locator("#results a").evaluateAll((links) => links.slice(0, 5).map((link) => link.href));
+    assert.ok(
+      first.some((url) => url.includes(expected)),
+      `${query}: ${first.join(" ")}`,
+    );
+  }
+});
+
+pageTest("every excerpt highlights the match", "search.html?q=schema_mismatch", async (page) => {
+  const marks = await page.locator("#results mark:first-of-type").allTextContents();
+  assert.deepEqual(new Set(marks), new Set(["schema_mismatch"]));
+  assert.equal(marks.length, await page.locator("#results li").count());
+});
+
+pageTest("the sidebar shows the current page", "docs/reference/configuration.html", async (page) => {
+  const { y } = await page.locator(".current-page").boundingBox();
+  assert.ok(y > 0 && y < page.viewportSize().height, `the entry is at ${y}`);
+});
+
+pageTest("a table stays readable on a phone", "docs/reference/configuration.html", async (page) => {
+  await page.setViewportSize(PHONE);
+  assert.ok((await page.locator("#perf td:last-child").first().boundingBox()).width > 200);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width);
+});
+
+pageTest("a diagram stays readable on a phone", "ARCHITECTURE.html", async (page) => {
+  await page.setViewportSize(PHONE);
+  assert.ok((await page.locator("pre.mermaid > svg").first().boundingBox()).width > PHONE.width);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width);
+});
