@@ -105,18 +105,28 @@ final class TakeOverUndo {
             .anyMatch(each -> port.equals(Integer.toString(each.getPort())));
   }
 
-  /// Waits for the servers to elect a leader, and returns the number of conflicts.
+  /// Waits for the servers, and returns the number of conflicts.
   private int writeBack(ConsulAgent agent) throws IOException, InterruptedException {
-    move.await(
-        CHECKS_WAIT_MAX,
-        () -> {
-          try {
-            return !objects(agent.api().get("catalog/service/consul?consistent")).isEmpty();
-          } catch (ConsulException _) {
-            return false;
-          }
-        });
+    move.await(CHECKS_WAIT_MAX, () -> areServersReady(agent));
     return move.importData(agent, true).conflicts();
+  }
+
+  /// Returns whether Consul's servers have elected a leader, and serve the ACL endpoints. Older
+  /// releases of Consul enable those several seconds after the election.
+  static boolean areServersReady(ConsulAgent agent) throws IOException {
+    try {
+      if (objects(agent.api().get("catalog/service/consul?consistent")).isEmpty()) {
+        return false;
+      }
+    } catch (ConsulException _) {
+      return false;
+    }
+    try {
+      agent.api().get("acl/token/self");
+      return true;
+    } catch (ConsulException failure) {
+      return failure.status() < 500; // Consul has no ACLs, or the import will report the token.
+    }
   }
 
   /// Takes the ports again if the agent does not start.
