@@ -191,9 +191,25 @@ def datacenter(
             host.start_consul()
             host.await_consul()
             if not hosts:
-                host.add_token(DEFAULT_RULES, SecretID=DEFAULT_TOKEN)
+                _create_default_token(host)
             hosts.append(host)
         yield hosts
+
+
+def _create_default_token(server: Host) -> None:
+    """The agent may already have failed to register its services with this token.
+
+    It would retry only after a minute or two, but a change of its default token starts a sync.
+    """
+    server.add_token(DEFAULT_RULES, SecretID=DEFAULT_TOKEN)
+    for token in MANAGEMENT_TOKEN, DEFAULT_TOKEN:
+        server.call("agent/token/default", "PUT", {"Token": token}).ok()
+
+    def is_synced() -> bool:
+        node = server.call(f"catalog/node/{server.name}").json()
+        return bool(node) and set(server.call("agent/services").json()) <= set(node["Services"])
+
+    await_true("the services of the first agent in Consul's catalog", is_synced)
 
 
 def _stop(host: Host) -> None:
