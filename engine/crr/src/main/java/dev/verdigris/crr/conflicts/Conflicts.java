@@ -70,6 +70,11 @@ public final class Conflicts {
     return !tables.haveConflicts() || sql.queryLong("SELECT EXISTS(SELECT 1" + FROM + ")") == 0;
   }
 
+  /// Returns whether a conflict was stored or removed since the last [#takeTouched].
+  public boolean haveChanged() {
+    return !touched.isEmpty();
+  }
+
   /// Formats a constraint's columns for the `columns` column.
   public static String columns(List<String> names) {
     return names.stream()

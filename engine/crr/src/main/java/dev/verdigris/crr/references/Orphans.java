@@ -93,12 +93,9 @@ public final class Orphans implements MergedConstraint {
     return List.of();
   }
 
-  /// If foreign keys are enforced and there are no orphans, SQLite has caught every violation by
-  /// the client. Otherwise the rows must be checked: SQLite only counts violations, so fixing an
-  /// old one can hide a new one.
   @Override
   public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
-    if (!references.isEmpty() && (!sql.enforcesForeignKeys() || isAnyListed())) {
+    if (!references.isEmpty() && sqliteMayMissViolations()) {
       List<RowKey> rows = touched.asRowKeys(tables);
       for (int from = 0; from < rows.size(); from += BATCH_ROWS) {
         check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
@@ -110,6 +107,16 @@ public final class Orphans implements MergedConstraint {
     }
     releasedKeys.clear();
     return List.of();
+  }
+
+  /// SQLite only counts violations, so a transaction that fixes an old one can add a new one. An old
+  /// one is a listed orphan, a placeholder in a foreign key, or an orphan in a local table. The
+  /// conflict of such a placeholder may just have been removed.
+  private boolean sqliteMayMissViolations() {
+    return !sql.enforcesForeignKeys()
+        || references.existInLocalTables()
+        || conflicts.haveChanged()
+        || !conflicts.isEmpty();
   }
 
   private boolean isAnyListed() {

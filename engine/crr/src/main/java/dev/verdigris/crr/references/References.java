@@ -35,13 +35,15 @@ public final class References {
   /// @param toDeclaredKeys those foreign keys that reference a declared key
   /// @param haveUpdateActions whether one of the latter has an `ON UPDATE` action
   /// @param referrers the foreign keys from any table to a replicated table
+  /// @param existInLocalTables whether a local table has a foreign key to any table
   private record Cache(
       List<Reference> replicated,
       Map<String, List<Reference>> byChild,
       Map<String, List<Reference>> byParent,
       List<Reference> toDeclaredKeys,
       boolean haveUpdateActions,
-      List<Referrer> referrers) {}
+      List<Referrer> referrers,
+      boolean existInLocalTables) {}
 
   public References(EngineSql sql, Tables tables) {
     this.sql = sql;
@@ -67,6 +69,10 @@ public final class References {
   /// key can be updated by a merge; a change of any other key arrives as a delete and an insert.
   public boolean haveUpdateActions() {
     return cache().haveUpdateActions();
+  }
+
+  boolean existInLocalTables() {
+    return cache().existInLocalTables();
   }
 
   List<Reference> toDeclaredKeys() {
@@ -133,18 +139,21 @@ public final class References {
                 + " 'table' AND t.sql LIKE '%REFERENCES%' ORDER BY t.name, f.id, f.seq DESC");
     var columns = new ArrayList<String>();
     var keys = new ArrayList<@Nullable String>();
+    boolean existInLocalTables = false;
     while (rows.step()) {
       columns.addFirst(rows.requireText(3));
       keys.addFirst(rows.columnText(4));
       if (rows.columnLong(2) == 0) {
         String child = rows.requireText(0);
+        boolean isLocal = tables.find(child) == null;
+        existInLocalTables |= isLocal;
         ReplicatedTable parent = findTable(rows.requireText(1));
         List<String> explicitKeys = keys.stream().filter(Objects::nonNull).toList();
         if (parent != null) {
           referrers.add(
               new Referrer(
                   child,
-                  tables.find(child) == null,
+                  isLocal,
                   columns,
                   parent,
                   explicitKeys.isEmpty() ? parent.keys() : explicitKeys,
@@ -169,7 +178,8 @@ public final class References {
         referrers.stream()
             .filter(referrer -> !referrer.isLocal() && referrer.hasUpdateAction())
             .anyMatch(referrer -> inParentKeyOrder(referrer).parentKey().isDeclared()),
-        List.copyOf(referrers));
+        List.copyOf(referrers),
+        existInLocalTables);
   }
 
   private @Nullable ReplicatedTable findTable(String name) {

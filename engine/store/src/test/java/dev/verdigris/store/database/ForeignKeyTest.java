@@ -22,10 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests foreign keys under concurrent writes on partitioned replicas.
 class ForeignKeyTest {
   private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)";
+  private static final String DEFERRED = "DEFERRABLE INITIALLY DEFERRED";
 
   private final AtomicLong nanos = new AtomicLong(1_700_000_000_000_000_000L);
   private final List<Replica> opened = new ArrayList<>();
@@ -251,6 +253,45 @@ class ForeignKeyTest {
     assertThat(text(two, "SELECT id FROM p")).isEqualTo("2 3");
     assertThat(text(two, "SELECT * FROM c")).isEmpty();
     assertThat(text(two, "SELECT * FROM plain")).isEqualTo("1");
+  }
+
+  /// SQLite only counts violations, and a placeholder in a foreign key is one.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DELETE FROM u WHERE id = 2",
+        "UPDATE u SET p = 3 WHERE id = 2",
+        "INSERT INTO p SELECT p, 'placeholder' FROM u WHERE id = 2"
+      })
+  void newOrphanIsListedIfItsTransactionAlsoRepairsAPlaceholder(String repair) {
+    List<Replica> replicas =
+        partitionedReplicas(
+            DEFERRED,
+            "CREATE TABLE u(id INTEGER PRIMARY KEY, p INTEGER NOT NULL UNIQUE REFERENCES p %s)"
+                .formatted(DEFERRED));
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(one, "INSERT INTO u VALUES (1, 2)", "INSERT INTO p VALUES (3, 'z')");
+    write(two, "INSERT INTO u VALUES (2, 2)", "DELETE FROM c");
+    Peers.sendMissing(one, two);
+    assertThat(conflicts(two)).isEqualTo("unique,u,2,p,2,u,1");
+
+    write(two, "INSERT INTO c VALUES (8, 9, 'b')", repair);
+    Peers.sendMissing(two, one);
+    assertThat(conflicts(two)).startsWith("reference,c,8,p,9,p,9").isEqualTo(conflicts(one));
+  }
+
+  @Test
+  void newOrphanIsListedIfItsTransactionAlsoDeletesAnOrphanOfALocalTable() {
+    List<Replica> replicas = partitionedReplicas(DEFERRED);
+    Replica two = replicas.getLast();
+    write(two, "CREATE TABLE plain(p INTEGER REFERENCES p %s)".formatted(DEFERRED));
+    write(two, "INSERT INTO plain VALUES (1)", "DELETE FROM c");
+    Peers.sendMissing(replicas.getFirst(), two);
+    assertThat(conflicts(two)).isEmpty();
+
+    write(two, "INSERT INTO c VALUES (8, 9, 'b')", "DELETE FROM plain");
+    assertThat(conflicts(two)).isEqualTo("reference,c,8,p,9,p,9");
   }
 
   @Test
