@@ -3,8 +3,10 @@ package dev.verdigris.sim;
 import static dev.verdigris.sim.DdlCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,6 +19,7 @@ class DeclaredKeySimulationTest {
   private static final int INITIAL_ROWS = 12;
   private static final String KEYLESS = " (id INT, name TEXT, vg_row_id INTEGER PRIMARY KEY)";
   private static final String ADD_KEY = "ALTER TABLE item ADD PRIMARY KEY (id)";
+  private static final String CREATE_MIRROR = "CREATE TABLE mirror (id INT PRIMARY KEY, name TEXT)";
 
   private static final String DEFINITIONS =
       "SELECT t.name, c.name, c.\"notnull\", (SELECT count(*) FROM pragma_index_list(t.name)) FROM"
@@ -40,7 +43,7 @@ class DeclaredKeySimulationTest {
           "CREATE TABLE item" + KEYLESS,
           "CREATE TABLE narrowed" + KEYLESS,
           "CREATE TABLE numbered" + KEYLESS,
-          "CREATE TABLE mirror (id INT PRIMARY KEY, name TEXT)");
+          CREATE_MIRROR);
       writeBoth(
           cluster,
           0,
@@ -57,6 +60,41 @@ class DeclaredKeySimulationTest {
       orphanChildren(cluster);
       cluster.sim.awaitConvergence();
       check(cluster);
+    }
+  }
+
+  @Test
+  void workloadChangesBothTablesOrNeitherIfUpdateOvertakesInsert() {
+    try (var cluster = new DdlCluster(1)) {
+      cluster.write(0, "CREATE TABLE item" + KEYLESS, ADD_KEY, CREATE_MIRROR);
+      writeBoth(cluster, 0, "INSERT INTO %s (id) VALUES (1), (2)");
+      cluster.sim.awaitConvergence();
+      cluster.sim.isolate(0);
+      writeBoth(cluster, 0, "INSERT INTO %s (id) VALUES (3)");
+      cluster.sim.run(DdlCluster.STEP);
+      cluster.sim.heal(0);
+      changeRow(cluster, 0, "UPDATE %s SET name = 'early'", 3);
+      String early = "SELECT id FROM item WHERE name = 'early'";
+      for (int millis = 0; millis < 5_000 && cluster.column(1, early).isEmpty(); millis++) {
+        cluster.sim.run(Duration.ofMillis(1));
+      }
+      cluster.sim.isolate(1);
+      assertThat(cluster.column(1, early))
+          .as("the key before the insert arrives")
+          .containsExactly("0");
+
+      changeRow(cluster, 1, "UPDATE %s SET name = 'late'", 0);
+      changeRow(cluster, 1, "UPDATE %s SET name = 'late'", 1);
+      changeRow(cluster, 1, "DELETE FROM %s", 2);
+      changeRow(cluster, 1, "DELETE FROM %s", 3);
+      cluster.sim.run(DdlCluster.STEP);
+      cluster.sim.heal(1);
+      cluster.sim.awaitConvergence();
+
+      String rows = "SELECT id || ' ' || name FROM %s ORDER BY id";
+      assertThat(cluster.column(0, rows.formatted("item")))
+          .isEqualTo(cluster.column(0, rows.formatted("mirror")))
+          .containsExactly("1 late", "3 early");
     }
   }
 
@@ -77,13 +115,22 @@ class DeclaredKeySimulationTest {
 
   private static void writeRows(DdlCluster cluster, int node, int newId) {
     writeBoth(cluster, node, "INSERT INTO %s (id, name) VALUES (" + newId + ", 'inserted')");
-    writeBoth(
-        cluster,
-        node,
-        "UPDATE %s SET name = 'with " + newId + "' WHERE id = " + cluster.random.nextInt(newId));
+    changeRow(
+        cluster, node, "UPDATE %s SET name = 'with " + newId + "'", cluster.random.nextInt(newId));
     if (cluster.random.nextBoolean()) {
-      writeBoth(cluster, node, "DELETE FROM %s WHERE id = " + cluster.random.nextInt(newId));
+      changeRow(cluster, node, "DELETE FROM %s", cluster.random.nextInt(newId));
     }
+  }
+
+  /// Updates or deletes a row only if both tables show it under `id`. They can differ while versions
+  /// are in transit, because `item.id` is a cell. An update that overtakes the insert lacks that cell,
+  /// and an insert whose `name` was overwritten has no other.
+  private static void changeRow(DdlCluster cluster, int node, String sql, int id) {
+    String statement = sql + " WHERE id = " + id;
+    cluster.write(
+        node,
+        statement.formatted("item") + " AND id IN (SELECT id FROM mirror)",
+        statement.formatted("mirror") + " AND changes() > 0");
   }
 
   private static void writeBoth(DdlCluster cluster, int node, String sql) {

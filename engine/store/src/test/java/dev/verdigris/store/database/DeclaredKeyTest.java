@@ -118,6 +118,16 @@ class DeclaredKeyTest {
   }
 
   @Test
+  void rowShowsEmptyKeyUntilItsInsertArrives() {
+    deliver(cluster.run(a, ADD_KEY), b);
+    cluster.run(a, "INSERT INTO t(id, name) VALUES (4, 'd')");
+    deliver(cluster.run(a, "UPDATE t SET name = 'd2' WHERE id = 4"), b);
+    assertThat(text(b, ROWS)).isEqualTo("1,a 2,b 3,c 0,d2");
+    cluster.run(b, "DELETE FROM t WHERE id = 4", "UPDATE t SET name = 'd3' WHERE id = 0");
+    cluster.assertAfterSync(ROWS, "1,a 2,b 3,c 4,d3");
+  }
+
+  @Test
   void addedKeyColumnGetsOneValuePerRow() {
     Replica c = cluster.add();
     cluster.run(
