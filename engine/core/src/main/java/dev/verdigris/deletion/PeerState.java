@@ -8,14 +8,22 @@ import java.util.List;
 
 /// What a sync server has reported about itself.
 ///
-/// @param groups the actors that `versions` and `horizon` describe. The two nodes have the same
-///     versions of all others
 /// @param isCaughtUp whether the server has caught up since it started
 /// @param isOnlyPeer whether no other member is up
 public record PeerState(
     ActorId actor,
-    List<ActorGroup> groups,
+    Groups groups,
     SyncState versions,
     GcHorizon horizon,
     boolean isCaughtUp,
-    boolean isOnlyPeer) {}
+    boolean isOnlyPeer) {
+  /// The actors that the report covers.
+  ///
+  /// @param listed those that `versions` and `horizon` describe
+  /// @param equal those of which the two nodes have the same versions. `horizon` has only their
+  ///     [awaited entries][SyncGate#awaitedEntries]
+  /// @param isComplete whether these are all actors
+  public record Groups(List<ActorGroup> listed, List<ActorGroup> equal, boolean isComplete) {
+    public static final Groups ALL = new Groups(List.of(ActorGroup.ALL), List.of(), true);
+  }
+}

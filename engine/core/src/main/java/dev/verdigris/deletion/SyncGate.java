@@ -12,6 +12,7 @@ import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -38,6 +39,9 @@ public final class SyncGate {
   private final Function<ActorId, RangeSet> contested;
   private GcHorizon horizon;
 
+  /// Includes all [#awaitedEntries], and saves a scan of the whole horizon in each sync.
+  private GcHorizon possiblyAwaited;
+
   private @Nullable Report report;
   private @Nullable Comparison comparison;
   private @Nullable Moment retryAt;
@@ -51,6 +55,7 @@ public final class SyncGate {
   public SyncGate(TombstoneGcState stored, Function<ActorId, RangeSet> contested) {
     this.contested = contested;
     horizon = stored.horizon();
+    possiblyAwaited = horizon;
   }
 
   /// Returns whether this node may request changes from a peer. If not, it may be [#isComparing] now.
@@ -58,8 +63,11 @@ public final class SyncGate {
     InvariantViolationError.check(
         comparison == null, "a node must not sync while it compares keys");
     if (!lacksCollected(local, horizon, peer.horizon().entries())) {
-      withdrawReportOf(peer.actor(), out);
-      return !lacksCollected(peer.versions(), peer.horizon(), entriesFor(peer));
+      if (peer.groups().isComplete()) {
+        withdrawReportOf(peer.actor(), out);
+      }
+      return !lacksCollected(peer.versions(), peer.horizon(), entriesFor(peer))
+          && !isStaleInEqualGroups(peer, local);
     }
     Duration staleFor = now.since(report(peer.actor(), now, out).since());
     boolean mayFindBetterPeer =
@@ -73,6 +81,33 @@ public final class SyncGate {
           now);
     }
     return false;
+  }
+
+  /// Returns whether a peer is stale in groups in which it has the same versions as this node. That
+  /// happens if both were away, and only this node has compared its keys.
+  private boolean isStaleInEqualGroups(PeerState peer, SyncState local) {
+    return !awaitedEntries(local).isEmpty()
+        && lacksCollected(
+            local,
+            peer.horizon(),
+            peer.groups().equal().stream()
+                .flatMap(possiblyAwaited::entries)
+                .filter(entry -> isAwaited(entry, local)));
+  }
+
+  /// Returns the entries of the horizon that cover a version which this node lacks. There are usually
+  /// none, except between a comparison and the end of the following sync.
+  public List<GcHorizon.Entry> awaitedEntries(SyncState local) {
+    List<GcHorizon.Entry> awaited =
+        possiblyAwaited.entries().filter(entry -> isAwaited(entry, local)).toList();
+    if (awaited.size() <= possiblyAwaited.size() / 2) {
+      possiblyAwaited = GcHorizon.EMPTY.withAll(awaited.stream());
+    }
+    return awaited;
+  }
+
+  private static boolean isAwaited(GcHorizon.Entry entry, SyncState local) {
+    return !completeVersions(local, entry.actor()).containsAll(RangeSet.of(1, entry.version()));
   }
 
   /// Returns whether a peer has adopted a third node's horizon, and has not yet synced with that node.
@@ -113,7 +148,7 @@ public final class SyncGate {
   }
 
   private Stream<GcHorizon.Entry> entriesFor(PeerState peer) {
-    return peer.groups().stream().flatMap(horizon::entries);
+    return peer.groups().listed().stream().flatMap(horizon::entries);
   }
 
   private static RangeSet completeVersions(SyncState node, ActorId actor) {
@@ -183,6 +218,7 @@ public final class SyncGate {
 
   public void onHorizonRaised(GcHorizon added) {
     horizon = horizon.withAll(added.entries());
+    possiblyAwaited = possiblyAwaited.withAll(added.entries());
   }
 
   /// Records that this node has everything that a peer had.

@@ -77,7 +77,7 @@ public final class GcHorizon {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof GcHorizon horizon && records.equals(horizon.records);
+    return this == other || other instanceof GcHorizon horizon && records.equals(horizon.records);
   }
 
   @Override

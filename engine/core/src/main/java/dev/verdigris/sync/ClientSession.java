@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of one outgoing sync session.
 final class ClientSession {
   final ActorId peer;
+  final HorizonCheck check;
 
   /// The client's progress counter when the session started. If it is unchanged at the end, the
   /// session achieved nothing.
@@ -67,9 +68,11 @@ final class ClientSession {
   /// When the last complete response arrived.
   Moment lastResponseAt;
 
-  ClientSession(ActorId peer, long progressAtStart, Timestamp startedAt, Moment now) {
+  ClientSession(
+      ActorId peer, HorizonCheck check, long progressAtStart, Timestamp startedAt, Moment now) {
     this.startedAt = startedAt;
     this.peer = peer;
+    this.check = check;
     this.progressAtStart = progressAtStart;
     lastActivityAt = now;
     lastResponseAt = now;
@@ -78,6 +81,29 @@ final class ClientSession {
   /// Returns the groups of which the peer's state has all actors.
   List<ActorGroup> comparedGroups() {
     return comparison == null ? List.of(ActorGroup.ALL) : comparison.differing();
+  }
+
+  /// Returns the groups that the peer's state omits because both nodes have the same versions.
+  List<ActorGroup> equalGroups() {
+    return comparison == null ? List.of() : comparison.equal();
+  }
+
+  /// Returns the groups in which either node may be stale, but which the peer's state omits.
+  List<ActorGroup> unchecked() {
+    return comparison == null ? List.of() : comparison.unchecked();
+  }
+
+  /// Returns the check of the session that must continue this one's or can use its result, or null.
+  @Nullable HorizonCheck followUp(boolean madeProgress) {
+    if (!hasState || isBroken || hasAllDifferences()) {
+      return null;
+    }
+    boolean isRejected = state == null;
+    boolean isNeeded =
+        madeProgress
+            ? check.isFollowUp()
+            : !unchecked().isEmpty() || check.narrowsSession() && !isRejected;
+    return isNeeded ? check.followUp(unchecked(), isRejected) : null;
   }
 
   /// Returns whether the peer's state includes everything that this node may be missing.

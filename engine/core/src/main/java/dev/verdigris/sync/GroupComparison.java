@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 final class GroupComparison {
   private final SyncConfig.Sizes sizes;
   private final long rotation;
+  private final HorizonCheck check;
+  private final List<ActorGroup> equal = new ArrayList<>();
   private final List<ActorGroup> listed = new ArrayList<>();
   private final List<ActorGroup> differing = new ArrayList<>();
+  private final List<ActorGroup> unchecked = new ArrayList<>();
   private List<ActorGroup> splitting = List.of(ActorGroup.ALL);
   private long listedActors;
   private long unknownActors;
@@ -24,7 +27,8 @@ final class GroupComparison {
 
   /// @param rotation decides which groups come first, so that sessions that reach a limit cover
   ///     different ones
-  GroupComparison(SyncConfig.Sizes sizes, long rotation) {
+  GroupComparison(SyncConfig.Sizes sizes, long rotation, HorizonCheck check) {
+    this.check = check;
     this.sizes = sizes;
     this.rotation = rotation;
   }
@@ -43,7 +47,11 @@ final class GroupComparison {
         int digit = Math.floorMod(j + rotation / splitting.size(), ActorGroup.FANOUT);
         ActorGroup subgroup = group.subgroup(digit);
         ActorGroup.Digest remote = digests.get(index * ActorGroup.FANOUT + digit);
-        if (!remote.equals(own.get(digit))) {
+        if (remote.equals(own.get(digit))) {
+          equal.add(subgroup);
+        } else if (check.narrowsSession() && !check.needs(subgroup)) {
+          isComplete = false;
+        } else {
           pursue(subgroup, remote.actors(), own.get(digit).actors() == 0, toSplit);
         }
       }
@@ -65,6 +73,9 @@ final class GroupComparison {
             ? listedActors >= sizes.listedActorsMax()
             : toSplit.size() == SyncMessage.SplitGroups.GROUPS_MAX)) {
       isComplete = false;
+      if (check.needs(group)) {
+        unchecked.add(group);
+      }
     } else if (isSmall) {
       differing.add(group);
       listed.add(group);
@@ -83,6 +94,15 @@ final class GroupComparison {
   /// Returns the groups of which the server's state has all actors.
   List<ActorGroup> differing() {
     return differing;
+  }
+
+  List<ActorGroup> equal() {
+    return equal;
+  }
+
+  /// Returns the groups that were left out at a limit, although the [HorizonCheck] needs them.
+  List<ActorGroup> unchecked() {
+    return unchecked;
   }
 
   /// Returns whether the two nodes were equal outside the [#differing] groups. If not, a limit was

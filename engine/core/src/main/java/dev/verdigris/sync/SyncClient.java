@@ -1,6 +1,7 @@
 package dev.verdigris.sync;
 
 import dev.verdigris.deletion.PeerState;
+import dev.verdigris.hash.SplitMix64;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -208,13 +209,20 @@ public final class SyncClient {
     boolean foundFirstPeer = wasIsolated && !isIsolated;
     wasIsolated = isIsolated;
     boolean startNow = foundFirstPeer;
+    var followUps = new TreeMap<ActorId, HorizonCheck>();
     for (var iterator = draining.entrySet().iterator(); iterator.hasNext(); ) {
       Map.Entry<SyncId, ClientSession> entry = iterator.next();
       if (!hasPendingChanges.test(entry.getKey())) {
-        startNow |= finishSession(entry.getValue(), now, out);
+        ClientSession session = entry.getValue();
+        startNow |= finishSession(session, now, out);
         iterator.remove();
+        HorizonCheck next = session.followUp(madeProgress(session));
+        if (next != null) {
+          followUps.put(session.peer, next);
+        }
       }
     }
+    followUps.forEach((peer, check) -> followUp(peer, check, peers.get(), now, out));
     if (draining.isEmpty()) {
       shared.gate().startComparison(out);
     }
@@ -224,6 +232,33 @@ public final class SyncClient {
     if (startNow) {
       beginRound(peers.get(), now, out);
     }
+  }
+
+  /// Opens the next session of a [HorizonCheck] in the slot of the one that has finished.
+  private void followUp(
+      ActorId server,
+      HorizonCheck check,
+      List<Peer> peers,
+      Moment now,
+      Consumer<? super Effect> out) {
+    if (leaving
+        || isPaused()
+        || !check.horizon().equals(shared.gate().horizon())
+        || sessions.values().stream().anyMatch(session -> session.peer.equals(server))) {
+      return;
+    }
+    peers.stream()
+        .filter(peer -> peer.actor().equals(server))
+        .findAny()
+        .ifPresent(peer -> open(peer, check, now, out));
+  }
+
+  private boolean isPaused() {
+    return isReceivingSnapshot() || shared.gate().isComparing();
+  }
+
+  private boolean madeProgress(ClientSession session) {
+    return session.changesets > 0 && progress > session.progressAtStart;
   }
 
   private boolean haveFinishedBefore(SyncId end) {
@@ -238,7 +273,7 @@ public final class SyncClient {
         && Needs.between(localState.state(), state.state(), self).isEmpty()) {
       recordCaughtUp(session, state.clock(), out);
     }
-    boolean madeProgress = session.changesets > 0 && progress > session.progressAtStart;
+    boolean madeProgress = madeProgress(session);
     // Whatever this session did not deliver is now requested from other peers.
     if (madeProgress
             && (session.hasRepairedLoss || session.isFarBehind || !session.hasAllDifferences())
@@ -259,7 +294,7 @@ public final class SyncClient {
     if (leaving || peers.isEmpty()) {
       return;
     }
-    if (isReceivingSnapshot() || shared.gate().isComparing()) {
+    if (isPaused()) {
       scheduleRound(now, out);
       return;
     }
@@ -301,10 +336,14 @@ public final class SyncClient {
   }
 
   private void open(Peer peer, Moment now, Consumer<? super Effect> out) {
+    open(peer, HorizonCheck.of(shared.gate().horizon()), now, out);
+  }
+
+  private void open(Peer peer, HorizonCheck check, Moment now, Consumer<? super Effect> out) {
     var id = new SyncId(SyncId.Role.CLIENT, sessionsOpened++);
     peerSelector.recordAttempt(peer.actor(), now);
     Timestamp startedAt = clock.now();
-    sessions.put(id, new ClientSession(peer.actor(), progress, startedAt, now));
+    sessions.put(id, new ClientSession(peer.actor(), check, progress, startedAt, now));
     SyncInvariants.checkClient(config, sessions.values(), draining.size(), shared.gate());
     out.accept(new Effect.EmitEvent(new Event.SyncStarted(id, peer.actor())));
     // The digests of the whole state visit all actors. Without them, a peer that cannot compare
@@ -405,7 +444,9 @@ public final class SyncClient {
       List<ActorGroup.Digest> digests,
       Consumer<? super Effect> out) {
     if (session.comparison == null) {
-      session.comparison = new GroupComparison(config.sizes(), id.number());
+      // The numbers of the sessions that fetch from one peer can have a fixed stride.
+      long rotation = SplitMix64.mix(id.number()) >>> 1;
+      session.comparison = new GroupComparison(config.sizes(), rotation, session.check);
     }
     SyncMessage next = session.comparison.next(digests, localState.records());
     if (next == null) {
@@ -475,12 +516,13 @@ public final class SyncClient {
     var peer =
         new PeerState(
             session.peer,
-            session.comparedGroups(),
+            new PeerState.Groups(
+                session.comparedGroups(), session.equalGroups(), session.hasAllDifferences()),
             remote,
             session.peerHorizon,
             session.peerCatchingUp == null,
             hasOnePeer);
-    if (shared.gate().admits(peer, localState.state(), now, out)) {
+    if (shared.gate().admits(peer, localState.state(), now, out) && !session.check.hasFailed()) {
       acceptState(session, state, now);
       sendNextRequests(id, session, out);
     } else {
@@ -501,6 +543,9 @@ public final class SyncClient {
           session.peer, remote, session.hasAllDifferences(), session.peerCatchingUp);
     }
     session.state = state;
+    if (session.check.mayFindServerStale(session.unchecked())) {
+      return;
+    }
     List<Need> needs = Needs.between(localState.state(), remote, self);
     List<Need> pieces =
         Needs.split(needs, config.versionsPerRequest(), config.sizes().piecesPlannedMax());

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The server side of anti-entropy sync. It performs no I/O and is not thread-safe.
@@ -194,7 +195,8 @@ public final class SyncServer {
     sendState(id, session, new SyncState(versions), start, out);
   }
 
-  /// The actors that have versions come first, because the client can request only those.
+  /// The actors that have versions come first, because the client can request only those. The
+  /// awaited entries of all groups are included, because equal versions do not reveal them.
   private void sendHorizon(
       SyncId id, Session session, List<ActorGroup> groups, Consumer<? super Effect> out) {
     if (session.ignoresHorizon || gate.horizon().isEmpty()) {
@@ -202,8 +204,10 @@ public final class SyncServer {
     }
     session.horizon =
         GcHorizon.EMPTY.withAll(
-            groups.stream()
-                .flatMap(gate.horizon()::entries)
+            Stream.concat(
+                    groups.stream().flatMap(gate.horizon()::entries),
+                    gate.awaitedEntries(localState.state()).stream())
+                .distinct()
                 .sorted(
                     Comparator.comparing(
                         entry -> localState.get(entry.actor()).head().value() == 0))

@@ -2,7 +2,6 @@ package dev.verdigris.deletion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
@@ -39,7 +38,7 @@ class SyncGateTest {
   }
 
   private static PeerState peer(long head, GcHorizon horizon, boolean isCaughtUp) {
-    return new PeerState(PEER, List.of(ActorGroup.ALL), upTo(head), horizon, isCaughtUp, false);
+    return new PeerState(PEER, PeerState.Groups.ALL, upTo(head), horizon, isCaughtUp, false);
   }
 
   private boolean admits(PeerState peer, long localHead) {
@@ -100,8 +99,18 @@ class SyncGateTest {
   }
 
   @Test
+  void stateOfSomeGroupsDoesNotShowThatTheNodeIsNoLongerStale() {
+    admits(peer(9, FIVE, false), 4);
+    var some = new PeerState.Groups(List.of(), List.of(), false);
+    admits(
+        new PeerState(PEER, some, new SyncState(new TreeMap<>()), GcHorizon.EMPTY, false, false),
+        4);
+    assertThat(gate.isStaleTowards(PEER)).isTrue();
+  }
+
+  @Test
   void onlyPeerIsUsedAtOnce() {
-    admits(new PeerState(PEER, List.of(ActorGroup.ALL), upTo(9), FIVE, false, true), 4);
+    admits(new PeerState(PEER, PeerState.Groups.ALL, upTo(9), FIVE, false, true), 4);
     assertThat(gate.isComparing()).isTrue();
   }
 

@@ -3,6 +3,7 @@ package dev.verdigris.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorGroup;
+import dev.verdigris.protocol.GcHorizon;
 import dev.verdigris.versionvector.VersionVectorView;
 import java.util.Collections;
 import java.util.HashSet;
@@ -17,7 +18,8 @@ class GroupComparisonTest {
     var covered = new HashSet<ActorGroup>();
 
     for (int session = 0; session < ActorGroup.FANOUT; session++) {
-      var comparison = new GroupComparison(SyncConfig.Sizes.DEFAULT, session);
+      var comparison =
+          new GroupComparison(SyncConfig.Sizes.DEFAULT, session, HorizonCheck.of(GcHorizon.EMPTY));
       assertThat(comparison.next(remote, local)).isNotNull();
       assertThat(comparison.isComplete()).isFalse();
       covered.addAll(comparison.differing());

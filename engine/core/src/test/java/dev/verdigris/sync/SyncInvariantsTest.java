@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.deletion.PeerState;
 import dev.verdigris.deletion.SyncGate;
-import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.InvariantViolationError;
 import dev.verdigris.model.RangeSet;
@@ -23,7 +22,8 @@ class SyncInvariantsTest {
   private static final ActorId PEER = new ActorId(1, 1);
 
   private final SyncGate gate = new SyncGate(TombstoneGcState.NEW, _ -> RangeSet.EMPTY);
-  private final ClientSession session = new ClientSession(PEER, 0, Timestamp.ZERO, Moment.START);
+  private final ClientSession session =
+      new ClientSession(PEER, HorizonCheck.of(GcHorizon.EMPTY), 0, Timestamp.ZERO, Moment.START);
 
   @Test
   void clientSessionBeyondTheLimitFails() {
@@ -52,7 +52,7 @@ class SyncInvariantsTest {
   void syncDuringAComparisonOfKeysFails() {
     var empty = new SyncState(new TreeMap<>());
     GcHorizon horizon = GcHorizon.EMPTY.with(PEER, 1);
-    var collector = new PeerState(PEER, List.of(ActorGroup.ALL), empty, horizon, true, true);
+    var collector = new PeerState(PEER, PeerState.Groups.ALL, empty, horizon, true, true);
     gate.admits(collector, empty, Moment.START, _ -> {});
 
     assertViolated(() -> checkClient(0), "compares keys");
