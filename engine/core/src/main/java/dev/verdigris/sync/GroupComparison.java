@@ -1,9 +1,12 @@
 package dev.verdigris.sync;
 
+import static dev.verdigris.hash.SplitMix64.mix;
+
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorRecords;
 import dev.verdigris.protocol.SyncMessage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,25 +15,31 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each group is compared at another time. The server's records only grow, so an equal group shows
 /// that this node has all that the server had in it when the session began.
+///
+/// A group also differs if only this node has more in it, and listing it does not change that. Such
+/// groups must not use up the limits of every session. Each session therefore takes the groups in
+/// another order, and chooses those to list only after it has reached the deepest ones.
 final class GroupComparison {
   private final SyncConfig.Sizes sizes;
-  private final long rotation;
+  private final Comparator<ActorGroup> order;
   private final HorizonCheck check;
-  private final List<ActorGroup> equal = new ArrayList<>();
-  private final List<ActorGroup> listed = new ArrayList<>();
+  private final List<Candidate> candidates = new ArrayList<>();
   private final List<ActorGroup> differing = new ArrayList<>();
+  private final List<ActorGroup> equal = new ArrayList<>();
   private final List<ActorGroup> unchecked = new ArrayList<>();
   private List<ActorGroup> splitting = List.of(ActorGroup.ALL);
-  private long listedActors;
-  private long unknownActors;
   private boolean isComplete = true;
 
-  /// @param rotation decides which groups come first, so that sessions that reach a limit cover
-  ///     different ones
-  GroupComparison(SyncConfig.Sizes sizes, long rotation, HorizonCheck check) {
-    this.check = check;
+  /// A group that differs and is not split further.
+  ///
+  /// @param isUnknown whether this node has no actor in it
+  private record Candidate(ActorGroup group, long actors, boolean isUnknown) {}
+
+  /// @param seed determines the pseudorandom order of the groups
+  GroupComparison(SyncConfig.Sizes sizes, long seed, HorizonCheck check) {
     this.sizes = sizes;
-    this.rotation = rotation;
+    this.check = check;
+    order = Comparator.comparingLong(group -> mix(mix(mix(seed), group.digits()), group.prefix()));
   }
 
   /// Returns the next message for the server, or null if `digests` is not what was requested.
@@ -39,27 +48,26 @@ final class GroupComparison {
       return null;
     }
     var toSplit = new ArrayList<ActorGroup>();
-    for (int i = 0; i < splitting.size(); i++) {
-      int index = (i + Math.floorMod(rotation, splitting.size())) % splitting.size();
+    for (int index = 0; index < splitting.size(); index++) {
       ActorGroup group = splitting.get(index);
       List<ActorGroup.Digest> own = local.subgroupDigests(group);
-      for (int j = 0; j < ActorGroup.FANOUT; j++) {
-        int digit = Math.floorMod(j + rotation / splitting.size(), ActorGroup.FANOUT);
-        ActorGroup subgroup = group.subgroup(digit);
+      for (int digit = 0; digit < ActorGroup.FANOUT; digit++) {
         ActorGroup.Digest remote = digests.get(index * ActorGroup.FANOUT + digit);
+        ActorGroup subgroup = group.subgroup(digit);
         if (remote.equals(own.get(digit))) {
           equal.add(subgroup);
         } else if (check.narrowsSession() && !check.needs(subgroup)) {
-          isComplete = false;
+          leaveOut(subgroup);
         } else {
           pursue(subgroup, remote.actors(), own.get(digit).actors() == 0, toSplit);
         }
       }
     }
-    splitting = toSplit;
-    return toSplit.isEmpty()
-        ? new SyncMessage.ListGroups(listed)
-        : new SyncMessage.SplitGroups(toSplit);
+    toSplit.sort(order);
+    splitting = toSplit.stream().limit(SyncMessage.SplitGroups.GROUPS_MAX).toList();
+    toSplit.subList(splitting.size(), toSplit.size()).forEach(this::leaveOut);
+    keepFirstCandidates();
+    return splitting.isEmpty() ? listCandidates() : new SyncMessage.SplitGroups(splitting);
   }
 
   private void pursue(ActorGroup group, long actors, boolean isUnknown, List<ActorGroup> toSplit) {
@@ -68,22 +76,42 @@ final class GroupComparison {
             || !group.canSplit();
     if (actors == 0) {
       differing.add(group);
-    } else if (isUnknown && unknownActors >= sizes.piecesPlannedMax() - sizes.unknownGroupActors()
-        || (isSmall
-            ? listedActors >= sizes.listedActorsMax()
-            : toSplit.size() == SyncMessage.SplitGroups.GROUPS_MAX)) {
-      isComplete = false;
-      if (check.needs(group)) {
-        unchecked.add(group);
-      }
     } else if (isSmall) {
-      differing.add(group);
-      listed.add(group);
-      listedActors += Math.min(actors, sizes.listedActorsMax());
-      unknownActors += isUnknown ? Math.min(actors, sizes.listedActorsMax()) : 0;
+      candidates.add(new Candidate(group, Math.min(actors, sizes.listedActorsMax()), isUnknown));
     } else {
       toSplit.add(group);
     }
+  }
+
+  /// Drops the candidates beyond the limits. A deeper group can thus displace one found earlier.
+  private void keepFirstCandidates() {
+    List<Candidate> sorted =
+        candidates.stream().sorted(Comparator.comparing(Candidate::group, order)).toList();
+    candidates.clear();
+    long actorsLeft = sizes.listedActorsMax();
+    long unknownActorsLeft = sizes.piecesPlannedMax() - sizes.unknownGroupActors();
+    for (Candidate candidate : sorted) {
+      if (actorsLeft <= 0 || candidate.isUnknown() && unknownActorsLeft <= 0) {
+        leaveOut(candidate.group());
+      } else {
+        candidates.add(candidate);
+        actorsLeft -= candidate.actors();
+        unknownActorsLeft -= candidate.isUnknown() ? candidate.actors() : 0;
+      }
+    }
+  }
+
+  private void leaveOut(ActorGroup group) {
+    isComplete = false;
+    if (check.needs(group)) {
+      unchecked.add(group);
+    }
+  }
+
+  private SyncMessage listCandidates() {
+    List<ActorGroup> listed = candidates.stream().map(Candidate::group).toList();
+    differing.addAll(listed);
+    return new SyncMessage.ListGroups(listed);
   }
 
   /// Returns whether the server has been asked for its state.

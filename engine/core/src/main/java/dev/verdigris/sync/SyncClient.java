@@ -1,7 +1,6 @@
 package dev.verdigris.sync;
 
 import dev.verdigris.deletion.PeerState;
-import dev.verdigris.hash.SplitMix64;
 import dev.verdigris.model.ActorGroup;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -444,9 +443,7 @@ public final class SyncClient {
       List<ActorGroup.Digest> digests,
       Consumer<? super Effect> out) {
     if (session.comparison == null) {
-      // The numbers of the sessions that fetch from one peer can have a fixed stride.
-      long rotation = SplitMix64.mix(id.number()) >>> 1;
-      session.comparison = new GroupComparison(config.sizes(), rotation, session.check);
+      session.comparison = new GroupComparison(config.sizes(), id.number(), session.check);
     }
     SyncMessage next = session.comparison.next(digests, localState.records());
     if (next == null) {
