@@ -88,15 +88,18 @@ final class FullChecks implements SimObserver {
   public void onInput(SimHost host, Input input) {
     trace.add(world.schedule.elapsedNanos(), host, input);
     catchUp(host).input(input);
+    sends(host).input(input);
   }
 
   @Override
   public void onEffect(SimHost host, Effect effect) {
     thresholds.onEffect(host, effect);
     catchUp(host).effect(effect);
-    sends
-        .computeIfAbsent(host.process(), _ -> new SendCheck(host.toString(), actorChanges))
-        .effect(effect);
+    sends(host).effect(effect);
+  }
+
+  private SendCheck sends(SimHost host) {
+    return sends.computeIfAbsent(host.process(), _ -> new SendCheck(host.toString(), actorChanges));
   }
 
   private CatchUpCheck catchUp(SimHost host) {
