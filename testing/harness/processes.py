@@ -80,14 +80,18 @@ class Process:
         status = self._child.poll()
         assert status is None, f"{self._child.args!r} exited with {status}:\n{tail(self.log)}"
 
+    def has_logged(self, text: str) -> bool:
+        """Ignores the output of earlier runs in the same log."""
+        return text.encode() in self.log.read_bytes()[self._log_start :]
+
     def await_output(self, text: str) -> None:
         """Waits until this run of the program has logged `text`."""
 
-        def has_logged() -> bool:
+        def probe() -> bool:
             self.require_running()
-            return text.encode() in self.log.read_bytes()[self._log_start :]
+            return self.has_logged(text)
 
-        await_true(f"{text!r} in {self.log}", has_logged)
+        await_true(f"{text!r} in {self.log}", probe)
 
     def send_signal(self, number: int) -> None:
         self._child.send_signal(number)

@@ -6,7 +6,7 @@ from abc import ABC, abstractmethod
 from pathlib import Path
 from typing import Any, Self
 
-from discovery.support import tools
+from discovery.support import consul
 from harness.addresses import reserve_port
 from harness.plain import PlainNode
 from harness.processes import Command, Process
@@ -157,7 +157,7 @@ class ConsulAgent(Agent):
 
     def _launch(self) -> Process:
         options: Command = ["-config-file", "consul.json", "-config-dir", self.services]
-        return Process([tools.conda("consul"), "agent", *options], self.directory / "agent.log")
+        return consul.start_agent(options, self.directory / "agent.log")
 
     def add_token(self, rules: str) -> str:
         name = f"policy-{uuid.uuid4()}"

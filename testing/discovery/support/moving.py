@@ -10,7 +10,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
-from discovery.support import tools
+from discovery.support import consul
 from harness import launchers
 from harness.addresses import reserve_subnet
 from harness.node import Node
@@ -82,8 +82,9 @@ class Host:
         return self.processes[-1]
 
     def start_consul(self) -> None:
-        command: Command = [tools.conda("consul"), "agent", "-config-dir", self.consul_config]
-        self.consul = self.start(command, "consul")
+        options: Command = ["-config-dir", self.consul_config]
+        self.consul = consul.start_agent(options, self.directory / "consul.log")
+        self.processes.append(self.consul)
 
     def await_consul(self) -> None:
         def is_listed() -> bool:
