@@ -89,7 +89,7 @@ final class GroupComparison {
         candidates.stream().sorted(Comparator.comparing(Candidate::group, order)).toList();
     candidates.clear();
     long actorsLeft = sizes.listedActorsMax();
-    long unknownActorsLeft = sizes.piecesPlannedMax() - sizes.unknownGroupActors();
+    long unknownActorsLeft = (long) sizes.piecesPlannedMax() - sizes.unknownGroupActors();
     for (Candidate candidate : sorted) {
       if (actorsLeft <= 0 || candidate.isUnknown() && unknownActorsLeft <= 0) {
         leaveOut(candidate.group());
