@@ -33,6 +33,7 @@ import io.netty.handler.codec.http2.Http2StreamFrame;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ final class Http2Client implements AutoCloseable {
 
   final CompletableFuture<Long> pong = new CompletableFuture<>();
   final CompletableFuture<Boolean> goAway = new CompletableFuture<>();
+  private final Semaphore pongsOrClose = new Semaphore(0);
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final Channel connection;
 
@@ -96,9 +98,15 @@ final class Http2Client implements AutoCloseable {
       protected void channelRead0(ChannelHandlerContext ctx, Object frame) {
         if (frame instanceof Http2PingFrame ping && ping.ack()) {
           pong.complete(ping.content());
+          pongsOrClose.release();
         } else if (frame instanceof Http2GoAwayFrame) {
           goAway.complete(true);
         }
+      }
+
+      @Override
+      public void channelInactive(ChannelHandlerContext ctx) {
+        pongsOrClose.release();
       }
     };
   }
@@ -123,7 +131,10 @@ final class Http2Client implements AutoCloseable {
   }
 
   /// Starts requests and cancels each before sending its body, until the connection is closed.
-  void startAndCancel(String target, int requestsMax) {
+  ///
+  /// It waits for a ping after each. A further write to a connection that the server has closed would
+  /// fail, and Netty would then discard the unread GOAWAY.
+  void startAndCancel(String target, int requestsMax) throws InterruptedException {
     for (int i = 0; i < requestsMax && connection.isActive(); i++) {
       var opened =
           new Http2StreamChannelBootstrap(connection)
@@ -134,6 +145,8 @@ final class Http2Client implements AutoCloseable {
         Http2Headers headers = headers("POST", target).add("content-type", "application/json");
         var _ = opened.getNow().write(new DefaultHttp2HeadersFrame(headers, false));
         var _ = opened.getNow().writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.CANCEL));
+        var _ = connection.writeAndFlush(new DefaultHttp2PingFrame(i));
+        pongsOrClose.acquire();
       }
     }
   }
